@@ -1,29 +1,33 @@
 using System.Diagnostics;
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
 namespace Swim.Benchmarks;
 
 /// <summary>
-/// What it takes to add an element to an observed-remove set that holds few or many: an add writes its delta and nothing of what is there,
-/// so it should cost the same. Medians of many rounds, each of a thousand adds that are taken out again.
+/// What it takes to add a result to a workflow that has few or many: an add writes one cell and nothing of what is there, so it should
+/// cost about the same. Medians of many rounds, each of a thousand adds.
 /// </summary>
 public static class OrSetBenchmark
 {
     private const int Adds = 1_000;
-    private const int Rounds = 201;
+    private const int Rounds = 41;
     private const int Few = 10;
     private const int Many = 100_000;
-    private const ulong Writer = 77;
+
+    private static readonly NodeId Node = new(1);
+    private static readonly byte[] Payload = RunPayloads.Encode(new ResultValue(0, 1, Node, 1, Blob.Of("7"u8.ToArray())));
 
     /// <summary>Nanoseconds at each size, and how they grow.</summary>
     public static IReadOnlyList<Measure> Run()
     {
-        // As many small sets as adds: no round finds its set in the processor's first cache from the add before.
-        var few = Enumerable.Range(0, Adds).Select(static i => SetOf(Few, (ulong)i)).ToArray();
-        var many = Enumerable.Repeat(SetOf(Many, 1), Adds).ToArray();
+        var many = BucketOf(Many);
         // Both in each round, so that they meet the same machine.
-        var rounds = Enumerable.Range(0, Rounds).Select(round => (Few: NsPerAdd(few, round), Many: NsPerAdd(many, round))).ToList();
+        var rounds = Enumerable.Range(0, Rounds)
+            .Select(round => (Few: NsPerAdd(_ => (BucketOf(Few), Few)), Many: NsPerAdd(add => (many, Many + (round * Adds) + add))))
+            .ToList();
         return
         [
             new Measure("orset_add_ns/10", Median(rounds.Select(static round => round.Few)), "ns", Better.Lower),
@@ -34,24 +38,29 @@ public static class OrSetBenchmark
 
     private static double Median(IEnumerable<double> values) => values.Order().ElementAt(Rounds / 2);
 
-    private static double NsPerAdd(OrSet<ulong>[] sets, int round)
+    private static double NsPerAdd(Func<int, (Bucket Bucket, int Task)> place)
     {
-        var elements = Enumerable.Range(0, Adds).Select(i => StableHash.Of((ulong)i, (ulong)round + 1_000)).ToArray();
+        var adds = Enumerable.Range(0, Adds).Select(place).Select(static add => (add.Bucket, Cell: ResultOf(add.Task))).ToArray();
         var start = Stopwatch.GetTimestamp();
-        for (var i = 0; i < Adds; i++) sets[i].Add(elements[i], Writer);
-        var ns = Stopwatch.GetElapsedTime(start).TotalNanoseconds / Adds;
-        for (var i = 0; i < Adds; i++)
+        foreach (var (bucket, cell) in adds)
         {
-            if (sets[i].Remove(elements[i], Writer).Pending.Count != 1) throw new InvalidOperationException("An element was not added.");
+            if (!bucket.Merge(cell)) throw new InvalidOperationException("A result was not added.");
         }
 
-        return ns;
+        return Stopwatch.GetElapsedTime(start).TotalNanoseconds / Adds;
     }
 
-    private static OrSet<ulong> SetOf(int count, ulong seed)
+    private static Bucket BucketOf(int results)
     {
-        var set = new OrSet<ulong>(ElementFormat.Number);
-        for (var i = 0; i < count; i++) set.Add(StableHash.Of((ulong)i, seed), Writer);
-        return set;
+        var bucket = new Bucket(0);
+        for (var task = 0; task < results; task++) bucket.Merge(ResultOf(task));
+        return bucket;
+    }
+
+    private static Cell ResultOf(int task)
+    {
+        var dot = new Dot(77, (ulong)task + 1);
+        var key = new CellKey(new WorkflowId(1, 1), CellKind.Result, CellPayloads.ResultKey(task, dot));
+        return new Cell(key, new HlcTimestamp(1), Node, dot, Payload);
     }
 }

@@ -14,7 +14,12 @@ public sealed class Bucket
     private readonly Dictionary<ulong, WorkflowCells> _byPlace = [];
     private CellPages _pages;
 
-    internal Bucket(int number, PageSource? source = null) => (Number, _pages) = (number, new CellPages(source ?? new PageSource()));
+    /// <summary>An empty bucket that shares no memory with others.</summary>
+    public Bucket(int number) : this(number, new PageSource())
+    {
+    }
+
+    internal Bucket(int number, PageSource source) => (Number, _pages) = (number, new CellPages(source));
 
     /// <summary>Its number on the ring.</summary>
     public int Number { get; }
@@ -82,14 +87,15 @@ public sealed class Bucket
         if (cell.Key.Kind == CellKind.Tombstone) return Bury(cell);
         if (Forgotten.Find(cell.Key.Workflow) is not null) return false;
         var workflow = _workflows.GetValueOrDefault(cell.Key.Workflow) ?? Open(cell.Key.Workflow);
-        var old = workflow.Find(cell.Key, out var spot);
-        if (old is not null && Keeps(old, cell)) return false;
-        if (old is null && cell.Key.Kind == CellKind.Result && !MakeRoom(workflow, cell, ref spot)) return false;
+        if (workflow.ChangeBy(cell) is not var (spot, old, removed)) return false;
+        if (removed is not null) CappedCount++;
+        if (ReferenceEquals(removed, cell)) return false;
         if (old is not null && old.Key.Kind == CellKind.Status && RunOrder.IsFlip(old.Status, cell.Status)) Flipped?.Invoke(old, cell);
         if (old is null) CellCount++;
         else Digest = unchecked(Digest - old.WideDigest);
         Digest = unchecked(Digest + cell.WideDigest);
         workflow.Put(spot, cell, ++Version);
+        if (removed is not null) Remove(workflow, removed);
         return true;
     }
 
@@ -175,23 +181,11 @@ public sealed class Bucket
         return true;
     }
 
-    private bool MakeRoom(WorkflowCells workflow, Cell cell, ref CellSpot spot)
+    private void Remove(WorkflowCells workflow, Cell cell)
     {
-        if (workflow.ExcessWith(cell, spot) is not { } excess) return true;
-        CappedCount++;
-        if (ReferenceEquals(excess, cell)) return false;
-        workflow.Remove(excess, ++Version);
+        workflow.Remove(cell, ++Version);
         CellCount--;
-        Digest = unchecked(Digest - excess.WideDigest);
-        workflow.Find(cell.Key, out spot);
-        return true;
-    }
-
-    private static bool Keeps(Cell old, Cell cell)
-    {
-        if (InjectedBugs.Is(Mutant.LastArrivalWins)) return old.SameAs(cell);
-        if (InjectedBugs.Is(Mutant.TwoWinners) && cell.Key.Kind == CellKind.Status && old.Status.Rank == 2) return true;
-        return old.CompareTo(cell) >= 0;
+        Digest = unchecked(Digest - cell.WideDigest);
     }
 
     private WorkflowCells Open(WorkflowId id)

@@ -83,12 +83,7 @@ public sealed class Cell
     }
 
     /// <summary>The total order of values under one key; the greater one wins a merge.</summary>
-    public int CompareTo(Cell other)
-    {
-        var order = Key.Merge == CellMerge.Status ? CompareStatus(other) : CompareRegister(other);
-        if (order == 0) order = Dot.CompareTo(other.Dot);
-        return order != 0 ? order : _payload.AsSpan().SequenceCompareTo(other._payload);
-    }
+    public int CompareTo(Cell other) => LwwRegister.Compare(this, other);
 
     /// <summary>True when key and value are the same to the byte.</summary>
     public bool SameAs(Cell other) => Key == other.Key && Timestamp == other.Timestamp && CompareTo(other) == 0;
@@ -106,18 +101,6 @@ public sealed class Cell
             return false;
         }
     }
-
-    private int CompareRegister(Cell other)
-    {
-        var order = Timestamp.CompareTo(other.Timestamp);
-        if (order == 0) return Node.CompareTo(other.Node);
-        // A submission made twice counts from the first.
-        return Key.Kind == CellKind.Definition ? -order : order;
-    }
-
-    // Kinds of the status family that this version does not know order as registers: every node of one version agrees.
-    private int CompareStatus(Cell other) =>
-        Key.Kind == CellKind.Status ? Status.CompareTo(other.Status) : CompareRegister(other);
 
     private ulong HashValue()
     {

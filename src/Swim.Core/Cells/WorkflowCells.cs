@@ -119,7 +119,7 @@ public sealed class WorkflowCells
 
     /// <summary>The cell of the winning result of a task, or null.</summary>
     public Cell? WinnerOf(int task) =>
-        StatusOf(task) is { State: TaskState.Succeeded } status ? Find(CellKind.Result, CellPayloads.ResultKey(task, status.Detail.Result)) : null;
+        StatusOf(task) is { State: TaskState.Succeeded } status ? new OrSet(_cells, task).Find(status.Detail.Result) : null;
 
     /// <summary>The bytes of a blob of this workflow; null while a part is missing.</summary>
     internal ReadOnlyMemory<byte>? BytesOf(Blob blob) => blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
@@ -130,17 +130,17 @@ public sealed class WorkflowCells
     // What the document was compiled to; null until it arrived, and where there is none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? CellPayloads.Plan(cell) : null;
 
-    private bool IsWhole(Blob blob) => blob.IsWhole(part => Find(CellKind.Chunk, part) is not null);
+    private bool IsWhole(Blob blob) => blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
 
     /// <summary>All cells of a kind, ascending by subkey.</summary>
-    public IEnumerable<Cell> OfKind(CellKind kind) => _cells.From(_cells.Locate(kind, default)).TakeWhile(cell => cell.Key.Kind == kind);
+    public IEnumerable<Cell> OfKind(CellKind kind) => new GSet(_cells, kind).From(default);
 
     /// <summary>The results of a task, winner or not, of all its generations.</summary>
-    public IEnumerable<Cell> ResultsOf(int task) => OfTask(CellKind.Result, task);
+    public IEnumerable<Cell> ResultsOf(int task) => new OrSet(_cells, task).Elements;
 
     /// <summary>All cells of a kind whose subkey begins with the task, of all its generations, ascending.</summary>
-    public IEnumerable<Cell> OfTask(CellKind kind, int task) => _cells.From(_cells.Locate(kind, new Subkey((ulong)task)))
-        .TakeWhile(cell => cell.Key.Kind == kind && cell.Key.Subkey.A == (ulong)task);
+    public IEnumerable<Cell> OfTask(CellKind kind, int task) =>
+        new GSet(_cells, kind).From(new Subkey((ulong)task)).TakeWhile(cell => cell.Key.Subkey.A == (ulong)task);
 
     /// <summary>Bytes of all cells of kind <see cref="CellKind.OutputTail"/>.</summary>
     internal int TailBytes { get; private set; }
@@ -156,7 +156,7 @@ public sealed class WorkflowCells
         EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
     /// <summary>The cell of that kind and subkey, or null.</summary>
-    public Cell? Find(CellKind kind, Subkey subkey) => _cells.At(_cells.Locate(kind, subkey));
+    public Cell? Find(CellKind kind, Subkey subkey) => new LwwRegister(_cells, kind, subkey).Value;
 
     /// <summary>
     /// How long the task could have run by now: since its last dependency ended, or its retry was due. By the stamps of the cells, so
@@ -173,14 +173,15 @@ public sealed class WorkflowCells
         return TimeSpan.FromMilliseconds(Math.Max(0, now.WallMs - sinceMs));
     }
 
-    /// <summary>The cell under this key, or null, and where it is or would be.</summary>
-    internal Cell? Find(in CellKey key, out CellSpot spot)
+    /// <summary>What merging a cell would change, by the replicated type that its kind belongs to; null for nothing.</summary>
+    internal CellChange? ChangeBy(Cell cell) => cell.Key switch
     {
-        spot = _cells.Locate(key.Kind, key.Subkey);
-        return _cells.At(spot);
-    }
+        { Kind: CellKind.Result } key => new OrSet(_cells, (int)key.Subkey.A).Merge(cell),
+        { Merge: CellMerge.Presence } key => new GSet(_cells, key.Kind).Merge(cell),
+        var key => new LwwRegister(_cells, key.Kind, key.Subkey).Merge(cell),
+    };
 
-    /// <summary>Puts a cell where <see cref="Find(in CellKey, out CellSpot)"/> said, in the place of the one that is there.</summary>
+    /// <summary>Puts a cell where <see cref="ChangeBy"/> said, in the place of the one that is there.</summary>
     internal void Put(CellSpot spot, Cell cell, long version)
     {
         Version = version;
@@ -189,20 +190,6 @@ public sealed class WorkflowCells
         Follower?.OnCell(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _definition = null;
         Note(cell);
-    }
-
-    /// <summary>
-    /// The result that must go before another is put where <see cref="Find(in CellKey, out CellSpot)"/> said; it may be that one. Null while its task has
-    /// fewer than <see cref="ResultValue.PerTaskMax"/>. The first in the order in which they would win stay, so every replica keeps the same ones.
-    /// </summary>
-    internal Cell? ExcessWith(Cell another, CellSpot spot)
-    {
-        var task = another.Key.Subkey.A;
-        if (_cells.Before(spot) is not { Key.Kind: CellKind.Result } before || before.Key.Subkey.A != task) before = null;
-        // Nearly all tasks have no other.
-        if (before is null && (_cells.From(spot).FirstOrDefault() is not { Key.Kind: CellKind.Result } after || after.Key.Subkey.A != task)) return null;
-        var all = ResultsOf((int)task).Append(another).ToList();
-        return all.Count <= ResultValue.PerTaskMax ? null : all.Max(RunOrder.OfResults);
     }
 
     /// <summary>Moves the cells to other pages.</summary>
@@ -244,9 +231,9 @@ public sealed class WorkflowCells
     }
 
     // Those of one task from an attempt on, ascending by generation, attempt and executor.
-    private IEnumerable<Cell> EndCells(int task, int generation, int attempt) => _cells
-        .From(_cells.Locate(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None)))
-        .TakeWhile(cell => cell.Key.Kind == CellKind.AttemptEnd && cell.Key.Subkey.A == (ulong)task);
+    private IEnumerable<Cell> EndCells(int task, int generation, int attempt) => new GSet(_cells, CellKind.AttemptEnd)
+        .From(CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None))
+        .TakeWhile(cell => cell.Key.Subkey.A == (ulong)task);
 
     /// <summary>Leaves the ring of those at one place; gives one that stays, or null.</summary>
     internal WorkflowCells? LeavePlace()

@@ -24,9 +24,6 @@ public sealed class DecodingTests
         ["context"] = ((ref MessagePackReader reader) => DotContext.Read(ref reader).Write, Encoding.Of(Context().Write)),
         ["counter"] = ((ref MessagePackReader reader) => PnCounter.Read(ref reader).Write, Encoding.Of(Counter().Write)),
         ["vector"] = ((ref MessagePackReader reader) => VersionVector.Read(ref reader).Write, Encoding.Of(Vector().Write)),
-        ["grow-only set"] = ((ref MessagePackReader reader) => GSet.Read(ref reader, ElementFormat.Number).Write, Encoding.Of(Numbers().Write)),
-        ["set"] = ((ref MessagePackReader reader) => OrSet.Read(ref reader, ElementFormat.Text).Write, Encoding.Of(Words().Write)),
-        ["register"] = ((ref MessagePackReader reader) => LwwRegister.Read(ref reader, ElementFormat.Number).WriteTo, Encoding.Of(Register().WriteTo)),
     };
 
     public static TheoryData<string> Names => [.. Decoders.Keys];
@@ -211,22 +208,4 @@ public sealed class DecodingTests
         foreach (var actor in new ulong[] { 1, 2, 300, 300 }) vector.Increment(actor);
         return vector;
     }
-
-    private static GSet<ulong> Numbers()
-    {
-        var set = new GSet<ulong>(ElementFormat.Number);
-        foreach (var element in new ulong[] { 1, 300, 70_000 }) set.Add(element);
-        return set;
-    }
-
-    private static OrSet<string> Words()
-    {
-        var set = new OrSet<string>(ElementFormat.Text);
-        foreach (var element in new[] { "a", "b", "ä" }) set.Add(element, 7);
-        set.Remove("b", 7);
-        return set;
-    }
-
-    private static LwwRegister<ulong> Register() =>
-        new LwwRegister<ulong>(ElementFormat.Number).Write(300, HlcTimestamp.From(1_700_000_000_000, 3), new NodeId(7), new Dot(8, 9));
 }

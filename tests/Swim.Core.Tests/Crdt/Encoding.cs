@@ -1,6 +1,5 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Crdt;
 using Xunit;
 
 namespace Swim.Core.Tests.Crdt;
@@ -9,6 +8,8 @@ namespace Swim.Core.Tests.Crdt;
 internal static class Encoding
 {
     public delegate void Writing(ref MessagePackWriter writer);
+
+    public delegate T Reading<out T>(ref MessagePackReader reader);
 
     public static byte[] Of(Writing writing)
     {
@@ -19,7 +20,7 @@ internal static class Encoding
         return output.WrittenSpan.ToArray();
     }
 
-    public static T Read<T>(byte[] bytes, ElementReader<T> reading)
+    public static T Read<T>(byte[] bytes, Reading<T> reading)
     {
         var reader = new MessagePackReader(bytes);
         var value = reading(ref reader);

@@ -1,0 +1,19 @@
+using FsCheck.Xunit;
+using Swim.Core.Cells;
+using Swim.Core.Tests.Crdt;
+
+namespace Swim.Core.Tests.Cells;
+
+[Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
+public sealed class GSetProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
+{
+    [Property]
+    public bool It_has_each_element_that_was_added_once(History history)
+    {
+        var adds = history.Steps.Select(Write).ToList();
+        return CellLattice.Merged(adds).Cells.Select(static cell => cell.Key).SequenceEqual(adds.Select(add => add.Key).Distinct().Order());
+    }
+
+    private static Cell Write(Step step, int index) => CellLattice.CellOf(
+        step, index, CellKind.Duplicate, new Subkey((ulong)step.Choice % History.Elements), RunPayloads.Encode(new DuplicateValue(1, 2)));
+}

@@ -1,0 +1,20 @@
+using FsCheck.Xunit;
+using Swim.Core.Cells;
+using Swim.Core.Tests.Crdt;
+
+namespace Swim.Core.Tests.Cells;
+
+[Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
+public sealed class LwwRegisterProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
+{
+    [Property]
+    public bool The_latest_timestamp_wins_then_the_higher_node_then_the_higher_dot(History history)
+    {
+        var writes = history.Steps.Select(Write).ToList();
+        var latest = writes.MaxBy(static write => (write.Timestamp, write.Node, write.Dot));
+        return CellLattice.Merged(writes).Cells.SingleOrDefault()?.Dot == latest?.Dot;
+    }
+
+    private static Cell Write(Step step, int index) =>
+        CellLattice.CellOf(step, index, CellKind.Phase, default, CellPayloads.Encode((WorkflowPhase)(step.Choice % 3)));
+}
