@@ -82,4 +82,7 @@ public sealed record TaskStatusDetail(
 {
     /// <summary>Nothing to say.</summary>
     public static readonly TaskStatusDetail Empty = new(NodeId.None, 0, default, TaskFailure.None, 0, 0);
+
+    /// <summary>The fencing token of the attempt, where it runs or has failed; else 0. Never together with a result.</summary>
+    public ulong Token { get; init; }
 }

@@ -33,7 +33,10 @@ public static class TaskStatusCodec
         var state = ReadState(ref reader);
         var attempt = reader.ReadInt32();
         if (generation < 0 || attempt < 0) throw new MessagePackSerializationException("Generation and attempt must not be negative.");
-        return new TaskStatus(generation, state, attempt, stamp, node, fields == FixedFields ? TaskStatusDetail.Empty : ReadDetail(ref reader, fields));
+        var detail = fields == FixedFields ? TaskStatusDetail.Empty : ReadDetail(ref reader, fields);
+        // Token and result share a field. No write has the number 0.
+        if (detail.Result is { Writer: not 0 and var token, Seq: 0 }) detail = detail with { Token = token, Result = default };
+        return new TaskStatus(generation, state, attempt, stamp, node, detail);
     }
 
     private static TaskState ReadState(ref MessagePackReader reader)
@@ -52,7 +55,7 @@ public static class TaskStatusCodec
         { Failure.Message.Length: > 0 } => 9,
         { Failure.Code.Length: > 0 } => 8,
         { Result.Seq: not 0 } => 7,
-        { Result.Writer: not 0 } => 6,
+        { Result.Writer: not 0 } or { Token: not 0 } => 6,
         { ExecutorEpoch: not 0 } => 5,
         { Executor.Value: not 0 } => 4,
         _ => FixedFields,
@@ -64,7 +67,7 @@ public static class TaskStatusCodec
         {
             case 3: writer.Write(detail.Executor.Value); break;
             case 4: writer.Write(detail.ExecutorEpoch); break;
-            case 5: writer.Write(detail.Result.Writer); break;
+            case 5: writer.Write(detail.Token != 0 ? detail.Token : detail.Result.Writer); break;
             case 6: writer.Write(detail.Result.Seq); break;
             case 7: writer.Write(detail.Failure.Code); break;
             case 8: writer.Write(detail.Failure.Message); break;

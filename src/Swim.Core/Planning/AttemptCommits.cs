@@ -90,7 +90,7 @@ internal sealed class AttemptCommits(ReplicaState state, ClaimBook claims, Major
         {
             Executor = executor,
             Failure = failure,
-            Result = new Dot(attempt.Token, 0),
+            Token = attempt.Token,
             StartedUnixMs = outcome.StartedUnixMs,
             RetryAtUnixMs = again ? state.Now.WallMs + (long)task.Retry.WaitAfter(failures, (long)outcome.Failure.RetryAfter.TotalMilliseconds).TotalMilliseconds : 0,
         };

@@ -28,13 +28,13 @@ internal sealed class TaskEnds(ReplicaState state)
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
         var stamp = state.Clock.Tick(state.Now);
-        var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false), Result = TokenOf(workflow, task, status) };
+        var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false), Token = TokenOf(workflow, task, status) };
         state.WriteStatus(workflow, task, stamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, stamp, state.Self, detail));
     }
 
     // What the attempt was given is found by its token.
-    private static Dot TokenOf(WorkflowId workflow, int task, TaskStatus status) =>
-        status.State is TaskState.Claimed or TaskState.Running ? new Dot(ClaimedAttempt.Of(workflow, task, status).Token, 0) : default;
+    private static ulong TokenOf(WorkflowId workflow, int task, TaskStatus status) =>
+        status.State is TaskState.Claimed or TaskState.Running ? ClaimedAttempt.Of(workflow, task, status).Token : 0;
 
     /// <summary>The attempt ended without a result; the task may go on.</summary>
     public void Lose(WorkflowId workflow, int task, TaskStatus status, NodeId executor, AttemptEndValue end)

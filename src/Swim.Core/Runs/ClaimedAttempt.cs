@@ -7,10 +7,10 @@ namespace Swim.Core.Runs;
 /// <summary>Reads a claim out of the status of its task.</summary>
 internal static class ClaimedAttempt
 {
-    /// <summary>The attempt that a claim names. RUNNING keeps the claim's token in the place where a result's dot will stand.</summary>
+    /// <summary>The attempt that a claim names. Its token is the timestamp of CLAIMED, which RUNNING keeps.</summary>
     public static AttemptId Of(WorkflowId workflow, int task, TaskStatus status)
     {
-        var token = status.State == TaskState.Running ? status.Detail.Result.Writer : status.Timestamp.Value;
+        var token = status.State == TaskState.Running ? status.Detail.Token : status.Timestamp.Value;
         return new AttemptId(workflow, task, status.Generation, status.Attempt, token);
     }
 }

@@ -45,7 +45,7 @@ internal static class StaleInputs
         TaskState.Claimed or TaskState.Running => ClaimedAttempt.Of(cells.Id, task, status).Token,
         TaskState.Succeeded => cells.WinnerOf(task) is { } winner ? RunPayloads.Result(winner).Token : null,
         // FAILED keeps the token where RUNNING has it.
-        TaskState.Failed => status.Detail.Result.Writer,
+        TaskState.Failed => status.Detail.Token,
         _ => null,
     };
 }

@@ -99,7 +99,7 @@ internal static class WorkflowViews
 
     // The executor's own time comes with the end; until then the token, which is the claim's stamp, tells when the attempt was given out.
     private static long StartedOf(TaskStatus? status, TaskStatusDetail detail) =>
-        status is { State: TaskState.Running } ? new HlcTimestamp(detail.Result.Writer).PhysicalMs : detail.StartedUnixMs;
+        status is { State: TaskState.Running } ? new HlcTimestamp(detail.Token).PhysicalMs : detail.StartedUnixMs;
 
     private static TaskFailure? FailureOf(RunState run, TaskDefinition task, TaskStatus? status)
     {

@@ -66,7 +66,7 @@ internal sealed class InputsAreWinnersOrFlaggedChecker(Workload work) : IChecker
         var token = status.State switch
         {
             TaskState.Succeeded => cells.WinnerOf(task) is { } winner ? RunPayloads.Result(winner).Token : 0,
-            TaskState.Failed when status.Detail.Failure.Code != StaleInputs.Code => status.Detail.Result.Writer,
+            TaskState.Failed when status.Detail.Failure.Code != StaleInputs.Code => status.Detail.Token,
             _ => 0UL,
         };
         return token == 0 ? null : new AttemptId(cells.Id, task, status.Generation, status.Attempt, token);

@@ -66,7 +66,11 @@ public sealed class TaskStatusProperties
         var text = string.Concat((code ?? "").Where(character => !char.IsSurrogate(character)));
         var full = status with
         {
-            Detail = new TaskStatusDetail(new NodeId(actor), seq, new Dot(seq, actor), new TaskFailure(text, "", isRetryable), retryAt, 0),
+            Detail = new TaskStatusDetail(new NodeId(actor), seq, default, new TaskFailure(text, "", isRetryable), retryAt, 0)
+            {
+                Result = actor == 0 ? default : new Dot(seq, actor),
+                Token = actor == 0 ? seq : 0,
+            },
         };
         var bytes = Encoding.Of((ref MessagePackWriter writer) => TaskStatusCodec.Write(ref writer, full));
         var read = Encoding.Read(bytes, (ref MessagePackReader reader) => TaskStatusCodec.Read(ref reader, full.Timestamp, full.Node));

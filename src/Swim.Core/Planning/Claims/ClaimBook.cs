@@ -126,7 +126,7 @@ internal sealed class ClaimBook(ReplicaState state)
         if (status is not { State: TaskState.Claimed } || ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status) != attempt) return;
         var claim = _claims[attempt];
         var stamp = state.Clock.Tick(state.Now);
-        var running = status with { State = TaskState.Running, Timestamp = stamp, Node = state.Self, Detail = status.Detail with { Result = new Dot(attempt.Token, 0) } };
+        var running = status with { State = TaskState.Running, Timestamp = stamp, Node = state.Self, Detail = status.Detail with { Token = attempt.Token } };
         state.WriteStatus(attempt.Workflow, attempt.Task, stamp, running);
         claim.HeardTicks = state.Now.Ticks;
     }
