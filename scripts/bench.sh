@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # A benchmark on one node, then on three that replicate:
-#   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight
+#   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
+#                                                               as built-in tools, as handlers in the nodes, and in a worker process
+#   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client
 #   scripts/bench.sh speedup                                     tasks of 100 ms side by side, one workflow at a time
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
@@ -14,7 +16,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-[[ $NAME == workflow || $NAME == speedup || $NAME == state || $NAME == gossip || $NAME == ring || $NAME == membership ]] || { echo "usage: scripts/bench.sh workflow [SECONDS] | speedup | state | gossip | ring | membership" >&2; exit 2; }
+[[ $NAME == workflow || $NAME == speedup || $NAME == workers || $NAME == state || $NAME == gossip || $NAME == ring || $NAME == membership ]] || { echo "usage: scripts/bench.sh workflow [SECONDS] | workers | speedup | state | gossip | ring | membership" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
 mkdir -p artifacts/bench
@@ -45,8 +47,8 @@ if [[ $NAME == gossip || $NAME == ring ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT"
   exit
 fi
-if [[ $NAME == state ]]; then
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll state "$COMMIT" "$WORK" "${@:2}"
+if [[ $NAME == state || $NAME == workers ]]; then
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" "${@:2}"
   exit
 fi
 

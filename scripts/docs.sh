@@ -25,6 +25,7 @@ alone() {
 "$PYTHON" eng/doc_blocks.py links
 # What is built here need not be built in there, where nothing can be fetched.
 scripts/swim.sh --version
+dotnet build samples/shop/App -c Release --tl:off -nologo -v:quiet
 # What the documents leave out, whatever context is in use on this machine.
 export SWIM_SERVER=127.0.0.1:7400
 failed=()

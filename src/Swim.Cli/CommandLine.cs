@@ -55,8 +55,11 @@ public static class CommandLine
         root.Add(ListCommand.Create(runner));
         root.Add(MergesCommand.Create(runner));
         root.Add(ExplainCommand.Create(runner));
+        root.Add(LogsCommand.Create(runner));
         root.Add(CancelCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));
+        root.Add(WorkersCommand.Create(runner));
+        root.Add(NewCommand.Create(runner, terminal));
         root.Add(MembersCommand.Create(runner));
         root.Add(ReachCommand.Create(runner));
         root.Add(RttCommand.Create(runner));

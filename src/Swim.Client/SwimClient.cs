@@ -136,6 +136,16 @@ public sealed class SwimClient : IDisposable
         return _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).ExplainWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
+    /// <summary>The log and the end of one attempt. To follow it, ask again with <c>next</c> of the answer as <c>from</c>.</summary>
+    /// <exception cref="SwimException">As <c>GetLogs</c> in workflows.proto says, or no server answered.</exception>
+    public Task<GetLogsResponse> LogsAsync(GetLogsRequest request, CancellationToken cancel = default) =>
+        _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).GetLogsAsync(request, call), TimeSpan.Zero, cancel);
+
+    /// <summary>Which workers serve which tasks: of one <paramref name="pool"/>, or of all.</summary>
+    /// <exception cref="SwimException">No server answered.</exception>
+    public Task<ListWorkersResponse> WorkersAsync(string pool = "", CancellationToken cancel = default) => _caller.CallAsync(
+        (invoker, call) => new Workers.WorkersClient(invoker).ListWorkersAsync(new ListWorkersRequest { Pool = pool }, call), TimeSpan.Zero, cancel);
+
     /// <summary>All that is wrong with a document, by the rules of the answering node; nothing is stored. A wrong document is an answer, not an exception.</summary>
     /// <exception cref="SwimException">No server answered.</exception>
     public Task<ValidateWorkflowResponse> ValidateAsync(ValidateWorkflowRequest request, CancellationToken cancel = default) =>

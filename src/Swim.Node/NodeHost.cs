@@ -36,6 +36,7 @@ public sealed class NodeHost : IAsyncDisposable
     private const int Http2PrefaceBytes = 24;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly NodeOptions _options;
+    private readonly ILoggerFactory? _loggers;
     private readonly Counters _counters = new();
     private readonly PeerChannels _channels = new();
     private readonly ConnectionPlaces _grpcPlaces;
@@ -54,9 +55,9 @@ public sealed class NodeHost : IAsyncDisposable
     private int _isRemoved;
     private int _isStopped;
 
-    private NodeHost(NodeOptions options)
+    private NodeHost(NodeOptions options, ILoggerFactory? loggers)
     {
-        _options = options;
+        (_options, _loggers) = (options, loggers);
         _grpcPlaces = new ConnectionPlaces(_counters, Http2PrefaceBytes);
     }
 
@@ -75,6 +76,9 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>The UDP port in use.</summary>
     public int UdpPort { get; private set; }
 
+    /// <summary>What the API is served from.</summary>
+    internal NodeParts Parts => _parts.Task.Result;
+
     /// <summary>All that is served on the TCP ports.</summary>
     internal IEnumerable<Endpoint> Endpoints => ((IEndpointRouteBuilder)_web).DataSources.SelectMany(static source => source.Endpoints);
 
@@ -91,11 +95,14 @@ public sealed class NodeHost : IAsyncDisposable
     /// Starts a node. Throws <see cref="ArgumentException"/> with every fault of the options, <see cref="DiskException"/> when the
     /// directory cannot be used, <see cref="IOException"/> when a port is taken.
     /// </summary>
-    public static async Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default)
+    public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) => StartAsync(options, null, cancellation);
+
+    /// <summary>The same for a node that writes to the log of its application.</summary>
+    internal static async Task<NodeHost> StartAsync(NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation)
     {
         var faults = options.Validate().ToList();
         if (faults.Count > 0) throw new ArgumentException(string.Join('\n', faults), nameof(options));
-        var host = new NodeHost(options);
+        var host = new NodeHost(options, loggers);
         try
         {
             await host.StartAsync(cancellation).ConfigureAwait(false);
@@ -141,7 +148,7 @@ public sealed class NodeHost : IAsyncDisposable
         var identity = Identity.Open(_disk);
         Id = identity.Id;
         _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);
-        _log = NodeLogging.LogOf(_web.Services.GetRequiredService<ILoggerFactory>(), Id);
+        _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id);
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
         _state = new StateLoop(
             Id, new ReplicaCore(new ReplicaSettings(Id, clusterId, _options.Replicas) { Forgetting = _options.Forgetting }, NewPrng()), new SchedulerCore(_options.Slots), _options, _counters, _metrics, _log, OnFatal);
@@ -289,7 +296,8 @@ public sealed class NodeHost : IAsyncDisposable
             // Its catch-all would answer every unknown HTTP path of two parts with 405; ErrorTrailer answers unknown services.
             grpc.IgnoreUnknownServices = true;
             grpc.Interceptors.Add<TrailerLimit>();
-        }).AddServiceOptions<PeerService>(static grpc => grpc.MaxReceiveMessageSize = PeerMessageBytesMax);
+        }).AddServiceOptions<PeerService>(static grpc => grpc.MaxReceiveMessageSize = PeerMessageBytesMax)
+            .AddServiceOptions<WorkersService>(static grpc => grpc.MaxReceiveMessageSize = WorkersService.MessageBytesMax);
         builder.Services.AddSingleton(_ => _parts.Task.Result);
         builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcPlaces));
         StandardServices.Add(builder.Services);
@@ -323,6 +331,7 @@ public sealed class NodeHost : IAsyncDisposable
         _web.MapGrpcService<WorkflowsService>();
         _web.MapGrpcService<ClusterService>();
         _web.MapGrpcService<PeerService>();
+        _web.MapGrpcService<WorkersService>();
         StandardServices.Map(_web);
         new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), new HttpRoute(HttpMethods.Get, "/metrics", "GetMetrics", "Returns the metrics in the Prometheus text format.") { ContentType = PrometheusScrape.ContentType, Handle = ScrapeAsync }).Map(_web);
     }

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation;
 
@@ -27,6 +28,21 @@ internal interface IObserver
 
     /// <summary>What lies on a node's disk, which is down, has changed by itself.</summary>
     void OnDecayed(int node)
+    {
+    }
+
+    /// <summary>A worker begins an attempt.</summary>
+    void OnAssigned(SimAttempt attempt)
+    {
+    }
+
+    /// <summary>An attempt ended in its worker.</summary>
+    void OnFinished(SimAttempt attempt)
+    {
+    }
+
+    /// <summary>A worker is told to forget an attempt.</summary>
+    void OnReleased(SimAttempt attempt)
     {
     }
 
@@ -83,6 +99,15 @@ internal sealed class Observers : IObserver
 
     /// <inheritdoc/>
     public void OnDecayed(int node) => _all.ForEach(observer => observer.OnDecayed(node));
+
+    /// <inheritdoc/>
+    public void OnAssigned(SimAttempt attempt) => _all.ForEach(observer => observer.OnAssigned(attempt));
+
+    /// <inheritdoc/>
+    public void OnFinished(SimAttempt attempt) => _all.ForEach(observer => observer.OnFinished(attempt));
+
+    /// <inheritdoc/>
+    public void OnReleased(SimAttempt attempt) => _all.ForEach(observer => observer.OnReleased(attempt));
 
     /// <inheritdoc/>
     public void OnBeganAnew(int node) => _all.ForEach(observer => observer.OnBeganAnew(node));

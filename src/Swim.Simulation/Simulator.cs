@@ -3,6 +3,7 @@ using Swim.Simulation.Checkers;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation;
 
@@ -68,6 +69,9 @@ public sealed class Simulator
     public bool IsHealed { get; private set; }
 
     internal SimWorld World { get; }
+
+    /// <summary>The workers outside the nodes.</summary>
+    internal List<SimWorker> Workers { get; } = [];
 
     /// <summary>Who must hold what: one for all checkers, since a ring takes long to make.</summary>
     internal Owners Owners { get; }

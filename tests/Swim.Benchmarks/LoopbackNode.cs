@@ -1,5 +1,3 @@
-extern alias node;
-
 using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
@@ -14,12 +12,12 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Storage;
-using node::Swim.Node.Configuration;
-using node::Swim.Node.Disk;
-using node::Swim.Node.Grpc;
-using node::Swim.Node.Hosting;
-using node::Swim.Node.Observability;
-using node::Swim.Node.Transport;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Observability;
+using Swim.Node.Transport;
 
 namespace Swim.Benchmarks;
 

@@ -40,6 +40,19 @@ if (args is ["membership", var ofCommit, var folder, var dll, .. var serf])
     return membership.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+if (args is ["serve", var served, var joined, var data])
+{
+    await HandlerProcess.ServeAsync(served, joined, data);
+    return 0;
+}
+
+if (args is ["workers", var version, var place])
+{
+    var workers = await WorkersBenchmark.RunAsync(place);
+    Report.Write(Console.Out, "workers", version, workers);
+    return workers.All(measure => measure.IsReached) ? 0 : 1;
+}
+
 if (args is ["ring", var made])
 {
     var ring = RingBenchmark.Run();
@@ -51,7 +64,7 @@ if (args is not [("workflow" or "speedup") and var name, var one, var three, var
     || !ServerAddress.TryParse(one, out var alone) || !ServerAddress.TryParse(three, out var ofThree)
     || !double.TryParse(seconds, CultureInfo.InvariantCulture, out var each) || each is not (> 0 and <= 600))
 {
-    await Console.Error.WriteLineAsync("usage: swim-bench workflow|speedup HOST:PORT HOST:PORT DIRECTORY COMMIT SECONDS | state COMMIT DIRECTORY | gossip COMMIT | ring COMMIT | membership COMMIT DIRECTORY SWIM [SERF]");
+    await Console.Error.WriteLineAsync("usage: swim-bench workflow|speedup HOST:PORT HOST:PORT DIRECTORY COMMIT SECONDS | state|workers COMMIT DIRECTORY | gossip COMMIT | ring COMMIT | membership COMMIT DIRECTORY SWIM [SERF]");
     return 2;
 }
 
@@ -62,6 +75,13 @@ foreach (var (nodes, server) in new[] { (1, alone), (3, ofThree) })
     measures.AddRange(name == "speedup"
         ? await new SpeedUpBenchmark(client, nodes).RunAsync()
         : await new WorkflowBenchmark(client, nodes, directory, TimeSpan.FromSeconds(each)).RunAsync());
+}
+
+(string Pool, int Nodes)[] ownCode = name == "workflow" ? [("handler", 1), ("handler", 3), ("worker", 1), ("worker", 3)] : [];
+foreach (var (pool, nodes) in ownCode)
+{
+    measures.AddRange(await HandlerProcess.WithClusterAsync(
+        nodes, directory, client => new WorkflowBenchmark(client, nodes, directory, TimeSpan.FromSeconds(each), pool).RunAsync()));
 }
 
 Report.Write(Console.Out, name, commit, measures);

@@ -11,7 +11,7 @@ namespace Swim.Benchmarks;
 /// nothing, submitted and followed over one channel by 1, 64 and 200 callers at once. The time of one is from its submission until
 /// the caller sees its end. This is the path of every workflow in production, without the work itself.
 /// </summary>
-public sealed class WorkflowBenchmark(SwimClient client, int nodes, string directory, TimeSpan duration)
+public sealed class WorkflowBenchmark(SwimClient client, int nodes, string directory, TimeSpan duration, string pool = "builtin")
 {
     // Submission, [t1, t2], t3, [t4, t5]: each must be durable before the next begins.
     private const int SerialCommits = 4;
@@ -25,6 +25,10 @@ public sealed class WorkflowBenchmark(SwimClient client, int nodes, string direc
         {"id":"t5","tool":"builtin:echo","arguments":{"value":"$OUTPUT[t3][1]"}}],
         "output":["$OUTPUT[t4]","$OUTPUT[t5]"]}
         """;
+
+    private readonly string _document = Document.Replace("builtin", pool, StringComparison.Ordinal);
+
+    private bool IsBuiltin => pool == "builtin";
 
     /// <summary>All levels, after a warm-up that is not counted.</summary>
     public async Task<IReadOnlyList<Measure>> RunAsync()
@@ -45,13 +49,13 @@ public sealed class WorkflowBenchmark(SwimClient client, int nodes, string direc
 
     private double SyncMs() => DiskSync.Measure(directory).At(0.5);
 
-    private string Id(string what) => string.Create(CultureInfo.InvariantCulture, $"n{nodes}/{what}");
+    private string Id(string what) => string.Create(CultureInfo.InvariantCulture, $"{(IsBuiltin ? "" : pool + "/")}n{nodes}/{what}");
 
     private IEnumerable<Measure> Measures(int inFlight, double floorMs, Level level)
     {
         var id = Id(string.Create(CultureInfo.InvariantCulture, $"c{inFlight}/"));
-        double? rateTarget = inFlight == 64 && nodes == 1 ? 600 : null;
-        double? timeTarget = inFlight == 1 && nodes == 1 ? 6 : null;
+        double? rateTarget = inFlight == 64 && nodes == 1 && IsBuiltin ? 600 : null;
+        double? timeTarget = inFlight == 1 && nodes == 1 && IsBuiltin ? 6 : null;
         // One commit serves all that wait for it, so only a caller that waits for its own has a limit in the disk.
         double? rateLimit = inFlight == 1 ? 1_000 / floorMs : null;
         yield return new Measure(id + "wf_per_s", level.Times.Count / level.Elapsed.TotalSeconds, "wf/s", Better.Higher, rateTarget, rateLimit);
@@ -74,7 +78,7 @@ public sealed class WorkflowBenchmark(SwimClient client, int nodes, string direc
         while (Stopwatch.GetElapsedTime(levelStart) < time)
         {
             var start = Stopwatch.GetTimestamp();
-            var workflow = await client.RunAsync(new SubmitWorkflowRequest { Document = Document, Format = "json" }).ConfigureAwait(false);
+            var workflow = await client.RunAsync(new SubmitWorkflowRequest { Document = _document, Format = "json" }).ConfigureAwait(false);
             times.Add(Stopwatch.GetElapsedTime(start));
             if (workflow.State != WorkflowState.Succeeded || workflow.OutputJson != "[1,2]")
                 throw new InvalidOperationException($"A workflow ended as {workflow.State} with output {workflow.OutputJson}.");

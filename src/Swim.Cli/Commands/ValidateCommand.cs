@@ -35,6 +35,7 @@ internal static class ValidateCommand
             foreach (var line in SourceExcerpt.Of(document, problem.Line, problem.Column, screen.Size().Columns)) writer.WriteLine(line);
         }
 
+        foreach (var warning in answer.Warnings) writer.WriteLine(Printable.Line($"{file}: warning: {warning}"));
         if (answer.Valid) writer.WriteLine(Printable.Line($"{file}: valid: {answer.Name}, tasks {answer.Tasks}, layers {answer.Layers}"));
     }
 }

@@ -72,9 +72,10 @@ internal static class WorkflowFollowing
         foreach (var task in now.Tasks)
         {
             var (state, attempt) = known.TryGetValue(task.Id, out var old) ? (old.State, old.Attempt) : (TaskState.Pending, 0);
-            if ((state, attempt) == (task.State, task.Attempt)) continue;
+            var progress = ProgressText.Of(task);
+            if ((state, attempt) == (task.State, task.Attempt) && (progress.Length == 0 || progress == ProgressText.Of(old))) continue;
             var tried = task.Attempt > 1 ? $", attempt {task.Attempt}" : "";
-            var why = task.Error is { } error ? $": {error.Code}: {error.Message}" : "";
+            var why = task.Error is { } error ? $": {error.Code}: {error.Message}" : progress.Length > 0 ? $": {progress}" : "";
             writer.WriteLine(Printable.Line($"{task.Id}  {StateWord.Of(task.State)}{tried}{why}"));
         }
     }

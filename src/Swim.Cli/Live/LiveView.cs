@@ -6,8 +6,8 @@ namespace Swim.Cli.Live;
 /// <summary>A workflow on a terminal, drawn anew when it changes and ten times a second. May be used from several threads.</summary>
 public sealed class LiveView
 {
-    /// <summary>The time between two frames where nothing changed.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+    /// <summary>The time between two frames where nothing changed, and the longest that a change waits to be drawn.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     // More often than this nobody sees it; a state that comes sooner is drawn with the next one.
     private static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(30);

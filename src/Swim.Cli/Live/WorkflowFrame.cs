@@ -141,7 +141,7 @@ public static class WorkflowFrame
     {
         (TaskState.Failed or TaskState.RetryWait, { } error) => Printable.Line($"{error.Code}: {error.Message}"),
         (TaskState.RetryWait or TaskState.Cancelled or TaskState.Skipped, _) => StateWord.Of(task.State),
-        _ => "",
+        _ => ProgressText.Of(task),
     };
 
     private static StyledLine Bar(Workflow workflow, FrameSetting setting)

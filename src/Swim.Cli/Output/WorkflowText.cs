@@ -79,7 +79,7 @@ public static class WorkflowText
     private static string ErrorOf(V1.Task task) =>
         task.Error is { } error ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax)
         : task.StaleInputs.Count > 0 ? Printable.Line($"used replaced results: {string.Join(", ", task.StaleInputs)}", MessageShownMax)
-        : "";
+        : ProgressText.Of(task);
 
     private static string Time(long startedMs, long finishedMs) =>
         startedMs == 0 || finishedMs == 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, finishedMs - startedMs)} ms");

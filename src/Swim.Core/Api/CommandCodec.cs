@@ -15,12 +15,13 @@ internal static class CommandCodec
         switch (command)
         {
             case SubmitCommand c:
-                Head(ref writer, 1, c.Plan.IsEmpty ? 4 : 5, c.Namespace, c.Id);
+                Head(ref writer, 1, c.Trace.Length > 0 ? 6 : c.Plan.IsEmpty ? 4 : 5, c.Namespace, c.Id);
                 writer.Write(c.Key);
                 writer.Write(c.Definition.Span);
                 writer.Write(c.Input.Span);
                 writer.Write((byte)c.Ack);
-                if (!c.Plan.IsEmpty) writer.Write(c.Plan.Span);
+                if (!c.Plan.IsEmpty || c.Trace.Length > 0) writer.Write(c.Plan.Span);
+                if (c.Trace.Length > 0) writer.Write(c.Trace);
                 break;
             case GetCommand c:
                 Head(ref writer, 2, 3, c.Namespace, c.Id);
@@ -54,6 +55,12 @@ internal static class CommandCodec
                 Head(ref writer, 7, 1, "", SystemCells.Id);
                 writer.Write(c.Level);
                 break;
+            case LogsCommand c:
+                Head(ref writer, 8, 3, c.Namespace, c.Id);
+                writer.Write(c.Task);
+                writer.Write(c.Attempt);
+                writer.Write(c.From);
+                break;
             default:
                 Invariant.Holds(false, "every command has bytes");
                 break;
@@ -70,6 +77,8 @@ internal static class CommandCodec
         {
             (1, 8) => Submit(ref reader, @namespace, id),
             (1, 9) => Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader) },
+            (1, 10) => Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader), Trace = reader.ReadText(SubmitCommand.TraceBytesMax) },
+            (8, 7) => new LogsCommand(@namespace, id, reader.ReadText(), (int)reader.ReadCount(int.MaxValue), reader.ReadCount(long.MaxValue)),
             (7, 5) => new RaiseLevelCommand(Level(ref reader)),
             (2, 7) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadString() ?? "" },
             (3, 4) => new CancelCommand(@namespace, id),

@@ -1,12 +1,13 @@
-using Swim.Core.Planning;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Runs;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api;
 
@@ -49,6 +50,8 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     public void OnCommand(long commandId, Command command)
     {
         if (_relays.Count >= PendingMax) Answer(commandId, Busy);
+        else if (command is LogsCommand && OwnersOf(command) is [] && NeededLevel.WhyNot(state, WorkerTool.Level) is { } old)
+            Answer(commandId, old);
         else if (NeededLevel.Of(command) is var level && level <= state.Level.Value) Begin(commandId, command, null);
         else if (NeededLevel.WhyNot(state, level) is { } refusal) Answer(commandId, refusal);
         else Begin(commandId, new RaiseLevelCommand(level), command);
@@ -151,6 +154,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     private NodeId[] OwnersOf(Command command)
     {
         var owners = state.Placement.ActingOwners(BucketOf(command));
+        if (command is LogsCommand) owners = Array.FindAll(owners, owner => state.Placement.LevelOf(owner) >= WorkerTool.Level);
         return state.StandsStill && Array.IndexOf(owners, state.Self) < 0 ? [.. owners, state.Self] : [.. owners];
     }
 
@@ -191,7 +195,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
 
     private void Serve(Origin origin, Command command)
     {
-        var isRead = command is GetCommand;
+        var isRead = command is GetCommand or LogsCommand;
         // Also by who is not ready: that may be the reason.
         if (command is ExplainCommand explain) Reply(origin, Explainer.Answer(explain));
         else if (readiness is { HasState: true, IsClockOff: true } && !isRead) Reply(origin, ClockMonitor.Refusal);
@@ -212,6 +216,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         {
             case SubmitCommand submit: Submit(origin, submit); break;
             case GetCommand get: Get(origin, get); break;
+            case LogsCommand logs: Reply(origin, Logs(logs)); break;
             case CancelCommand cancel: Cancel(origin, cancel); break;
             case RemoveMemberCommand remove: System.Serve(remove, reply => Reply(origin, reply)); break;
             case RaiseLevelCommand raise: System.Serve(raise, reply => Reply(origin, reply)); break;
@@ -273,6 +278,9 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         waits.Add(new GetWait(origin, state.Now.After(get.Wait), get.Known, get.Task));
         Review(get.Id, waits);
     }
+
+    private Reply Logs(LogsCommand logs) =>
+        Known(logs.Namespace, logs.Id) is { } cells ? LogViews.Of(cells, logs) : Unknown(logs.Namespace, logs.Id);
 
     private void Cancel(Origin origin, CancelCommand cancel)
     {
@@ -374,6 +382,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         GetCommand get => get.Id.Place,
         CancelCommand cancel => cancel.Id.Place,
         ExplainCommand explain => explain.Id.Place,
+        LogsCommand logs => logs.Id.Place,
         _ => 0,
     });
 

@@ -5,6 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -49,7 +50,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         if (current == TaskState.Skipped) return Of(task, current, WaitReason.Ended, $"Skipped: dependency {run.FailedDependency(task)?.Id} did not succeed.");
         if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, $"Ended on {Name(status!.Detail.Executor)}.", status.Timestamp.PhysicalMs);
         if (current == TaskState.Running) return Of(task, current, WaitReason.Running, $"Attempt {status!.Attempt} is running on {Name(status.Detail.Executor)}.", new HlcTimestamp(TokenOf(cells, task, status)).PhysicalMs);
-        if (current == TaskState.Claimed) return Claimed(cells, task, status!);
+        // One that was handed back waits for a slot again.
+        if (current == TaskState.Claimed && planner.Queue.BeforeOf(cells.Id, task.Index) is null) return Claimed(cells, task, status!);
         if (run.Phase >= WorkflowPhase.Cancelling) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > state.Now.WallMs)
@@ -84,10 +86,17 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
             return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(state.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
         if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
             return Of(task, current, WaitReason.Majority, MajorityWords.Of(state, cells, claim), Math.Min(since, claim.SinceUnixMs));
-        if (state.Placement.ExecutorFor(0, task.Tool) == NodeId.None) return Of(task, current, WaitReason.NoMember, NoMember(task), since);
+        if (Missing(task) is { } missing) return Of(task, current, WaitReason.NoMember, missing, since);
         if (planner.Queue.BeforeOf(cells.Id, task.Index) is { } before)
             return Of(task, current, WaitReason.Slot, $"Ready; waits for a free slot on {WhoCanRun(task)}. Tasks of this planner ahead of it: {before}.{Flapping()}", since);
         return Of(task, current, WaitReason.Nothing, "Ready, and its planner knows no reason to wait. Ask again.", since);
+    }
+
+    private string? Missing(TaskDefinition task)
+    {
+        if (!task.Need.IsForWorker) return state.Placement.ExecutorFor(0, task.Tool) == NodeId.None ? NoMember(task) : null;
+        var groups = planner.Credits.Pools.Offers.Directory.GroupsOn(state.Placement.TakesTasks);
+        return PoolWords.Missing(task.Need, groups) is { } missing ? $"Ready, but it cannot start. {missing}" : null;
     }
 
     private static string NoMember(TaskDefinition task) => ToolCatalog.CapabilityFor(task.Tool) is { } capability
@@ -96,6 +105,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
 
     private string WhoCanRun(TaskDefinition task)
     {
+        if (task.Need.IsForWorker) return $"a worker of {task.Tool}";
         var names = state.Placement.Executors.Where(member => state.Placement.MayRun(member, task.Tool)).Select(Name).ToList();
         return names.Count <= NamedMax ? string.Join(" or ", names) : $"any of {names.Count} members";
     }

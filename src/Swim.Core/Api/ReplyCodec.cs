@@ -24,7 +24,7 @@ internal static class ReplyCodec
                 break;
             case Shown r:
                 Head(ref writer, 2, 14);
-                WriteView(ref writer, r.View, withAttempts);
+                WriteView(ref writer, withAttempts ? r.View : WithoutProgress(r.View), withAttempts);
                 break;
             case CancelAccepted r:
                 Head(ref writer, 3, 1);
@@ -67,6 +67,9 @@ internal static class ReplyCodec
                 writer.Write(r.Level);
                 writer.Write((byte)r.Acked);
                 break;
+            case LogsShown r:
+                WriteLogs(ref writer, r);
+                break;
             default:
                 Invariant.Holds(false, "every reply has bytes");
                 break;
@@ -95,11 +98,24 @@ internal static class ReplyCodec
             (4, 3) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader)),
             (7, 7) => new Explained(ReadId(ref reader), (WorkflowState)reader.ReadByte(), new NodeId(reader.ReadUInt64()), new NodeId(reader.ReadUInt64()), ReadExplanations(ref reader), reader.ReadInt32()),
             (6, 6) => new MemberRemoved(new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), reader.ReadBoolean(), (AckLevel)reader.ReadByte(), reader.ReadInt32(), reader.ReadInt32()),
+            (9, 4) => new LogsShown(ReadTask(ref reader), reader.ReadInt32(), reader.ReadList(LogEntry.Read), reader.ReadInt64()),
             (8, 2) => new LevelAccepted(reader.ReadInt32(), (AckLevel)reader.ReadByte()),
             (5, 3) => new Listed(ReadSummaries(ref reader), reader.ReadBoolean(), CommandCodec.Buckets(ref reader)),
             _ => throw new MessagePackSerializationException("This version does not know the reply."),
         };
     }
+
+    private static void WriteLogs(ref MessagePackWriter writer, LogsShown logs)
+    {
+        Head(ref writer, 9, 4);
+        WriteTask(ref writer, logs.Task, withAttempts: true);
+        writer.Write(logs.Attempt);
+        writer.WriteList(logs.Entries, LogEntry.Write);
+        writer.Write(logs.Next);
+    }
+
+    private static WorkflowView WithoutProgress(WorkflowView view) =>
+        view with { Tasks = [.. view.Tasks.Select(static task => task.Progress is null ? task : task with { Progress = null })] };
 
     private static void WriteExplanation(ref MessagePackWriter writer, TaskExplanation task)
     {
@@ -171,12 +187,12 @@ internal static class ReplyCodec
         };
     }
 
-    /// <summary>A task as nodes of every version read it.</summary>
+    /// <summary>A task as its fingerprint has it: without past attempts.</summary>
     public static void WriteTask(ref MessagePackWriter writer, TaskView task) => WriteTask(ref writer, task, withAttempts: false);
 
     private static void WriteTask(ref MessagePackWriter writer, TaskView task, bool withAttempts)
     {
-        writer.WriteArrayHeader(withAttempts ? 16 : 15);
+        writer.WriteArrayHeader(task.Progress is not null ? 17 : withAttempts ? 16 : 15);
         writer.Write(task.Id);
         writer.Write(task.Tool);
         writer.WriteArrayHeader(task.DependsOn.Count);
@@ -196,7 +212,8 @@ internal static class ReplyCodec
         writer.Write(task.Generation);
         writer.WriteArrayHeader(task.StaleInputs.Count);
         foreach (var input in task.StaleInputs) writer.Write(input);
-        if (withAttempts) WriteAttempts(ref writer, task.Attempts);
+        if (withAttempts || task.Progress is not null) WriteAttempts(ref writer, withAttempts ? task.Attempts : []);
+        if (task.Progress is not null) TaskProgress.Write(ref writer, task.Progress);
     }
 
     private static void WriteAttempts(ref MessagePackWriter writer, IReadOnlyList<AttemptView> attempts)
@@ -232,7 +249,7 @@ internal static class ReplyCodec
     private static TaskView ReadTask(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
-        if (fields is not (15 or 16)) throw new MessagePackSerializationException("A task must have 15 or 16 fields.");
+        if (fields is < 15 or > 17) throw new MessagePackSerializationException("A task must have 15 to 17 fields.");
         var id = Text(ref reader);
         var tool = Text(ref reader);
         var dependsOn = Texts(ref reader);
@@ -242,7 +259,8 @@ internal static class ReplyCodec
         {
             Generation = reader.ReadInt32(),
             StaleInputs = Texts(ref reader),
-            Attempts = fields == 16 ? ReadAttempts(ref reader) : [],
+            Attempts = fields > 15 ? ReadAttempts(ref reader) : [],
+            Progress = fields > 16 ? TaskProgress.Read(ref reader) : null,
         };
     }
 

@@ -29,6 +29,15 @@ public enum CellKind : byte
     /// </summary>
     Plan = 0x07,
 
+    /// <summary>Register: the trace that the submitter was in. At most one per workflow.</summary>
+    Trace = 0x08,
+
+    /// <summary>Register: where the next attempt of a task may continue. Subkey (task, generation).</summary>
+    TaskCheckpoint = 0x09,
+
+    /// <summary>Register: a page of an attempt's log. Subkey (task, generation and attempt, place in the ring of pages).</summary>
+    LogPage = 0x0A,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

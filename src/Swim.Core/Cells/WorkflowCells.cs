@@ -145,6 +145,9 @@ public sealed class WorkflowCells
     /// <summary>Bytes of all cells of kind <see cref="CellKind.OutputTail"/>.</summary>
     internal int TailBytes { get; private set; }
 
+    /// <summary>Bytes of all cells of kind <see cref="CellKind.LogPage"/>.</summary>
+    internal int LogBytes { get; private set; }
+
     /// <summary>The attempts of a task that ended without a result within a generation, ascending.</summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
         EndCells(task, generation, 0)
@@ -186,6 +189,7 @@ public sealed class WorkflowCells
     {
         Version = version;
         if (cell.Key.Kind == CellKind.OutputTail) TailBytes += cell.Payload.Length - (Find(cell.Key.Kind, cell.Key.Subkey)?.Payload.Length ?? 0);
+        if (cell.Key.Kind == CellKind.LogPage) LogBytes += cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
         _cells.Put(spot, cell);
         Follower?.OnCell(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _definition = null;

@@ -36,6 +36,12 @@ public sealed record SubmitCommand(
 {
     /// <summary>What the definition was compiled to, in canonical bytes; empty where that is itself. Only above language level 0.</summary>
     public ReadOnlyMemory<byte> Plan { get; init; }
+
+    /// <summary>The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Only above language level 0.</summary>
+    public string Trace { get; init; } = "";
+
+    /// <summary>Bytes of <see cref="Trace"/>.</summary>
+    public const int TraceBytesMax = 1_024;
 }
 
 /// <summary>Show a workflow.</summary>
@@ -167,6 +173,9 @@ public sealed record TaskView(
 {
     /// <summary>How often it was opened again.</summary>
     public int Generation { get; init; }
+
+    /// <summary>How far its running attempt is; null where that has said nothing.</summary>
+    public TaskProgress? Progress { get; init; }
 
     /// <summary>Its attempts that gave no result, the newest first, as many as fit.</summary>
     public IReadOnlyList<AttemptView> Attempts { get; init; } = [];

@@ -1,7 +1,9 @@
 using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Ownership;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Execution;
@@ -10,7 +12,7 @@ namespace Swim.Core.Execution;
 /// The executing side of a node: grants slots as credits, starts what planners dispatch, shows what runs in heartbeats, and keeps
 /// each end until an owner has it on disk. It writes no state; a crash loses only attempts, which planners run again.
 /// </summary>
-public sealed class SchedulerCore(int slots)
+public sealed class SchedulerCore
 {
     /// <summary>Attempts remembered as done, so that a late dispatch of one is not run again.</summary>
     public const int RememberedMax = 4_096;
@@ -21,31 +23,41 @@ public sealed class SchedulerCore(int slots)
     /// <summary>Timers of this kind and above are its own; those below belong to the state core.</summary>
     public const int TimersFrom = 100;
 
+    /// <summary>Due when progress may be told again.</summary>
+    internal const int ProgressTimer = TimersFrom + 2;
+
     private const int TickTimer = TimersFrom;
     private const int LeaseTimer = TimersFrom + 1;
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ResendFirst = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan ResendMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HeartbeatPeriod = WorkerTiming.PingPeriod;
 
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
-    private readonly SortedDictionary<AttemptId, Ended> _ended = [];
-    private readonly HashSet<AttemptId> _done = [];
-    private readonly Queue<AttemptId> _doneOrder = new();
-    private readonly SlotLedger _ledger = new(slots);
+    private readonly EndReports _ended = new();
+    private readonly NoteBook _notes = new();
+    private readonly SlotLedger _ledger;
+    private readonly WorkerTable _workers;
     private readonly LeaseLedger _leases = new();
     private Placement? _placement;
     private long _heartbeatDue;
     private long _leaseTimerTicks = long.MaxValue;
 
-    /// <summary>How many tasks may run at once.</summary>
-    public int Slots => slots;
+    /// <summary>A node that runs so many tasks of the built-in tools at once. Workers bring their own slots.</summary>
+    public SchedulerCore(int slots) => (_ledger, _workers) = (new SlotLedger(slots), new WorkerTable(_ended, _notes));
+
+    /// <summary>How many tasks of the built-in tools may run at once.</summary>
+    public int Slots => _ledger.Slots;
 
     /// <summary>How many run now.</summary>
     public int Running => _running.Count;
 
+    /// <summary>How many attempts the workers of this node have.</summary>
+    public int WorkerAttempts => _workers.Attempts.Count;
+
+    /// <summary>The workers of this node as they are now.</summary>
+    public IReadOnlyList<WorkerGroup> WorkerGroups => _workers.Groups.Describe();
+
     /// <summary>True when nothing runs and an owner has each end on its disk.</summary>
-    public bool IsIdle => _running.Count == 0 && _ended.Count == 0;
+    public bool IsIdle => _running.Count == 0 && WorkerAttempts == 0 && _ended.Count == 0;
 
     /// <summary>Free slots that are granted to planners.</summary>
     public long Granted => _ledger.Outstanding;
@@ -58,6 +70,7 @@ public sealed class SchedulerCore(int slots)
     {
         _placement = placement;
         _ledger.Keep(placement);
+        _workers.OnPlacement(CallOf(now, outbox));
         TellGrants(outbox);
     }
 
@@ -72,26 +85,42 @@ public sealed class SchedulerCore(int slots)
     {
         if (isDraining == IsDraining) return;
         _ledger.Close(isDraining);
+        _workers.IsDraining = isDraining;
         TellGrants(outbox);
     }
 
     /// <summary>A planner said something.</summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
-        if (_placement is null) return;
+        if (_placement is null || (message is CreditDemand demand && demand.ExecutorEpoch != _placement.Epoch)) return;
+        var call = CallOf(now, outbox);
         switch (message)
         {
-            case CreditDemand m when m.ExecutorEpoch == _placement.Epoch:
-                _ledger.OnDemand(from, m);
-                break;
-            case Dispatch m: OnDispatch(now, from, m, outbox); break;
-            case LeaseExtended m: _leases.Extend(now, m); break;
-            case StopAttempt m: OnStop(now, from, m.Attempt, outbox); break;
-            case AttemptEndedAck m: if (_ended.Remove(m.Attempt)) Remember(m.Attempt); break;
+            case CreditDemand { Group: 0 } m: _ledger.OnDemand(from, m); break;
+            case CreditDemand m: _workers.OnDemand(call, from, m); break;
+            case Dispatch m: OnDispatch(call, from, m); break;
+            case LeaseExtended m: _leases.Extend(now, m); _workers.Attempts.OnLeases(call, m); break;
+            case StopAttempt m: OnStop(call, from, m.Attempt); break;
+            case AttemptEndedAck m: _ended.OnAck(m.Attempt); _workers.Attempts.OnStored(call, m.Attempt); break;
+            case AttemptNotesAck m: _notes.OnAck(m); break;
+            case WorkerCatalogAck m: _workers.Catalog.OnAck(from, m); break;
             default: return;
         }
 
         TellGrants(outbox);
+    }
+
+    /// <summary>A worker said something on the connection with that number; a hello has passed <see cref="HelloRules"/>.</summary>
+    public void OnWorker(Now now, long connection, WorkerInput input, Outbox outbox)
+    {
+        if (_placement is not null) _workers.OnInput(CallOf(now, outbox), connection, input);
+        else outbox.Add(new DismissWorker(connection, new Refused(RefusalReason.Unavailable, "NOT_READY", "This node has not joined yet.")));
+    }
+
+    /// <summary>The program of an attempt that <see cref="StartTask"/> began has written to that stream.</summary>
+    public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text, Outbox outbox)
+    {
+        if (_running.ContainsKey(attempt)) _notes.Of(CallOf(now, outbox), attempt).Log(now, stream, text);
     }
 
     /// <summary>An attempt that <see cref="StartTask"/> began has ended.</summary>
@@ -99,10 +128,9 @@ public sealed class SchedulerCore(int slots)
     {
         if (!_running.Remove(attempt, out var planner)) return;
         _leases.Remove(attempt);
-        while (_ended.Count >= UnackedMax) _ended.Remove(_ended.First().Key);
-        var ended = new Ended(outcome, planner);
-        _ended[attempt] = ended;
-        Report(now, attempt, ended, outbox);
+        // What a short program wrote is in its outcome, and is not stored twice.
+        var notes = _notes.Take(attempt) is { WasSent: true } begun ? begun.Rest : null;
+        _ended.Add(CallOf(now, outbox), new AttemptEnded(attempt, outcome) { Notes = notes }, planner);
         TellGrants(outbox);
     }
 
@@ -110,49 +138,55 @@ public sealed class SchedulerCore(int slots)
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
         if (timer.Kind == LeaseTimer) StopExpired(now, outbox);
+        if (timer.Kind == ProgressTimer) _workers.Attempts.Reports.Flush(CallOf(now, outbox));
         if (timer.Kind != TickTimer) return;
         outbox.SetTimer(timer, now.After(TickPeriod));
         if (_placement is null) return;
-        foreach (var (attempt, ended) in _ended)
-        {
-            if (ended.DueTicks <= now.Ticks) Report(now, attempt, ended, outbox);
-        }
-
+        var call = CallOf(now, outbox);
+        _ended.Tend(call);
+        _notes.Tend(call);
+        _workers.Tend(call, TickPeriod, now.Ticks >= _heartbeatDue);
         if (now.Ticks >= _heartbeatDue) Heartbeat(now, outbox);
         _ledger.RecallAgain();
         TellGrants(outbox);
     }
 
-    private void OnDispatch(Now now, NodeId from, Dispatch dispatch, Outbox outbox)
+    private ExecutorCall CallOf(Now now, Outbox outbox) => new(now, _placement!, outbox);
+
+    private void OnDispatch(ExecutorCall call, NodeId from, Dispatch dispatch)
     {
-        _ledger.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
-        // Who sends it again asks what became of it.
-        if (_running.ContainsKey(dispatch.Attempt)) outbox.Add(new SendToPeer(from, new AttemptsRunning(_placement!.Epoch, [dispatch.Attempt])));
-        // Meant for another life, which may have begun it: that this is a new one the members say.
-        if (_running.ContainsKey(dispatch.Attempt) || _done.Contains(dispatch.Attempt) || dispatch.ExecutorEpoch != _placement!.Epoch) return;
-        if (_ended.TryGetValue(dispatch.Attempt, out var ended))
-        {
-            Report(now, dispatch.Attempt, ended, outbox);
-            return;
-        }
+        var attempt = dispatch.Attempt;
+        var isForThisLife = dispatch.ExecutorEpoch == call.Placement.Epoch;
+        var group = isForThisLife && dispatch.ForWorker is { } terms ? _workers.Groups.Find(terms.Group) : null;
+        (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
+        // Who sends it again asks what became of it. Another life may have begun it: that this is a new one the members say.
+        if (_running.ContainsKey(attempt) || _workers.Attempts.Runs(attempt)) call.Send(from, new AttemptsRunning(call.Placement.Epoch, [attempt]));
+        else if (isForThisLife && !_ended.IsDone(attempt) && !_ended.TryRepeat(call, attempt)) BeginOrHandBack(call, from, dispatch);
+        group?.Grant(call);
+    }
 
-        var isExpired = _leases.IsTurnedAway(dispatch.Attempt) || (dispatch.LeaseUntilUnixMs > 0 && now.WallMs >= dispatch.LeaseUntilUnixMs && !InjectedBugs.Is(Mutant.LeaseEndless));
-        if (isExpired || _running.Count >= slots || IsDraining)
-        {
-            // Whoever hears of it lets another begin: a copy of this dispatch must not.
-            _leases.TurnAway(dispatch.Attempt);
-            outbox.Add(new SendToPeer(from, new AttemptHandedBack(dispatch.Attempt)));
-            return;
-        }
+    private void BeginOrHandBack(ExecutorCall call, NodeId from, Dispatch dispatch)
+    {
+        var isExpired = dispatch.LeaseUntilUnixMs > 0 && call.Now.WallMs >= dispatch.LeaseUntilUnixMs && !InjectedBugs.Is(Mutant.LeaseEndless);
+        var mayBegin = !isExpired && !IsDraining && !_leases.IsTurnedAway(dispatch.Attempt);
+        if (mayBegin && (dispatch.ForWorker is null ? TryBegin(call, from, dispatch) : _workers.TryAssign(call, from, dispatch))) return;
+        // Whoever hears of it lets another begin: a copy of this dispatch must not.
+        _leases.TurnAway(dispatch.Attempt);
+        call.Send(from, new AttemptHandedBack(dispatch.Attempt));
+    }
 
+    private bool TryBegin(ExecutorCall call, NodeId from, Dispatch dispatch)
+    {
+        if (_running.Count >= Slots) return false;
         _running[dispatch.Attempt] = from;
         if (dispatch.LeaseUntilUnixMs > 0)
         {
-            _leases.Begin(now, dispatch.Attempt, dispatch.LeaseUntilUnixMs);
-            WatchLeases(outbox);
+            _leases.Begin(call.Now, dispatch.Attempt, dispatch.LeaseUntilUnixMs);
+            WatchLeases(call.Outbox);
         }
 
-        outbox.Add(new StartTask(dispatch.Attempt, dispatch.Tool, dispatch.Arguments, dispatch.Timeout) { TaskName = dispatch.TaskName });
+        call.Outbox.Add(new StartTask(dispatch.Attempt, dispatch.Tool, dispatch.Arguments, dispatch.Timeout) { TaskName = dispatch.TaskName });
+        return true;
     }
 
     private void StopExpired(Now now, Outbox outbox)
@@ -171,35 +205,13 @@ public sealed class SchedulerCore(int slots)
         outbox.SetTimer(new NodeTimer(LeaseTimer, 0, 0), next);
     }
 
-    private void OnStop(Now now, NodeId from, AttemptId attempt, Outbox outbox)
+    private void OnStop(ExecutorCall call, NodeId from, AttemptId attempt)
     {
-        if (_running.ContainsKey(attempt))
-        {
-            outbox.Add(new StopTask(attempt));
-        }
-        else if (_ended.TryGetValue(attempt, out var ended))
-        {
-            Report(now, attempt, ended, outbox);
-        }
-        else
-        {
-            Remember(attempt);
-            var stopped = new AttemptOutcome(AttemptOutcomeKind.Stopped, default, new TaskFailure("CANCELLED", "Stopped before it began.", false), 0, 0);
-            outbox.Add(new SendToPeer(from, new AttemptEnded(attempt, stopped)));
-        }
-    }
-
-    // To whoever dispatched it first, then to each acting owner in turn: any of them may commit it.
-    private void Report(Now now, AttemptId attempt, Ended ended, Outbox outbox)
-    {
-        var owners = _placement!.ActingOwners(Buckets.BucketOf(attempt.Workflow.Place));
-        var to = ended.Tries == 0 && !_placement.IsDown(ended.Planner) || owners.Length == 0
-            ? ended.Planner
-            : owners[Math.Max(0, ended.Tries - 1) % owners.Length];
-        outbox.Add(new SendToPeer(to, new AttemptEnded(attempt, ended.Outcome)));
-        var wait = ResendFirst * Math.Min(1 << Math.Min(ended.Tries, 10), ResendMax / ResendFirst);
-        ended.Tries++;
-        ended.DueTicks = now.After(wait);
+        if (_running.ContainsKey(attempt)) call.Outbox.Add(new StopTask(attempt));
+        if (_running.ContainsKey(attempt) || _workers.Attempts.TryStop(call, attempt) || _ended.TryRepeat(call, attempt)) return;
+        _ended.Remember(attempt);
+        var why = new TaskFailure("CANCELLED", "Stopped before it began.", false);
+        call.Send(from, new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, default, why, 0, 0)));
     }
 
     private void Heartbeat(Now now, Outbox outbox)
@@ -222,20 +234,5 @@ public sealed class SchedulerCore(int slots)
         if (_placement is null) return;
         foreach (var (planner, epoch, granted, recall) in _ledger.Grant(_running.Count))
             outbox.Add(new SendToPeer(planner, new CreditGrant(_placement.Epoch, epoch, granted, recall)));
-    }
-
-    private void Remember(AttemptId attempt)
-    {
-        if (!_done.Add(attempt)) return;
-        _doneOrder.Enqueue(attempt);
-        if (_doneOrder.Count > RememberedMax) _done.Remove(_doneOrder.Dequeue());
-    }
-
-    private sealed class Ended(AttemptOutcome outcome, NodeId planner)
-    {
-        public AttemptOutcome Outcome => outcome;
-        public NodeId Planner => planner;
-        public int Tries { get; set; }
-        public long DueTicks { get; set; }
     }
 }

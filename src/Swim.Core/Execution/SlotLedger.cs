@@ -58,10 +58,13 @@ public sealed class SlotLedger(int slots)
     /// Grants free slots in turn, to those that need one before those that would like one in reserve, and gives the accounts to tell:
     /// planner, its epoch, granted so far, and whether it should give back what it does not need.
     /// </summary>
-    public IEnumerable<(NodeId Planner, ulong Epoch, long Granted, bool Recall)> Grant(int running)
+    public IEnumerable<(NodeId Planner, ulong Epoch, long Granted, bool Recall)> Grant(int running) => GrantOf(slots - running);
+
+    /// <summary>The same where slots come and go: so many are <paramref name="idle"/> now.</summary>
+    public IEnumerable<(NodeId Planner, ulong Epoch, long Granted, bool Recall)> GrantOf(int idle)
     {
         if (IsClosed) return Tell(recall: true);
-        var free = slots - running - (InjectedBugs.Is(Mutant.CreditsTwice) ? 0 : (int)Math.Min(slots, Outstanding));
+        var free = idle - (InjectedBugs.Is(Mutant.CreditsTwice) ? 0 : (int)Math.Min(slots, Outstanding));
         while (free > 0 && (NextInTurn(static account => account.Needs) ?? NextInTurn(static account => account.Wishes)) is { } next)
         {
             next.Account.Granted++;

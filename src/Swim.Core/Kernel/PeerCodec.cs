@@ -6,6 +6,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
@@ -85,13 +86,22 @@ public static class PeerCodec
             case ClockAhead m: Head(ref writer, 37, 1); writer.Write(m.AheadMs); break;
             case Forward m: Head(ref writer, 7, 2); writer.Write(m.Request); CommandCodec.Write(ref writer, m.Command); break;
             case ForwardAnswer m: Head(ref writer, 8, 2); writer.Write(m.Request); ReplyCodec.Write(ref writer, m.Reply, withAttempts: m.Request >= Forward.FirstThatReadsAttempts); break;
+            case WorkerCatalog m: Head(ref writer, 41, 3); WorkerCodec.Write(ref writer, m); break;
+            case WorkerCatalogAck m: Head(ref writer, 42, 3); writer.Write(m.Epoch); writer.Write(m.CatalogEpoch); writer.Write(m.Version); break;
+            case CreditDemand { Group: not 0 } m: WriteOfGroup(ref writer, m.Group, m with { Group = 0 }); break;
+            case CreditGrant { Group: not 0 } m: WriteOfGroup(ref writer, m.Group, m with { Group = 0 }); break;
+            case Dispatch { ForWorker: { } terms } m: Head(ref writer, 44, 14); WorkerCodec.Write(ref writer, m, terms); break;
+            case AttemptsHeld m: Head(ref writer, 45, 2); writer.Write(m.ExecutorEpoch); writer.WriteList(m.Attempts, WorkerCodec.WriteHeld); break;
+            case AttemptNotes m: Head(ref writer, 46, 2); m.Attempt.Write(ref writer); WorkerCodec.Write(ref writer, m); break;
+            case AttemptNotesAck m: Head(ref writer, 47, 5); WorkerCodec.Write(ref writer, m); break;
+            case AttemptEnded { IsPlain: false } m: Head(ref writer, 48, 5); WriteEnd(ref writer, m); WorkerCodec.WriteRest(ref writer, m); break;
             case CreditDemand m: Head(ref writer, 9, 6); writer.Write(m.PlannerEpoch); writer.Write(m.ExecutorEpoch); writer.Write(m.Demand); writer.Write(m.Reserve); writer.Write(m.Used); writer.Write(m.Returned); break;
             case CreditGrant m: Head(ref writer, 10, 4); writer.Write(m.ExecutorEpoch); writer.Write(m.PlannerEpoch); writer.Write(m.Granted); writer.Write(m.Recall); break;
             case Dispatch m: Head(ref writer, 11, m.LeaseUntilUnixMs == 0 ? 8 : 9); m.Attempt.Write(ref writer); writer.Write(m.PlannerEpoch); writer.Write(m.ExecutorEpoch); writer.Write(m.CreditsUsed); writer.Write(m.Tool); writer.Write(m.Arguments.Span); writer.Write(m.Timeout.Ticks); writer.Write(m.TaskName); if (m.LeaseUntilUnixMs != 0) writer.Write(m.LeaseUntilUnixMs); break;
             case StopAttempt m: Head(ref writer, 12, 1); m.Attempt.Write(ref writer); break;
             case AttemptHandedBack m: Head(ref writer, 13, 1); m.Attempt.Write(ref writer); break;
             case AttemptsRunning m: Head(ref writer, 14, 2); writer.Write(m.ExecutorEpoch); WriteAttempts(ref writer, m.Attempts); break;
-            case AttemptEnded m: Head(ref writer, 15, 2); m.Attempt.Write(ref writer); WriteOutcome(ref writer, m.Outcome); break;
+            case AttemptEnded m: Head(ref writer, 15, 2); WriteEnd(ref writer, m); break;
             case AttemptEndedAck m: Head(ref writer, 16, 1); m.Attempt.Write(ref writer); break;
             case MajorityAsk m: Head(ref writer, 28, 2); MajorityCodec.Write(ref writer, m); break;
             case MajorityVotes m: Head(ref writer, 29, 2); MajorityCodec.Write(ref writer, m); break;
@@ -144,8 +154,36 @@ public static class PeerCodec
             (35, 3) => new ClockTell(reader.ReadInt64(), ReadWallMs(ref reader), reader.ReadBoolean()),
             (36, 1) => new ClockOff(ReadWallMs(ref reader)),
             (37, 1) => new ClockAhead(ReadWallMs(ref reader)),
+            (41, 3) => new WorkerCatalog(reader.ReadUInt64(), reader.ReadCount(), reader.ReadList(WorkerGroup.Read)),
+            (42, 3) => new WorkerCatalogAck(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadCount()),
+            (43, 2) when !isPart => ReadOfGroup(reader.ReadCount(), ref reader),
+            (44, 14) => WorkerCodec.ReadDispatch(ref reader),
+            (45, 2) => new AttemptsHeld(reader.ReadUInt64(), reader.ReadList(WorkerCodec.ReadHeld)),
+            (46, 2) => WorkerCodec.ReadNotes(AttemptId.Read(ref reader), ref reader),
+            (47, 5) => WorkerCodec.ReadNotesAck(ref reader),
+            (48, 5) => WorkerCodec.ReadRest(new AttemptEnded(AttemptId.Read(ref reader), ReadOutcome(ref reader)), ref reader),
             _ => throw new MessagePackSerializationException("This version does not know the message."),
         };
+    }
+
+    private static void WriteOfGroup(ref MessagePackWriter writer, long group, PeerMessage credits)
+    {
+        Head(ref writer, 43, 2);
+        writer.Write(group);
+        Write(ref writer, credits);
+    }
+
+    private static PeerMessage ReadOfGroup(long group, ref MessagePackReader reader) => Read(ref reader, isPart: true) switch
+    {
+        CreditDemand demand => demand with { Group = group },
+        CreditGrant grant => grant with { Group = group },
+        _ => throw new MessagePackSerializationException("Only credits belong to a group."),
+    };
+
+    private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end)
+    {
+        end.Attempt.Write(ref writer);
+        WriteOutcome(ref writer, end.Outcome);
     }
 
     private static void WriteBatch(ref MessagePackWriter writer, PeerBatch batch)

@@ -3,6 +3,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Runs;
@@ -41,6 +42,9 @@ public sealed partial class ReplicaCore
 
     /// <summary>How many tasks planned here could run and wait for a slot.</summary>
     public int WaitingCount => _planner.Queue.Count;
+
+    /// <summary>Which workers the members have.</summary>
+    public PoolDirectory Pools => _planner.Credits.Pools.Offers.Directory;
 
     /// <summary>How many frames wait because a stamp is 0.5 s to 10 s ahead of this node's clock.</summary>
     public int HeldFrameCount => _intake.HeldCount;

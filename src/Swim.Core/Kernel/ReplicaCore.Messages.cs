@@ -2,6 +2,7 @@ using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
@@ -54,6 +55,9 @@ public sealed partial class ReplicaCore
             case AttemptHandedBack m: _planner.Claims.OnHandedBack(m.Attempt); _dirty.Add(m.Attempt.Workflow); break;
             case AttemptsRunning m: _planner.Claims.OnRunning(from, m with { Attempts = [.. m.Attempts.Where(attempt => _duties.Commits(attempt.Workflow))] }); break;
             case AttemptEnded m when _duties.Commits(m.Attempt.Workflow) && _planner.Commits.Commit(from, m): _state.Send(from, new AttemptEndedAck(m.Attempt)); break;
+            case AttemptsHeld m: OnHeld(from, m); break;
+            case AttemptNotes m when _duties.Commits(m.Attempt.Workflow): _planner.Notes.OnNotes(from, m); break;
+            case WorkerCatalog m: OnCatalog(from, m); break;
             default: break;
         }
 
@@ -68,6 +72,23 @@ public sealed partial class ReplicaCore
         while (_handoff.TryTakeDropped(out var bucket)) OnDropped(bucket);
         while (_repairer.TryTakeSupplied(out var supplied)) _handoff.OnToldAll(supplied.Peer, supplied.Bucket);
         while (_repairer.TryTakeEnded(out var ended)) OnExchanged(ended);
+    }
+
+    private void OnHeld(NodeId from, AttemptsHeld held)
+    {
+        var progressed = new SortedSet<WorkflowId>();
+        foreach (var one in held.Attempts.Where(one => _duties.Commits(one.Attempt.Workflow)))
+        {
+            if (_planner.Moves.OnHeld(from, held.ExecutorEpoch, one)) progressed.Add(one.Attempt.Workflow);
+        }
+
+        _desk.Review(progressed);
+    }
+
+    private void OnCatalog(NodeId from, WorkerCatalog catalog)
+    {
+        _planner.Credits.Pools.Offers.OnCatalog(from, catalog);
+        _state.Send(from, new WorkerCatalogAck(_state.Placement.Epoch, catalog.Epoch, catalog.Version));
     }
 
     private void OnPush(NodeId from, PushCells push)

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Execution;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
 using Swim.Core.Planning;
@@ -121,12 +122,25 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterScheduler(now);
     }
 
+    /// <summary>The program of an attempt started here has written to that stream.</summary>
+    public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text) => scheduler.OnTaskOutput(now, attempt, stream, text, _outbox);
+
+    /// <summary>A worker said something on the connection with that number. It is answered by <see cref="WorkerOutput"/>s.</summary>
+    public void OnWorker(Now now, long connection, WorkerInput input)
+    {
+        scheduler.OnWorker(Shared(now), connection, input, _outbox);
+        AfterScheduler(now);
+    }
+
+    // How long a lease lasts is said by the others' clocks.
+    private Now Shared(Now now) => now with { WallMs = now.WallMs - replica.ClockOffByMs };
+
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer)
     {
         if (timer.Kind >= SchedulerCore.TimersFrom)
         {
-            scheduler.OnTimer(now, timer, _outbox);
+            scheduler.OnTimer(Shared(now), timer, _outbox);
             AfterScheduler(now);
         }
         else
@@ -179,8 +193,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     {
         if (message.IsForScheduler)
         {
-            // How long a lease lasts is said by the others' clocks.
-            scheduler.OnMessage(now with { WallMs = now.WallMs - replica.ClockOffByMs }, from, message, _outbox);
+            scheduler.OnMessage(Shared(now), from, message, _outbox);
             Collect(held: false);
         }
         else

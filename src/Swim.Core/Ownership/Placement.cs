@@ -157,7 +157,8 @@ public sealed class Placement
     public MemberRecord? Lowest =>
         _members.Members.Values.Where(static member => member.State != MemberState.Left).MinBy(static member => member.Meta.Level);
 
-    private int LevelOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Meta.Level : 0;
+    /// <summary>The language level that the member understands; 0 for a stranger.</summary>
+    public int LevelOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Meta.Level : 0;
 
     /// <summary>The ring's choice of executor for a task of that tool: the first member that can run it and does not flap, else the first that can, else none.</summary>
     public NodeId ExecutorFor(ulong taskHash, string tool) => Map.Next(taskHash, node => MayRun(node, tool));
@@ -182,11 +183,9 @@ public sealed class Placement
     /// <summary>How many tasks the member says to run at once; 0 for a stranger.</summary>
     public int SlotsOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Meta.Slots : 0;
 
-    /// <summary>True when the member is up, not suspected, and takes tasks.</summary>
-    public bool CanRun(NodeId node)
-    {
-        if (!_members.Members.TryGetValue(node, out var member)) return false;
-        var up = member.State == MemberState.Alive || node == Self;
-        return up && member.Meta is { Slots: > 0, IsDraining: false };
-    }
+    /// <summary>True when the member <see cref="TakesTasks"/> and has slots of its own.</summary>
+    public bool CanRun(NodeId node) => TakesTasks(node) && SlotsOf(node) > 0;
+
+    /// <summary>True when the member is up, not suspected, and not draining.</summary>
+    public bool TakesTasks(NodeId node) => Find(node) is { Meta.IsDraining: false } member && (member.State == MemberState.Alive || node == Self);
 }

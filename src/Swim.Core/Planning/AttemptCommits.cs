@@ -11,7 +11,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning;
 
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
-internal sealed class AttemptCommits(ReplicaState state, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
+internal sealed class AttemptCommits(
+    ReplicaState state, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -20,21 +21,29 @@ internal sealed class AttemptCommits(ReplicaState state, ClaimBook claims, Major
         if (state.Store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
         AttemptTails.Keep(state, cells, executor, ended);
+        if (ended.Notes is { } last) notes.Keep(cells, executor, last, isFailure: ended.Outcome.Kind != AttemptOutcomeKind.Succeeded);
         var status = cells.StatusOf(attempt.Task);
         if (status is not null && status.Generation > attempt.Generation) return true;
         if (status is not null && status.Generation < attempt.Generation) status = null;
+        var mayStillRun = definition.Tasks[attempt.Task].Need.IsForWorker && !ended.IsFromWorker;
+        if (mayStillRun && HasMovedOn(executor, attempt, status)) return true;
+        if (ended.IsFromWorker) moves.CopyInputs(cells, attempt, executor);
         switch (ended.Outcome.Kind)
         {
             case AttemptOutcomeKind.Succeeded when definition.Tasks[attempt.Task].StrictFencing && IsFenced(attempt, status): break;
             case AttemptOutcomeKind.Succeeded: CommitSuccess(executor, cells, attempt, ended.Outcome, status); break;
-            case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, definition.Tasks[attempt.Task], attempt, ended.Outcome, status); break;
-            default: CommitStop(executor, cells, attempt, status); break;
+            case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, definition.Tasks[attempt.Task], ended, status); break;
+            default: CommitStop(executor, cells, ended, status); break;
         }
 
-        if (definition.Consistency == WorkflowConsistency.Majority) majority.NoteEnded(attempt);
+        if (definition.Consistency == WorkflowConsistency.Majority && !mayStillRun) majority.NoteEnded(attempt);
         claims.Drop(attempt);
         return true;
     }
+
+    // The node that a worker has left gives its attempts up, while they run on at another.
+    private static bool HasMovedOn(NodeId executor, AttemptId attempt, TaskStatus? status) =>
+        status?.Attempt == attempt.Attempt && status.Detail.Executor != executor && !InjectedBugs.Is(Mutant.FormerNodeBelieved);
 
     // Another claim has taken its place: a higher attempt, or the same one under a later token.
     private static bool IsFenced(AttemptId attempt, TaskStatus? status) => status is not null && !status.State.IsTerminal()
@@ -75,9 +84,9 @@ internal sealed class AttemptCommits(ReplicaState state, ClaimBook claims, Major
     private static bool HasResultOf(WorkflowCells cells, AttemptId attempt, NodeId executor) =>
         cells.ResultsOf(attempt.Task).Select(RunPayloads.Result).Any(result => (result.Generation, result.Attempt, result.Executor) == (attempt.Generation, attempt.Attempt, executor));
 
-    private void CommitFailure(
-        NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptId attempt, AttemptOutcome outcome, TaskStatus? status)
+    private void CommitFailure(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report, TaskStatus? status)
     {
+        var (attempt, outcome) = report;
         if (status is not null && (status.State.IsTerminal() || status.Attempt > attempt.Attempt || cells.HasEnded(task.Index, attempt.Generation, attempt.Attempt))) return;
         var failure = outcome.Failure with { Message = CellPayloads.Clip(outcome.Failure.Message, TaskEnds.ErrorMessageBytesMax), RetryAfter = default };
         var end = new AttemptEndValue(false, failure);
@@ -85,7 +94,8 @@ internal sealed class AttemptCommits(ReplicaState state, ClaimBook claims, Major
         var stamp = state.Clock.Tick(state.Now);
         state.Store.Write(state.Self, stamp, new CellKey(attempt.Workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
         var failures = cells.EndsOf(task.Index, attempt.Generation).Count(static ended => !ended.End.Lost);
-        var again = failure.Retryable && failures < task.Retry.MaxAttempts && cells.Phase == WorkflowPhase.Active;
+        var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
+        var again = failure.Retryable && failures < allowed && cells.Phase == WorkflowPhase.Active;
         var detail = TaskStatusDetail.Empty with
         {
             Executor = executor,
@@ -98,10 +108,16 @@ internal sealed class AttemptCommits(ReplicaState state, ClaimBook claims, Major
         state.WriteStatus(attempt.Workflow, task.Index, stamp, new TaskStatus(attempt.Generation, next, attempt.Attempt, stamp, state.Self, detail));
     }
 
-    private void CommitStop(NodeId executor, WorkflowCells cells, AttemptId attempt, TaskStatus? status)
+    private void CommitStop(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {
+        var attempt = ended.Attempt;
+        // A worker that returns too late is told to stop. Why its attempt had ended stays as it is.
+        if (cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt)) return;
+        var why = ended.Outcome.Failure is { Code: TaskEnds.WorkerLost } lost
+            ? lost with { Message = CellPayloads.Clip(lost.Message, TaskEnds.ErrorMessageBytesMax) }
+            : new TaskFailure("STOPPED", "The executor stopped.", true);
         if (status is null || status.State.IsTerminal() || status.Attempt != attempt.Attempt) return;
         if (cells.Phase >= WorkflowPhase.Cancelling) ends.Cancel(cells, attempt.Task, status);
-        else ends.Lose(attempt.Workflow, attempt.Task, status, executor, new AttemptEndValue(true, new TaskFailure("STOPPED", "The executor stopped.", true)));
+        else ends.Lose(attempt.Workflow, attempt.Task, status, executor, new AttemptEndValue(true, why));
     }
 }

@@ -20,6 +20,9 @@ public sealed record Dispatch(
     /// <summary>Stop it by then, by the receiver's wall clock, unless <see cref="LeaseExtended"/> says otherwise; 0 where it may run as long as it likes.</summary>
     public long LeaseUntilUnixMs { get; init; }
 
+    /// <summary>What a worker needs besides; null for a tool of the node. With it, a timeout of zero is the handler's.</summary>
+    public WorkerTerms? ForWorker { get; init; }
+
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 
@@ -54,6 +57,18 @@ public sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptI
 /// <summary>An attempt ended. Sent again until an owner has committed it.</summary>
 public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : PeerMessage
 {
+    /// <summary>The log and checkpoint that no owner has stored yet; null for none.</summary>
+    public AttemptNotes? Notes { get; init; }
+
+    /// <summary>True where a worker said that it ended. One that its node gave up may still run.</summary>
+    public bool IsFromWorker { get; init; }
+
+    /// <summary>How many attempts the handler allows where the document does not say; 0 where neither does.</summary>
+    public int HandlerAttempts { get; init; }
+
+    /// <summary>True where it says no more than the first release reads.</summary>
+    internal bool IsPlain => Notes is null && !IsFromWorker && HandlerAttempts == 0;
+
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }

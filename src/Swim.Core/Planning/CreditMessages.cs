@@ -11,6 +11,9 @@ namespace Swim.Core.Planning;
 /// <param name="Returned">Granted slots given back unused.</param>
 public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int Demand, int Reserve, long Used, long Returned) : PeerMessage
 {
+    /// <summary>The group of workers whose slots are meant; 0 for those of the executor itself.</summary>
+    public long Group { get; init; }
+
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 
@@ -25,6 +28,9 @@ public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int D
 /// <param name="Recall">True: others wait, give back what is not needed now.</param>
 public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long Granted, bool Recall) : PeerMessage
 {
+    /// <summary>The group of workers whose slots are meant; 0 for those of the executor itself.</summary>
+    public long Group { get; init; }
+
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 }

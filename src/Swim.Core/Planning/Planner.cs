@@ -43,13 +43,15 @@ internal sealed class Planner
     {
         _state = state;
         _ends = new TaskEnds(state);
-        Claims = new ClaimBook(state);
+        Claims = new ClaimBook(state, Credits.Pools.Offers);
+        Moves = new ClaimMoves(state, Claims);
+        Notes = new NoteCommits(state);
         Majority = new MajorityClaims(state, acks, Credits, Claims);
         Voter = new MajorityVoter(state);
         Renewals = new MajorityRenewals(state, Claims, Majority.IsUndurable);
         _grants = new ClaimGrants(state, Queue, Credits, Claims, Majority, _ends);
         _flips = new ReplacedResults(state, Claims, Majority);
-        Commits = new AttemptCommits(state, Claims, Majority, _ends);
+        Commits = new AttemptCommits(state, Claims, Majority, _ends, Moves, Notes);
     }
 
     /// <summary>Ready tasks that wait for a slot.</summary>
@@ -60,6 +62,12 @@ internal sealed class Planner
 
     /// <summary>The claims it looks after.</summary>
     public ClaimBook Claims { get; }
+
+    /// <summary>Moves claims with their workers.</summary>
+    public ClaimMoves Moves { get; }
+
+    /// <summary>Stores logs and checkpoints.</summary>
+    public NoteCommits Notes { get; }
 
     /// <summary>The claims that most home owners are asked for.</summary>
     public MajorityClaims Majority { get; }
@@ -214,7 +222,8 @@ internal sealed class Planner
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         var isUndispatched = Majority.IsUndurable(attempt);
         // A new life of the executor is the end of all that its last one ran; that it seems dead is not.
-        if (claim.Ballot is not null && (isUndispatched || _state.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch)) Majority.NoteEnded(attempt);
+        var hasEnded = !task.Need.IsForWorker && _state.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
+        if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.NoteEnded(attempt);
         var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _state.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
         var (code, message) = _state.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Stopped, "The executor was stopped.")
             : isUnbegun ? (Unbegun, "The executor was taken for lost before it can have begun.")
@@ -227,16 +236,22 @@ internal sealed class Planner
     private void AfterEnd(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         Claims.Forget(cells.Id, task.Index);
-        var lostOn = cells.EndsOf(task.Index, status.Generation).Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun) }).Select(static end => end.Executor).Distinct().Count();
+        var lostOn = cells.EndsOf(task.Index, status.Generation)
+            .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun) })
+            // The message names the worker.
+            .DistinctBy(static end => end.End.Failure is { Code: TaskEnds.WorkerLost } lost ? lost.Message : end.Executor.ToString())
+            .Count();
+        var where = task.Need.IsForWorker ? "workers" : "nodes";
         if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
-        else if (lostOn >= LossesMax) _ends.Fail(cells.Id, task.Index, status, "POISONED", $"The task lost its executor on {lostOn} different nodes.");
+        else if (lostOn >= LossesMax) _ends.Fail(cells.Id, task.Index, status, "POISONED", $"The task lost its executor on {lostOn} different {where}.");
         else ClaimNext(cells, task, status);
     }
 
     private void ClaimNext(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        // Votes may be long in coming: meanwhile it is not shown as running.
-        if (cells.Definition!.Consistency == WorkflowConsistency.Majority && status.State is TaskState.Claimed or TaskState.Running)
+        // Votes and workers may be long in coming: meanwhile it is not shown as running.
+        var mayWait = task.Need.IsForWorker || cells.Definition!.Consistency == WorkflowConsistency.Majority;
+        if (mayWait && status.State is TaskState.Claimed or TaskState.Running)
         {
             var stamp = _state.Clock.Tick(_state.Now);
             var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _state.Self, Detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = _state.Now.WallMs } };

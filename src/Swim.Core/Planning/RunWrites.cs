@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -30,6 +31,7 @@ internal static class RunWrites
     {
         var (definition, input) = (WriteParts(state, submit.Id, submit.Definition), WriteParts(state, submit.Id, submit.Input));
         if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0) WritePlan(state, submit);
+        if (submit.Trace.Length > 0) state.Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));
         var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input) { Voters = VotersOf(state, submit) };
         state.Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
     }

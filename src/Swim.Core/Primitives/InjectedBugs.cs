@@ -183,6 +183,27 @@ internal enum Mutant : byte
     /// <summary>A task goes to any member, also where its tool is of a language level that this one does not understand.</summary>
     ExecutorLevelIgnored,
 
+    /// <summary>A worker's attempts are lost with its node, before their lease has ended.</summary>
+    WorkerLostWithNode,
+
+    /// <summary>A claim does not follow its worker to another node.</summary>
+    ClaimStaysBehind,
+
+    /// <summary>The node that a worker has left ends attempts that run on at another.</summary>
+    FormerNodeBelieved,
+
+    /// <summary>A node waits for ever for a worker that is gone.</summary>
+    WorkerLeaseEndless,
+
+    /// <summary>A worker is told to forget a result before an owner has it.</summary>
+    ResultReleasedEarly,
+
+    /// <summary>An attempt does not get the checkpoint of the one before.</summary>
+    CheckpointNotPassedOn,
+
+    /// <summary>Log entries that are sent again are stored again.</summary>
+    LogStoredAgain,
+
     /// <summary>A mistake about a member lengthens no timeout.</summary>
     PenaltyForgotten,
 

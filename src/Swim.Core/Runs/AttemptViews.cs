@@ -28,6 +28,14 @@ internal static class AttemptViews
         return views;
     }
 
+    /// <summary>That attempt, where it is known to have given no result.</summary>
+    public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, AttemptId attempt)
+    {
+        if (cells.StatusOf(attempt.Task) is not { } status) return [];
+        var wanted = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, NodeId.None);
+        return [.. Keys(cells, attempt.Task).Where(key => key.B == wanted.B).Take(1).Select(key => Of(cells, key, status))];
+    }
+
     private static IEnumerable<Subkey> Keys(WorkflowCells cells, int task) => cells.OfTask(CellKind.AttemptEnd, task)
         .Concat(cells.OfTask(CellKind.OutputTail, task))
         .Select(static cell => cell.Key.Subkey)

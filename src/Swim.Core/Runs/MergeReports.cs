@@ -72,7 +72,9 @@ internal static class MergeReports
             if (entry is not { } found || cell.Key.Subkey.A >= (ulong)definition.Tasks.Count) return;
             var place = ((int)cell.Key.Subkey.A, found.Generation);
             if (!runs.TryGetValue(place, out var of)) runs[place] = of = [];
-            of.Add(found.Run);
+            // So is one whose worker reported it through two nodes.
+            var mayRepeat = definition.Tasks[place.Item1].Need.IsForWorker && found.Run.Told.IsSuccess;
+            if (!mayRepeat || !of.Exists(run => run.Token == found.Run.Token && run.Told.ResultHash == found.Run.Told.ResultHash)) of.Add(found.Run);
         }
     }
 

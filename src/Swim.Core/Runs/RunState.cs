@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -50,6 +51,9 @@ public sealed class RunState
 
     /// <summary>What those who follow it were shown; null while nobody does.</summary>
     internal ShownTasks? Shown { get; set; }
+
+    /// <summary>How far attempts are, by task, each with its token. Null until one has said so.</summary>
+    internal Dictionary<int, (ulong Token, TaskProgress Progress)>? Progress { get; set; }
 
     /// <summary>Derives the states; the definition must have arrived. The planner has seen none of them.</summary>
     public static RunState Of(WorkflowCells cells, WorkflowDefinition definition)

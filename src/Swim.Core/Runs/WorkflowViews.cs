@@ -72,7 +72,8 @@ internal static class WorkflowViews
         return view with { Tasks = run.Definition.Find(taskId) is { } task ? [TaskOf(cells, run, task, ref left)] : [], Output = default };
     }
 
-    private static TaskView TaskOf(WorkflowCells cells, RunState run, TaskDefinition task, ref ViewRoom left)
+    /// <summary>One task, as far as there is room <paramref name="left"/>.</summary>
+    public static TaskView TaskOf(WorkflowCells cells, RunState run, TaskDefinition task, ref ViewRoom left)
     {
         var length = cells.ResultLengthOf(task.Index) ?? 0;
         var isShown = length <= left.Outputs;
@@ -93,9 +94,13 @@ internal static class WorkflowViews
         {
             Generation = cells.StatusOf(task.Index)?.Generation ?? 0,
             Attempts = attempts,
+            Progress = state == TaskState.Running ? ProgressOf(run, task.Index, detail.Token) : null,
             StaleInputs = [.. StaleInputs.OfTask(cells, run, task).Take(MergeReport.NamedMax).Select(input => run.Definition.Tasks[input.Task].Id)],
         };
     }
+
+    private static TaskProgress? ProgressOf(RunState run, int task, ulong token) =>
+        run.Progress?.GetValueOrDefault(task) is { } said && said.Token == token ? said.Progress : null;
 
     // The executor's own time comes with the end; until then the token, which is the claim's stamp, tells when the attempt was given out.
     private static long StartedOf(TaskStatus? status, TaskStatusDetail detail) =>

@@ -107,16 +107,17 @@ public static class CanonicalWorkflow
             buffer.Name("at_most_once");
             buffer.Raw("true");
         }
+        WriteList(buffer, "capabilities", task.Need.CapabilityList());
         WriteDependsOn(buffer, definition, task);
         buffer.Name("id");
         buffer.Text(task.Id);
-        WriteRetry(buffer, task.Retry);
+        if (!IsDefault(task.Retry, task.Need)) WriteRetry(buffer, task.Retry);
         if (task.StrictFencing)
         {
             buffer.Name("strict_fencing");
             buffer.Raw("true");
         }
-        if (task.Timeout != WorkflowDefaults.Timeout) WriteMilliseconds(buffer, "timeout_ms", task.Timeout);
+        if (task.Timeout != WorkflowDefaults.TimeoutOf(task.Need)) WriteMilliseconds(buffer, "timeout_ms", task.Timeout);
         buffer.Name("tool");
         buffer.Text(task.Tool);
         buffer.Close('}');
@@ -126,25 +127,37 @@ public static class CanonicalWorkflow
     {
         var implied = ValueTemplate.ReferencesIn(task.Arguments).Where(static reference => !reference.IsInput).Select(reference => reference.Task).ToHashSet(StringComparer.Ordinal);
         var named = task.DependsOn.Select(index => definition.Tasks[index].Id).Where(id => !implied.Contains(id)).ToList();
-        if (named.Count == 0) return;
-        buffer.Name("depends_on");
+        WriteList(buffer, "depends_on", named);
+    }
+
+    private static void WriteList(CanonicalBuffer buffer, string name, IReadOnlyList<string> texts)
+    {
+        if (texts.Count == 0) return;
+        buffer.Name(name);
         buffer.Open('[');
-        foreach (var id in named)
+        foreach (var text in texts)
         {
             buffer.Item();
-            buffer.Text(id);
+            buffer.Text(text);
         }
         buffer.Close(']');
     }
 
+    // For a handler, one attempt is not the same as saying nothing.
+    private static bool IsDefault(RetryPolicy retry, TaskNeed need) =>
+        need.IsForWorker ? retry == WorkflowDefaults.NoRetry with { MaxAttempts = 0 } : retry.MaxAttempts == 1;
+
     private static void WriteRetry(CanonicalBuffer buffer, RetryPolicy retry)
     {
-        if (retry.MaxAttempts == 1) return;
         buffer.Name("retry");
         buffer.Open('{');
         if (retry.Backoff != WorkflowDefaults.Backoff) WriteMilliseconds(buffer, "backoff_ms", retry.Backoff);
-        buffer.Name("max_attempts");
-        buffer.Integer(retry.MaxAttempts);
+        if (retry.MaxAttempts > 0)
+        {
+            buffer.Name("max_attempts");
+            buffer.Integer(retry.MaxAttempts);
+        }
+
         var longest = retry.Backoff > WorkflowDefaults.MaxBackoff ? retry.Backoff : WorkflowDefaults.MaxBackoff;
         if (retry.MaxBackoff != longest) WriteMilliseconds(buffer, "max_backoff_ms", retry.MaxBackoff);
         buffer.Close('}');

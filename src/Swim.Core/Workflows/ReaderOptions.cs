@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Replication;
 
@@ -11,6 +12,12 @@ public sealed record ReaderOptions
 
     /// <summary>Whether <c>shell:exec</c> may stand in a document: some node runs it. Default false.</summary>
     public bool AllowShell { get; init; }
+
+    /// <summary>Whether a worker serves a tool. Asked only where it looks like a misspelt built-in one. Default none.</summary>
+    public Func<string, bool> IsServed { get; init; } = static _ => false;
+
+    /// <summary>Tools that no worker of their pool has, each with the message that refuses it. Default none.</summary>
+    public IReadOnlyDictionary<string, string> UnknownTools { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>
     /// True for the form that is stored: references in it are as every version reads them, and whatever else looks like one is text. Fields

@@ -17,4 +17,7 @@ public static class WorkflowDefaults
 
     /// <summary>One attempt; its waits are never used.</summary>
     public static readonly RetryPolicy NoRetry = new(1, Backoff, MaxBackoff);
+
+    /// <summary>The timeout of a task whose document gives none. That of a handler is no part of a definition.</summary>
+    internal static TimeSpan TimeoutOf(TaskNeed need) => need.IsForWorker ? TimeSpan.Zero : Timeout;
 }

@@ -65,16 +65,16 @@ public enum WorkflowConsistency : byte
 /// <summary>One task of a workflow.</summary>
 /// <param name="Index">Its place in <see cref="WorkflowDefinition.Tasks"/>.</param>
 /// <param name="Id">Its name within the workflow.</param>
-/// <param name="Tool">What runs: <c>server:name</c>.</param>
+/// <param name="Need">What runs, and what it takes.</param>
 /// <param name="Arguments">A JSON object that may hold <c>$OUTPUT[...]</c> references.</param>
 /// <param name="DependsOn">Indexes of the tasks it waits for: the named ones and those its arguments refer to; ascending.</param>
 /// <param name="Retry">What happens after a reported failure.</param>
-/// <param name="Timeout">How long one attempt may run on its executor; default 30 s.</param>
+/// <param name="Timeout">How long one attempt may run on its executor; default 30 s. Zero leaves it to the handler.</param>
 /// <param name="AtMostOnce">True: an attempt lost with its executor makes the task FAILED instead of running again.</param>
 public sealed record TaskDefinition(
     int Index,
     string Id,
-    string Tool,
+    TaskNeed Need,
     JsonObject Arguments,
     IReadOnlyList<int> DependsOn,
     RetryPolicy Retry,
@@ -86,10 +86,13 @@ public sealed record TaskDefinition(
 
     /// <summary>True: a success of an attempt that another has taken the place of is refused by whoever knows of that other.</summary>
     public bool StrictFencing { get; init; }
+
+    /// <summary>What runs: <c>pool:name</c>.</summary>
+    public string Tool => Need.Tool;
 }
 
 /// <summary>Retries of a task after a failure its tool reported, or a timeout. Lost attempts do not count.</summary>
-/// <param name="MaxAttempts">Failures after which the task is FAILED; 1 (the default) means no retry.</param>
+/// <param name="MaxAttempts">Failures after which the task is FAILED; 1 (the default) means no retry, 0 leaves it to the handler.</param>
 /// <param name="Backoff">Wait before the first retry; doubles for each further one.</param>
 /// <param name="MaxBackoff">The wait never exceeds this.</param>
 public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan MaxBackoff)

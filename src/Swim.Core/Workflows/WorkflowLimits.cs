@@ -21,6 +21,9 @@ public static class WorkflowLimits
     /// <summary>Other tasks whose outputs the arguments of one task may refer to: what an attempt was given is kept in one cell.</summary>
     public const int InputsMax = 2_000;
 
+    /// <summary>Different pairs of tool and capabilities in a definition: a planner keeps a line of waiting tasks for each.</summary>
+    public const int NeedsMax = 1_000;
+
     /// <summary>Characters of a task id.</summary>
     public const int TaskIdLengthMax = 128;
 

@@ -55,6 +55,7 @@ public static class WorkflowReader
         var links = linker.Link();
         linker.Check(outputWaits);
         CheckInputs(context, drafts);
+        CheckNeeds(context, drafts);
         return Order(context, drafts, links) is { } order
             ? new WorkflowDefinition(name, Build(drafts, links), order.Order, order.Layers, written)
             {
@@ -135,6 +136,13 @@ public static class WorkflowReader
         }
     }
 
+    private static void CheckNeeds(ReadingContext context, List<TaskDraft> drafts)
+    {
+        if (context.Level == 0 || drafts.DistinctBy(static draft => draft.Need).ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
+        context.Report(DocumentErrorCode.ResourceExhausted, over.Place,
+            $"A workflow can use {WorkflowLimits.NeedsMax} different tools and sets of capabilities. Put what differs into arguments.");
+    }
+
     private static HashSet<string> InputsOf(TaskDraft draft) =>
         draft.Waits.Where(static wait => wait.IsReference).Select(static wait => wait.Id).ToHashSet(StringComparer.Ordinal);
 
@@ -183,7 +191,7 @@ public static class WorkflowReader
     private static List<TaskDefinition> Build(List<TaskDraft> drafts, IReadOnlyList<IReadOnlyList<int>> links) =>
     [
         .. drafts.Select((draft, index) => new TaskDefinition(
-            index, draft.Id!, draft.Tool, draft.Arguments, links[index], draft.Retry, draft.Timeout, draft.AtMostOnce)
+            index, draft.Id!, draft.Need, draft.Arguments, links[index], draft.Retry, draft.Timeout, draft.AtMostOnce)
         {
             StrictFencing = draft.StrictFencing,
             Inputs = InputsOf(draft) is { Count: > 0 } inputs ? [.. links[index].Where(task => inputs.Contains(drafts[task].Id!))] : [],

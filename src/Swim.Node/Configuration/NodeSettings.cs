@@ -63,7 +63,7 @@ public static class NodeSettings
     }
 
     // Kubernetes sets SWIM_GRPC_PORT=tcp://10.96.0.7:7400 in every container where a service is called swim-grpc.
-    private static string? VariableOf(NodeSetting setting, Func<string, string?> environment) =>
+    internal static string? VariableOf(NodeSetting setting, Func<string, string?> environment) =>
         SettingText.Variable(environment, setting.Variable) is { } text && !(setting.Name.EndsWith("-port", StringComparison.Ordinal) && text.Contains("://", StringComparison.Ordinal)) ? text : null;
 
     private static NodeSetting Text(string name, string value, string help, Func<NodeOptions, string, NodeOptions> set) =>

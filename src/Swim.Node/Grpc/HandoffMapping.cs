@@ -11,7 +11,7 @@ internal static class HandoffMapping
     {
         var look = await parts.State.LookAsync().WaitAsync(cancel).ConfigureAwait(false);
         var missing = await parts.State.LookAtHandoffAsync().WaitAsync(cancel).ConfigureAwait(false);
-        var response = new LeaveResponse { Leaving = isLeaving, TasksRunning = look.SlotsBusy, Buckets = look.HandoffBuckets };
+        var response = new LeaveResponse { Leaving = isLeaving, TasksRunning = look.TasksRunning, Buckets = look.HandoffBuckets };
         var members = parts.Membership.Members.Members;
         foreach (var (node, buckets) in missing)
         {

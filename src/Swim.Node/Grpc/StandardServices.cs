@@ -12,12 +12,12 @@ namespace Swim.Node.Grpc;
 internal static class StandardServices
 {
     // Those of the API share one status, since none of them works without the others.
-    private static readonly string[] Named = ["swim.v1.Workflows", "swim.v1.Cluster"];
+    private static readonly string[] Named = ["swim.v1.Workflows", "swim.v1.Cluster", "swim.v1.Workers"];
 
     // Not the service between nodes.
     private static readonly FileDescriptor[] Shown =
     [
-        WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, HealthReflection.Descriptor,
+        WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor, HealthReflection.Descriptor,
         global::Grpc.Reflection.V1.ReflectionReflection.Descriptor, global::Grpc.Reflection.V1Alpha.ReflectionReflection.Descriptor,
     ];
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using Grpc.Core;
@@ -22,6 +23,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
     private static readonly TimeSpan BehindPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    private readonly PoolCheck _pools = new(parts);
+
     public override async Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var @namespace = NamespaceOf(request.Namespace);
@@ -29,15 +32,25 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var consistency = ReadConsistency(request.Consistency);
         var input = ReadInput(request.InputJson);
         var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
-        var read = Read(request, input);
+        var reading = await ReadAsync(request.Document, request.Format, new ReaderOptions { Input = input }, context).ConfigureAwait(false);
+        if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
         var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
         if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
             : WorkflowId.FromRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), definition, inputBytes);
-        var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack));
+        var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
+        {
+            Trace = read.Level > 0 ? TraceOf(context.RequestHeaders) : "",
+        };
         var reply = await AskAsync<Submitted>(command, Patience, context).ConfigureAwait(false);
-        return new SubmitWorkflowResponse { WorkflowId = reply.Id.ToString(), Acked = ProtoMapping.ToProto(reply.Acked), Existing = reply.Existing };
+        return new SubmitWorkflowResponse
+        {
+            WorkflowId = reply.Id.ToString(),
+            Acked = ProtoMapping.ToProto(reply.Acked),
+            Existing = reply.Existing,
+            Warnings = { reply.Existing ? [] : _pools.Warnings(read) },
+        };
     }
 
     public override async Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context)
@@ -68,18 +81,28 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         return ExplainMapping.ToProto(await AskAsync<Explained>(command, Patience, context).ConfigureAwait(false));
     }
 
-    public override Task<ValidateWorkflowResponse> ValidateWorkflow(ValidateWorkflowRequest request, ServerCallContext context)
+    public override async Task<GetLogsResponse> GetLogs(GetLogsRequest request, ServerCallContext context)
+    {
+        Check("task_id", request.TaskId);
+        if (request.TaskId.Length == 0) throw ApiErrors.Invalid("task_id is missing: name the task whose log you want.");
+        if (request.Attempt < 0 || request.From < 0) throw ApiErrors.Invalid("attempt and from must not be negative.");
+        var command = new LogsCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId), request.TaskId, request.Attempt, request.From);
+        return LogMapping.ToProto(await AskAsync<LogsShown>(command, Patience, context).ConfigureAwait(false), request.From);
+    }
+
+    public override async Task<ValidateWorkflowResponse> ValidateWorkflow(ValidateWorkflowRequest request, ServerCallContext context)
     {
         // What the input will be is not known yet: paths into it are not looked at.
-        var options = new ReaderOptions { RetentionAbove = 2 * parts.Options.Forgetting.Grace, AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell), ErrorsMax = ProblemsMax };
-        var reading = WorkflowDocument.Read(request.Document, request.Format, options);
+        var options = new ReaderOptions { ErrorsMax = ProblemsMax };
+        var reading = await ReadAsync(request.Document, request.Format, options, context).ConfigureAwait(false);
         var problems = reading.TryGet(out var definition)
             ? CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(definition), []) is { } tooLarge ? [tooLarge] : []
             : reading.Errors;
         var response = new ValidateWorkflowResponse { Valid = problems.Count == 0 };
         response.Problems.AddRange(problems.Select(ProtoMapping.ToProto));
         if (response.Valid) (response.Name, response.Tasks, response.Layers) = (definition!.Name, definition.Tasks.Count, definition.Layers);
-        return System.Threading.Tasks.Task.FromResult(response);
+        if (response.Valid) response.Warnings.AddRange(_pools.Warnings(definition!));
+        return response;
     }
 
     public override async System.Threading.Tasks.Task WatchWorkflow(WatchWorkflowRequest request, IServerStreamWriter<WatchWorkflowResponse> responseStream, ServerCallContext context)
@@ -122,11 +145,27 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
             : throw Refuse([error with { Message = "input_json: " + error.Message }]);
     }
 
-    private WorkflowDefinition Read(SubmitWorkflowRequest request, RunInput input)
+    // By the rules of this cluster. A document with unknown tasks is read again, for their places.
+    private async Task<WorkflowReading> ReadAsync(string document, string format, ReaderOptions options, ServerCallContext context)
     {
-        var options = new ReaderOptions { RetentionAbove = 2 * parts.Options.Forgetting.Grace, AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell), Input = input };
-        var reading = WorkflowDocument.Read(request.Document, request.Format, options);
-        return reading.TryGet(out var definition) ? definition : throw Refuse(reading.Errors);
+        options = options with
+        {
+            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
+            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
+            IsServed = _pools.IsServed,
+        };
+        var reading = WorkflowDocument.Read(document, format, options);
+        if (!reading.TryGet(out var definition)) return reading;
+        var unknown = await _pools.UnknownAsync(definition, context.CancellationToken).ConfigureAwait(false);
+        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown });
+    }
+
+    // As W3C Trace Context says: a parent that is malformed is none, and a state that is too long is dropped.
+    private static string TraceOf(Metadata headers)
+    {
+        if (headers.GetValue("traceparent") is not { } parent || !ActivityContext.TryParse(parent, null, out _)) return "";
+        var whole = $"{parent} {headers.GetValue("tracestate")}";
+        return Encoding.UTF8.GetByteCount(whole) <= SubmitCommand.TraceBytesMax ? whole : parent;
     }
 
     private static RpcException Refuse(IReadOnlyList<DocumentError> errors)

@@ -3,9 +3,11 @@ using System.Globalization;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Storage;
@@ -38,6 +40,7 @@ internal sealed class StateLoop : IDisposable
     private ulong _ring;
     private volatile int _plansAmong;
     private volatile IReadOnlySet<NodeId> _flapping = new SortedSet<NodeId>();
+    private volatile PoolDirectory _pools = PoolDirectory.Empty;
     private volatile bool _isClockOff;
     private volatile bool _isDiskFull;
     private bool _standsStill;
@@ -47,11 +50,28 @@ internal sealed class StateLoop : IDisposable
         (_kernel, _counters, _metrics, _log) = (new StateKernel(self, replica, scheduler), counters, metrics, log);
         (_replica, _scheduler) = (replica, scheduler);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
-        _workers = new WorkerPool(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks);
+        _workers = new WorkerPool(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
+        {
+            OnOutput = (attempt, stream, text) => _loop.TryPost(now => _kernel.OnTaskOutput(now, attempt, stream, text)),
+        };
+        Connections = new WorkerConnections((connection, input, done) => Post(now =>
+        {
+            _kernel.OnWorker(now, connection, input);
+            done();
+        }));
     }
 
     /// <summary>Among how many live members this node plans; 0 while it waits for an exchange of state.</summary>
     public int PlansAmong => _plansAmong;
+
+    /// <summary>The workers that are connected here.</summary>
+    public WorkerConnections Connections { get; }
+
+    /// <summary>Which workers the members said that they have.</summary>
+    public PoolDirectory Pools => _pools;
+
+    /// <summary>Which workers this node has right now; null before it takes part.</summary>
+    public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => LookAtRingAsync((_, _) => _scheduler.WorkerGroups);
 
     /// <summary>True while the disk has no room for what this node would write.</summary>
     public bool IsDiskFull => _isDiskFull;
@@ -247,6 +267,7 @@ internal sealed class StateLoop : IDisposable
         _replica.WorkflowCount, _replica.RunningCount, _replica.CellCount, _kernel.Durable, _disk!.LogBytes, _replica.RingFingerprint, _scheduler.Running, _scheduler.IsDraining)
     {
         TasksWaiting = _replica.WaitingCount,
+        WorkerAttempts = _scheduler.WorkerAttempts,
         OnOtherRings = _replica.OnOtherRings.Count,
         RingsAlone = _replica.Keeper.RoundsAlone,
         Flapping = _flapping.Count,
@@ -283,6 +304,7 @@ internal sealed class StateLoop : IDisposable
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         while (_kernel.TryTake(out var output)) Carry(output!);
         _isClockOff = _replica.ClockOffByMs != 0;
+        _pools = _replica.Pools;
         // Whatever input it was that changed it: the window ends with a timer.
         if (_replica.RingFingerprint != _ring) _metrics.Membership.RingChanged();
         _ring = _replica.RingFingerprint;
@@ -297,6 +319,7 @@ internal sealed class StateLoop : IDisposable
             case SendToPeer send: _peers!.Send(send.To, send.Message); break;
             case SetTimer timer: _loop.SetTimer(timer.Timer, timer.DueTicks); break;
             case StartTask task: _workers.Start(task); break;
+            case WorkerOutput said: Connections.Send(said); break;
             case FollowClockStep: HostClock.FollowStep(); break;
             case StopTask task: _workers.Stop(task.Attempt); break;
             case RemovalsChanged changed: Removed?.Invoke(changed.Removals); break;
@@ -311,89 +334,4 @@ internal sealed class StateLoop : IDisposable
             default: break;
         }
     }
-}
-
-/// <summary>What a state loop holds and does at one moment.</summary>
-internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long Cells, long LogPosition, long LogBytes, ulong RingFingerprint, int SlotsBusy, bool IsDraining)
-{
-    /// <summary>Bytes of the newest checkpoint.</summary>
-    public long CheckpointBytes { get; init; }
-
-    /// <summary>How far this node's clock is ahead of the others', behind where negative, while it is off by so much that it originates nothing.</summary>
-    public long ClockOffMs { get; init; }
-
-    /// <summary>Members that refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
-    public int ClockRefusedBy { get; init; }
-
-    /// <summary>Tasks planned here that wait for a slot.</summary>
-    public int TasksWaiting { get; init; }
-
-    /// <summary>Members that are up and said last that they have another ring.</summary>
-    public int OnOtherRings { get; init; }
-
-    /// <summary>How often this node followed its members although others did not make the same ring.</summary>
-    public int RingsAlone { get; init; }
-
-    /// <summary>Members that die and come back again and again.</summary>
-    public int Flapping { get; init; }
-
-    /// <summary>Frames that wait until their stamps are due.</summary>
-    public int FramesHeld { get; init; }
-
-    /// <summary>Cells refused so far as malformed.</summary>
-    public long CellsMalformed { get; init; }
-
-    /// <summary>Frames refused so far because a stamp was too far ahead.</summary>
-    public long FramesTooFarAhead { get; init; }
-
-    /// <summary>Buckets found so far to differ where both nodes had seen the same writes.</summary>
-    public long RepairsUnexplained { get; init; }
-
-    /// <summary>True while this node leaves.</summary>
-    public bool IsLeaving { get; init; }
-
-    /// <summary>True when it leaves, and others have all that it held.</summary>
-    public bool HasLeftNothing { get; init; }
-
-    /// <summary>Buckets held here that others own.</summary>
-    public int HandoffBuckets { get; init; }
-
-    /// <summary>How often one of those waits for an owner that is down.</summary>
-    public int HandoffWaiting { get; init; }
-
-    /// <summary>Buckets handed over and dropped so far.</summary>
-    public long BucketsHandedOver { get; init; }
-
-    /// <summary>Buckets that this node owns anew and may lack writes of.</summary>
-    public int InitialSync { get; init; }
-
-    /// <summary>Frames dropped so far that found no room to wait.</summary>
-    public long FramesWithoutRoom { get; init; }
-
-    /// <summary>Cells of a life of this node that was removed, seen by no owner in reach.</summary>
-    public long LostCells { get; init; }
-
-    /// <summary>Of how many workflows those are.</summary>
-    public long LostWorkflows { get; init; }
-
-    /// <summary>What is left of workflows that were forgotten.</summary>
-    public long Tombstones { get; init; }
-
-    /// <summary>Workflows forgotten so far by this node as their planner.</summary>
-    public long WorkflowsCollected { get; init; }
-
-    /// <summary>Workflows refused so far as older than all that is known here.</summary>
-    public long WorkflowsBelowFloor { get; init; }
-
-    /// <summary>Workflows kept aside so far since every other owner refuses them.</summary>
-    public long WorkflowsSetAside { get; init; }
-
-    /// <summary>How far that up to which everybody was heard lies behind now.</summary>
-    public TimeSpan FloorLag { get; init; }
-
-    /// <summary>The most writer ids in the context of one bucket.</summary>
-    public int WritersMost { get; init; }
-
-    /// <summary>Entries of writer ids that were given up and forgotten here so far.</summary>
-    public long WritersRetired { get; init; }
 }

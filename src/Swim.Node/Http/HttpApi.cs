@@ -37,10 +37,13 @@ internal sealed class HttpApi
         foreach (var route in Routes) web.MapMethods(route.Pattern, MethodsOf(route), Guarded(route)).WithDisplayName(route.Name);
     }
 
-    private static string[] MethodsOf(HttpRoute route) => route.Method == HttpMethods.Get ? [HttpMethods.Get, HttpMethods.Head] : [route.Method];
+    /// <summary>What stands before <paramref name="route"/> in the request's path: nothing on the node's own port.</summary>
+    public static string BaseOf(HttpRequest request, string route) => (request.PathBase + request.Path).ToString().TrimEnd('/')[..^route.Length];
+
+    public static string[] MethodsOf(HttpRoute route) => route.Method == HttpMethods.Get ? [HttpMethods.Get, HttpMethods.Head] : [route.Method];
 
     // A page of another origin may not act through the browser of somebody who can reach the node.
-    private static RequestDelegate Guarded(HttpRoute route) => context =>
+    public static RequestDelegate Guarded(HttpRoute route) => context =>
     {
         var isForeign = route.Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request.Host);
         if (isForeign) throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED", "Web pages of another origin cannot change anything here.");

@@ -21,7 +21,7 @@ internal sealed class OpenApi
     }
 
     /// <summary>The description as JSON text.</summary>
-    public static string Write(IReadOnlyList<HttpRoute> routes)
+    public static string Write(IReadOnlyList<HttpRoute> routes, string server = "/")
     {
         var description = new OpenApi();
         var paths = new JsonObject(routes.GroupBy(static route => route.Pattern).Select(path => KeyValuePair.Create(path.Key, (JsonNode?)description.PathOf(path))));
@@ -35,7 +35,7 @@ internal sealed class OpenApi
                 ["description"] = "The HTTP API of a node. Any node accepts any request. Messages are those of protos/swim/v1 in the protobuf JSON mapping, with the field names of these files.",
                 ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
             },
-            ["servers"] = new JsonArray(new JsonObject { ["url"] = "/" }),
+            ["servers"] = new JsonArray(new JsonObject { ["url"] = server }),
             ["paths"] = paths,
             ["components"] = new JsonObject { ["schemas"] = description._schemas.ToJson() },
         }.ToJsonString(Readable) + "\n";

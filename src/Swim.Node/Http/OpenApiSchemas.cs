@@ -62,6 +62,7 @@ internal sealed class OpenApiSchemas
         FieldType.Enum => OfEnum(field.EnumType),
         FieldType.Bool => new JsonObject { ["type"] = "boolean" },
         FieldType.Bytes => new JsonObject { ["type"] = "string", ["contentEncoding"] = "base64" },
+        FieldType.Double => new JsonObject { ["type"] = "number", ["format"] = "double" },
         FieldType.Int32 => new JsonObject { ["type"] = "integer", ["format"] = "int32" },
         FieldType.Int64 => new JsonObject { ["type"] = "string", ["format"] = "int64", ["pattern"] = "^-?[0-9]+$" },
         FieldType.UInt64 => new JsonObject { ["type"] = "string", ["format"] = "uint64", ["pattern"] = "^[0-9]+$" },

@@ -24,6 +24,10 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         Validate(),
         Get<ExplainWorkflowRequest>(One + "/explain", "ExplainWorkflow", "Explains why tasks do not run, as the workflow's planner knows it.", ExplainWorkflowResponse.Descriptor, [400, 404, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).ExplainWorkflow(request, call).ConfigureAwait(false)),
+        Get<GetLogsRequest>(One + "/logs", "GetLogs", "Returns the log of one attempt of a task.", GetLogsResponse.Descriptor, [400, 404, 429, 503, 504],
+            static async (node, request, call) => await new WorkflowsService(node).GetLogs(request, call).ConfigureAwait(false)),
+        Get<ListWorkersRequest>("/v1/workers", "ListWorkers", "Lists which workers serve which tasks.", ListWorkersResponse.Descriptor, [],
+            static async (node, request, call) => await new WorkersService(node).ListWorkers(request, call).ConfigureAwait(false)),
         Get<ListMergesRequest>("/v1/merges", "ListMerges", "Lists the workflows whose tasks ran twice, in pages.", ListMergesResponse.Descriptor, [400, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).ListMerges(request, call).ConfigureAwait(false)),
         Get<GetStatusRequest>("/v1/cluster/status", "GetStatus", "Returns the status of the node that answers.", GetStatusResponse.Descriptor, [],
@@ -55,7 +59,7 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
             await RequestBody.ReadAsync(context.Request, fields).ConfigureAwait(false);
             var answer = await new WorkflowsService(await NodeAsync(context).ConfigureAwait(false)).SubmitWorkflow(request, CallOf(context)).ConfigureAwait(false);
             context.Response.StatusCode = answer.Existing ? StatusCodes.Status200OK : StatusCodes.Status201Created;
-            context.Response.Headers.Location = $"/v1/workflows/{answer.WorkflowId}" + (request.Namespace.Length == 0 ? "" : "?namespace=" + Uri.EscapeDataString(request.Namespace));
+            context.Response.Headers.Location = $"{HttpApi.BaseOf(context.Request, "/v1/workflows")}/v1/workflows/{answer.WorkflowId}" + (request.Namespace.Length == 0 ? "" : "?namespace=" + Uri.EscapeDataString(request.Namespace));
             await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
         },
     };
@@ -146,7 +150,9 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
     {
         var fields = new RequestFields(request);
         if (resumeToken is not null) fields.SetText(ResumeToken, [resumeToken]);
-        foreach (var (name, value) in context.Request.RouteValues) fields.SetText(name, [value as string]);
+        // An application that serves these routes below its own may have further parameters.
+        foreach (var (name, value) in context.Request.RouteValues.Where(static value => value.Key is "workflow_id" or "member"))
+            fields.SetText(name, [value as string]);
         foreach (var (name, values) in context.Request.Query)
         {
             if (resumeToken is null || name is not (ResumeToken or "resumeToken")) fields.SetText(name, values);

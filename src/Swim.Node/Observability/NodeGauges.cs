@@ -26,6 +26,7 @@ internal sealed class NodeGauges
         meter.CreateObservableGauge("swim_clock_off_seconds", () => _look is { } look ? [new Measurement<double>(look.ClockOffMs / 1_000.0)] : Enumerable.Empty<Measurement<double>>(), description: "Clock skew while it is too large: positive if this node's clock is ahead, negative if behind; otherwise 0.");
         OfState(meter, "swim_clock_refused_by", static look => look.ClockRefusedBy, "Members that rejected this node's timestamps in the last minute.");
         OfState(meter, "swim_slots_busy", static look => look.SlotsBusy, "Tasks running here.");
+        OfState(meter, "swim_worker_attempts", static look => look.WorkerAttempts, "Tasks running in the handlers and workers of this node.");
         OfState(meter, "swim_draining", static look => look.IsDraining ? 1 : 0, "1 while the node accepts no new tasks.");
         OfState(meter, "swim_tasks_waiting", static look => look.TasksWaiting, "Tasks planned here that wait for a free slot.");
         OfState(meter, "swim_workflows", static look => look.Workflows, "Workflows stored here.");

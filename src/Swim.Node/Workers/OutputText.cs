@@ -22,6 +22,9 @@ internal static class OutputText
         return text.ToString();
     }
 
+    /// <summary>Without the end of its last line.</summary>
+    public static string WithoutLineEnd(string text) => text.EndsWith('\n') ? text[..^1].TrimEnd('\r') : text;
+
     // An end may begin in the middle of a character, whose rest is left out.
     private static int RestOfCharacter(ReadOnlySpan<byte> bytes)
     {

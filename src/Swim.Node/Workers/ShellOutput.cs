@@ -7,7 +7,7 @@ using Swim.Core.Contract;
 namespace Swim.Node.Workers;
 
 /// <summary>Collects what a program writes, up to a bound over both streams together.</summary>
-internal sealed class ShellOutput(Process process, int bytesMax) : IDisposable
+internal sealed class ShellOutput(Process process, int bytesMax, Action<string, string>? onLines) : IDisposable
 {
     private readonly MemoryStream _output = new();
     private readonly MemoryStream _error = new();
@@ -32,8 +32,8 @@ internal sealed class ShellOutput(Process process, int bytesMax) : IDisposable
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _enough.Token);
         var reading = Task.WhenAll(
-            ReadAsync(process.StandardOutput.BaseStream, _output, stop.Token),
-            ReadAsync(process.StandardError.BaseStream, _error, stop.Token));
+            ReadAsync(process.StandardOutput.BaseStream, _output, "stdout", stop.Token),
+            ReadAsync(process.StandardError.BaseStream, _error, "stderr", stop.Token));
         try
         {
             await process.WaitForExitAsync(stop.Token).ConfigureAwait(false);
@@ -65,13 +65,15 @@ internal sealed class ShellOutput(Process process, int bytesMax) : IDisposable
         else result[name + "_base64"] = Convert.ToBase64String(bytes);
     }
 
-    private async Task ReadAsync(Stream stream, MemoryStream into, CancellationToken cancellation)
+    private async Task ReadAsync(Stream stream, MemoryStream into, string name, CancellationToken cancellation)
     {
+        using var lines = new OutputLines(into, text => onLines?.Invoke(name, text));
         var buffer = new byte[4_096];
         for (int read; (read = await stream.ReadAsync(buffer, cancellation).ConfigureAwait(false)) > 0;)
         {
             // The last bytes are shown of one that wrote too much too.
             into.Write(buffer, 0, read);
+            lines.Tell();
             if (Interlocked.Add(ref _bytes, read) > bytesMax)
             {
                 await _enough.CancelAsync().ConfigureAwait(false);

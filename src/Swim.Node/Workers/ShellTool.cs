@@ -42,7 +42,8 @@ internal static class ShellTool
 
     /// <summary>Runs the program to its end; <paramref name="onWritten"/> is told the end of what it wrote, also where it is stopped.</summary>
     /// <exception cref="OperationCanceledException">Cancelled; the program is killed.</exception>
-    public static async Task<ToolOutcome> RunAsync(JsonObject arguments, Action<OutputTail> onWritten, CancellationToken cancellation)
+    public static async Task<ToolOutcome> RunAsync(
+        JsonObject arguments, Action<OutputTail> onWritten, Action<string, string>? onLines, CancellationToken cancellation)
     {
         if (ShellCommand.Read(arguments, out var refusal) is not { } command) return refusal;
         ShellGuard.Watch(command.Start);
@@ -50,7 +51,8 @@ internal static class ShellTool
         try
         {
             using var process = ProgramStart.Start(command.Start, mark);
-            return await AttendAsync(process, mark, command, onWritten, cancellation).ConfigureAwait(false);
+            using var output = new ShellOutput(process, OutputBytesMax, onLines);
+            return await AttendAsync(process, mark, command, output, onWritten, cancellation).ConfigureAwait(false);
         }
         catch (Win32Exception fault)
         {
@@ -58,9 +60,9 @@ internal static class ShellTool
         }
     }
 
-    private static async Task<ToolOutcome> AttendAsync(Process process, ulong mark, ShellCommand command, Action<OutputTail> onWritten, CancellationToken cancellation)
+    private static async Task<ToolOutcome> AttendAsync(
+        Process process, ulong mark, ShellCommand command, ShellOutput output, Action<OutputTail> onWritten, CancellationToken cancellation)
     {
-        using var output = new ShellOutput(process, OutputBytesMax);
         var hasEnded = false;
         try
         {

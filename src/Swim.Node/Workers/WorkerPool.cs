@@ -20,6 +20,9 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
     private readonly HttpTool _http = new(httpAccess);
 
+    /// <summary>Told what a program writes while it runs: attempt, stream, whole lines.</summary>
+    public Action<AttemptId, string, string>? OnOutput { get; init; }
+
     /// <summary>Starts an attempt and returns at once.</summary>
     public void Start(StartTask task)
     {
@@ -113,8 +116,9 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
             return ToolOutcome.Failed(ToolFailureCode.InvalidArgument, $"{task.Tool}: the arguments are not a JSON object.");
         if (task.Tool == ToolCatalog.Shell)
         {
+            void OnLines(string stream, string text) => OnOutput?.Invoke(task.Attempt, stream, text);
             return allowShell
-                ? await ShellTool.RunAsync(WithAttempt(fields, task.Attempt), onWritten, cancellation).ConfigureAwait(false)
+                ? await ShellTool.RunAsync(WithAttempt(fields, task.Attempt), onWritten, OnLines, cancellation).ConfigureAwait(false)
                 : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost) return await _http.RunAsync(task.Tool, fields, KeyOf(task.Attempt), cancellation).ConfigureAwait(false);

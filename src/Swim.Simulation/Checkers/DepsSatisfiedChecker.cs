@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -23,19 +24,30 @@ internal sealed class DepsSatisfiedChecker(Workload work) : IChecker, IObserver
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void OnTaskStarted(int node, StartTask task)
+    public void OnTaskStarted(int node, StartTask task) => OnBegun($"n{node}", task.Attempt);
+
+    /// <inheritdoc/>
+    public void OnAssigned(SimAttempt attempt) => OnBegun("a worker", attempt.Id);
+
+    /// <inheritdoc/>
+    public void OnFinished(SimAttempt attempt)
+    {
+        if (attempt.End!.Kind == AttemptOutcomeKind.Succeeded) _succeeded.Add((attempt.Id.Workflow, attempt.Id.Task));
+    }
+
+    private void OnBegun(string who, AttemptId attempt)
     {
         Started++;
-        var (run, index) = (task.Attempt.Workflow, task.Attempt.Task);
+        var (run, index) = (attempt.Workflow, attempt.Task);
         if (work.Find(run) is not { } expected)
         {
-            _violation ??= $"n{node} ran a task of {run}, which nobody submitted";
+            _violation ??= $"{who} ran a task of {run}, which nobody submitted";
             return;
         }
 
         foreach (var wait in expected.Tasks[index].DependsOn)
         {
-            if (!_succeeded.Contains((run, wait))) _violation ??= $"n{node} began task {index} of {run} before task {wait} had succeeded";
+            if (!_succeeded.Contains((run, wait))) _violation ??= $"{who} began task {index} of {run} before task {wait} had succeeded";
         }
     }
 

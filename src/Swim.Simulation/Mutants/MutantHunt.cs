@@ -42,6 +42,13 @@ internal static class MutantHunt
     // In the others all nodes understand the same language.
     private static readonly Mutant[] OfLevels = [Mutant.NeededLevelIgnored, Mutant.ExecutorLevelIgnored];
 
+    // In the others there are no workers.
+    private static readonly Mutant[] OfWorkers =
+    [
+        Mutant.WorkerLostWithNode, Mutant.ClaimStaysBehind, Mutant.FormerNodeBelieved, Mutant.WorkerLeaseEndless, Mutant.ResultReleasedEarly,
+        Mutant.CheckpointNotPassedOn, Mutant.LogStoredAgain,
+    ];
+
     // These meet the cores of membership alone, where the faults that they are about happen.
     private static readonly SortedDictionary<Mutant, (FleetScenario Scenario, int Nodes)> OfMembership = new()
     {
@@ -111,6 +118,7 @@ internal static class MutantHunt
             : mutant == Mutant.SilenceIsLoss ? "silent"
             : mutant == Mutant.RollbackUnseen ? "backup"
             : mutant == Mutant.NoStreamProbes ? "no-udp"
+            : OfWorkers.Contains(mutant) ? "worker-moves"
             : OfFlips.Contains(mutant) ? "flips"
             : OfLevels.Contains(mutant) ? (seed % 2 == 0 ? "upgrade" : "upgrade-split")
             : OfOwnership.Contains(mutant) ? (seed % 2 == 0 ? "leave" : "grow")

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
@@ -29,6 +30,7 @@ internal sealed class StateHost
     private readonly DiskLog _log;
     private readonly TaskRunner _tasks;
     private readonly SortedDictionary<long, Action<Reply>> _asked = [];
+    private readonly List<Action<WorkerOutput>> _workers = [];
     private long _lastAsked;
     private long _membersDueTicks;
     private MembersSnapshot _members = MembersSnapshot.Empty;
@@ -112,6 +114,18 @@ internal sealed class StateHost
         Drain();
     }
 
+    /// <summary>A worker connects. Gives what takes its messages.</summary>
+    public Action<WorkerInput> Connect(Action<WorkerOutput> onOutput)
+    {
+        var connection = _workers.Count;
+        _workers.Add(onOutput);
+        return input =>
+        {
+            _kernel.OnWorker(_clock.Now, connection, input);
+            Drain();
+        };
+    }
+
     /// <summary>Takes no new task.</summary>
     public void Stop()
     {
@@ -180,6 +194,9 @@ internal sealed class StateHost
                 break;
             case StartTask start:
                 _tasks.Start(start);
+                break;
+            case WorkerOutput said:
+                _workers[(int)said.Connection](said);
                 break;
             case FollowClockStep:
                 _clock.FollowStep();

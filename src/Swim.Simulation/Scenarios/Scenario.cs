@@ -44,6 +44,8 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         ClockScenario.Scenario,
         NoUdpScenario.Scenario,
         QueueScenario.Scenario,
+        WorkersScenario.Mixed,
+        WorkersScenario.Moves,
         MixedScenario.Scenario,
         MixedScenario.WithDiskLoss,
     ];

@@ -23,6 +23,9 @@ public sealed record ScenarioPlan
     /// <summary>So many nodes, the last ones, start with a fault or the heal only: they join later. Default none.</summary>
     public int Joining { get; init; }
 
+    /// <summary>So many workers run beside the nodes. Default none.</summary>
+    public int Workers { get; init; }
+
     /// <summary>How far the wall clocks of two nodes may be apart, beside the small skew that every node has. Default not at all.</summary>
     public TimeSpan ClocksApart { get; init; }
 

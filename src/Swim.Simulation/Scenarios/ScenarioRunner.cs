@@ -1,6 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Network;
+using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Scenarios;
@@ -54,6 +55,7 @@ public static class ScenarioRunner
     private static void Start(Simulator cluster, ScenarioPlan plan)
     {
         plan.Faults.Arm(cluster);
+        for (var index = 0; index < plan.Workers; index++) cluster.Workers.Add(new SimWorker(cluster, index));
         var (starts, clocks) = (cluster.Draw("starts"), cluster.Draw("clocks"));
         if (plan.ClocksApart > TimeSpan.Zero)
         {

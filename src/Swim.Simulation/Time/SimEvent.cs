@@ -41,6 +41,9 @@ public enum EventKind : byte
 
     /// <summary>A ping over gRPC arrives, or its answer, or its failure.</summary>
     StreamPing,
+
+    /// <summary>A worker acts, or a message passes between it and its node.</summary>
+    Worker,
 }
 
 /// <summary>

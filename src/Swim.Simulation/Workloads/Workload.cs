@@ -4,6 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Workloads;
 
@@ -43,6 +44,9 @@ public sealed record WorkloadPlan(int Submissions, TimeSpan From, TimeSpan Until
 
     /// <summary>How many of a thousand documents need the next level of the workflow language; default none.</summary>
     public int NextLevelPerMille { get; init; }
+
+    /// <summary>True: workers run the tasks. Default: the nodes do.</summary>
+    public bool UsesWorkers { get; init; }
 }
 
 /// <summary>
@@ -159,6 +163,7 @@ public sealed class Workload
         if (again is { Key.Length: > 0 } && !isRival) return new Submission { Id = again.Id, Key = again.Key, Expected = again.Expected, HasRival = again.HasRival, Prng = Chance() };
         var expected = generate(tasksMax, _consistency.Chance(_plan.MajorityPerMille));
         if (_language.Chance(_plan.NextLevelPerMille)) expected = NextLanguage.Of(expected);
+        if (_plan.UsesWorkers) expected = SimPool.Of(expected);
         if (isRival) return Rival(again!, expected);
         var key = _prng.Chance(600) && _plan.Buckets == 0 ? string.Create(CultureInfo.InvariantCulture, $"key-{_submissions.Count}") : "";
         var id = key.Length > 0 ? WorkflowId.FromKey(Namespace, key, expected.Definition, []) : WorkflowId.FromRandom(DrawPlace(), expected.Definition, []);

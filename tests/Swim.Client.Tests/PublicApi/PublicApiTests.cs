@@ -19,7 +19,8 @@ public sealed class PublicApiTests
     /// <summary>What is added to a proto file breaks nobody, so it needs no approval.</summary>
     [Fact]
     public void The_protos_have_all_that_is_approved() =>
-        AssertApproved(Protos, [.. ApiText.OfProto(WorkflowsReflection.Descriptor), .. ApiText.OfProto(ClusterReflection.Descriptor)], mayGrow: true);
+        AssertApproved(Protos, [.. new[] { WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor }
+            .SelectMany(ApiText.OfProto)], mayGrow: true);
 
     [Fact]
     public void Everything_else_that_is_public_is_generated_from_the_protos() =>

@@ -19,7 +19,10 @@ public sealed class FirstReleaseTests
         .Select(static line => line.Split(' ')).ToLookup(static line => line[0], static line => line[1]);
 
     private static readonly string[] Later =
-        [nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan)];
+    [
+        nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan),
+        nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage),
+    ];
 
     public static TheoryData<string> Kinds => [.. Then.Select(static sample => sample.Key)];
 

@@ -5,6 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
@@ -23,7 +24,9 @@ internal static class PeerSamples
     private static readonly AttemptId Attempt = new(Workflow, 3, 0, 2, 0xABCDEF);
 
     /// <summary>At least one of every message.</summary>
-    public static IEnumerable<PeerMessage> All()
+    public static IEnumerable<PeerMessage> All() => OfLevelZero().Concat(OfWorkers());
+
+    private static IEnumerable<PeerMessage> OfLevelZero()
     {
         var context = new DotContext();
         context.AddRange(5, 1, 9);
@@ -90,6 +93,25 @@ internal static class PeerSamples
         yield return new AttemptEnded(Attempt, new AttemptOutcome(AttemptOutcomeKind.Failed, default, new TaskFailure("CODE", "why", true), 10, 20));
         yield return new AttemptEnded(Attempt, new AttemptOutcome(AttemptOutcomeKind.Failed, default, new TaskFailure("CODE", "why", true, TimeSpan.FromSeconds(5)), 10, 20));
         yield return new AttemptEndedAck(Attempt);
+    }
+
+    /// <summary>The messages and forms that came with language level 1.</summary>
+    public static IEnumerable<PeerMessage> OfWorkers()
+    {
+        var (json, progress) = ("{}"u8.ToArray(), new TaskProgress(5, "half"));
+        var notes = new AttemptNotes(Attempt, 7, 3, [new LogEntry(9, "info", "größe")], 2, json);
+        yield return new WorkerCatalog(1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"] }]);
+        yield return new WorkerCatalogAck(3, 1, 2);
+        yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Group = 7 };
+        yield return new CreditGrant(1, 2, 3, true) { Group = 7 };
+        yield return new Dispatch(Attempt, 1, 2, 3, "a:b", json, default) { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };
+        yield return new AttemptsHeld(2, [new HeldAttempt(Attempt, null), new HeldAttempt(Attempt, progress)]);
+        yield return notes;
+        yield return new AttemptNotesAck(Attempt, 7, 4, 2, true);
+        yield return new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, json, TaskFailure.None, 1, 2)) { Notes = notes, IsFromWorker = true };
+        yield return new Forward(1, new LogsCommand("default", Workflow, "t", 1, 5));
+        yield return new Forward(1, new SubmitCommand(Workflow, "default", "", json, json, AckLevel.K) { Trace = "trace" });
+        yield return new ForwardAnswer(1, new LogsShown(View().Tasks[0] with { Progress = progress }, 1, notes.Entries, 4));
     }
 
     private static Cell CellOf(CellKind kind, Subkey subkey, ulong seq) =>

@@ -13,7 +13,7 @@ public sealed class LayersTests
     private static readonly string[] Order =
     [
         "Primitives", "Clocks", "Crdt", "Contract", "Workflows", "Storage", "Ring", "Membership",
-        "Ownership", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Kernel",
+        "Ownership", "Pools", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Kernel",
     ];
 
     [Fact]

@@ -62,9 +62,9 @@ public sealed class BadInputTests
 
     [Theory]
     [InlineData("builtin:ecoh", "Did you mean 'builtin:echo'?")]
-    [InlineData("mock:delay", "Did you mean 'builtin:delay'?")]
+    [InlineData("bultin:delay", "Did you mean 'builtin:delay'?")]
     [InlineData("echo", "Did you mean 'builtin:echo'?")]
-    [InlineData("completely:else", "there are builtin:echo")]
+    [InlineData("completely else", "there are builtin:echo")]
     public void An_unknown_tool_names_the_nearest_tool(string tool, string says)
     {
         var error = OnlyError($$"""{"tasks":[{"id":"a","tool":"{{tool}}"}]}""");

@@ -62,7 +62,7 @@ public sealed class CanonicalWorkflowTests
     [Theory]
     [InlineData("")]
     [InlineData("{}")]
-    [InlineData("""{"tasks":[{"id":"a","tool":"later:tool"}]}""")]
+    [InlineData("""{"tasks":[{"id":"a","tool":"builtin:later"}]}""")]
     public void Canonical_bytes_from_a_peer_that_are_none_are_refused_without_an_exception(string bytes) =>
         Assert.NotEmpty(WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes(bytes)).Errors);
 

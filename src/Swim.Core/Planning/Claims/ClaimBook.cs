@@ -1,6 +1,8 @@
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -13,7 +15,7 @@ namespace Swim.Core.Planning.Claims;
 /// The claims that this node's planner looks after: who shows signs of life, what has to be sent again, what is lost. All of it can be
 /// made anew from the cells.
 /// </summary>
-internal sealed class ClaimBook(ReplicaState state)
+internal sealed class ClaimBook(ReplicaState state, PoolOffers pools)
 {
     private readonly SortedDictionary<AttemptId, ClaimWatch> _claims = [];
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
@@ -30,11 +32,19 @@ internal sealed class ClaimBook(ReplicaState state)
     /// <summary>What is known of the claim; from now on it is watched.</summary>
     public ClaimWatch Watch(AttemptId attempt, TaskStatus status)
     {
-        if (_claims.TryGetValue(attempt, out var claim)) return claim;
-        Forget(attempt.Workflow, attempt.Task);
-        claim = new ClaimWatch(status.Detail.Executor, status.Detail.ExecutorEpoch)
+        var task = state.Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task];
+        var (executor, epoch) = (status.Detail.Executor, status.Detail.ExecutorEpoch);
+        if (_claims.TryGetValue(attempt, out var claim))
         {
-            MayRunAgain = state.Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].AtMostOnce != true,
+            if (task is { Need.IsForWorker: true }) claim.Follow(executor, epoch);
+            return claim;
+        }
+
+        Forget(attempt.Workflow, attempt.Task);
+        claim = new ClaimWatch(executor, epoch)
+        {
+            MayRunAgain = task?.AtMostOnce != true,
+            MayMove = task is { Need.IsForWorker: true } && !pools.Directory.IsInProcess(executor, epoch, task.Need),
             HeardTicks = state.Now.Ticks,
             SentTicks = state.Now.Ticks,
         };
@@ -51,9 +61,14 @@ internal sealed class ClaimBook(ReplicaState state)
     {
         if (InjectedBugs.Is(Mutant.LostClaimKept)) return false;
         if (InjectedBugs.Is(Mutant.SilenceIsLoss) && state.Now.Since(claim.HeardTicks) >= state.Settings.Lease) return true;
+        if (IsAwaitedElsewhere(claim)) return false;
         var isOver = state.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || state.Placement.HasLeft(claim.Executor) || state.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
         return isOver || (claim.MayRunAgain && state.Placement.IsDown(claim.Executor)) || claim.Unanswered * state.Settings.DispatchResend >= PatienceWith(claim);
     }
+
+    // Whatever became of its node, a worker has its lease to show up at another.
+    private bool IsAwaitedElsewhere(ClaimWatch claim) =>
+        claim.MayMove && claim.Unanswered * state.Settings.DispatchResend < WorkerTiming.Lease && !InjectedBugs.Is(Mutant.WorkerLostWithNode);
 
     // Without a new lease it has stopped by itself.
     private TimeSpan PatienceWith(ClaimWatch claim) => claim is { Ballot: not null, MayRunAgain: true } ? state.Settings.Lease : state.Settings.AnswerPatience;
@@ -78,9 +93,15 @@ internal sealed class ClaimBook(ReplicaState state)
                 continue;
             }
 
-            (claim.HeardTicks, claim.Unanswered) = (state.Now.Ticks, 0);
-            MarkRunning(attempt);
+            OnHeard(attempt, claim);
         }
+    }
+
+    /// <summary>The claim's executor says that it runs.</summary>
+    public void OnHeard(AttemptId attempt, ClaimWatch claim)
+    {
+        (claim.HeardTicks, claim.Unanswered) = (state.Now.Ticks, 0);
+        MarkRunning(attempt);
     }
 
     /// <summary>Looks after the claims: asks for what shows no sign, ends what is lost. Gives the workflows to plan anew.</summary>
@@ -150,7 +171,7 @@ internal sealed class ClaimBook(ReplicaState state)
         var task = definition.Tasks[attempt.Task];
         if (RunValues.Given(cells, task, attempt, claim.Executor) is not { } given) return null;
         return ArgumentResolver.TryResolve(task, given, out var arguments, out _)
-            ? new Dispatch(attempt, state.Placement.Epoch, claim.ExecutorEpoch, 0, task.Tool, CanonicalJson.Write(arguments), task.Timeout) { TaskName = task.Id }
+            ? Dispatches.Of(state, cells, attempt, new SlotSource(claim.Executor, claim.ExecutorEpoch), CanonicalJson.Write(arguments))
             : null;
     }
 }

@@ -38,9 +38,9 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
         if (!TakeTurn(cells, task)) return;
         var given = StaleInputs.Winners(cells, task);
         if (!TryResolve(cells, task, generation, attemptNumber, given, out var arguments)) return;
-        var (executor, epoch) = ExecutorFor(cells, task, attemptNumber);
-        var used = credits.TryUse(executor, epoch);
-        Grant(cells, task, new Order(generation, attemptNumber, executor, epoch, state.Clock.Tick(state.Now), used, arguments!, given));
+        var slot = SlotFor(cells, task, attemptNumber);
+        var used = credits.TryUse(slot);
+        Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments!, given));
     }
 
     // First the votes, with a credit set aside; planned anew once they are there.
@@ -54,15 +54,15 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
 
         if (majority.IsUnderWay(cells.Id, task.Index, generation, attemptNumber) || !majority.CanBeWon(cells, task.Index, generation, attemptNumber)) return;
         if (!TakeTurn(cells, task) || !TryResolve(cells, task, generation, attemptNumber, StaleInputs.Winners(cells, task), out _)) return;
-        var (executor, epoch) = ExecutorFor(cells, task, attemptNumber);
-        if (credits.TryHold(executor, epoch)) majority.Ask(cells, task.Index, generation, attemptNumber, executor, epoch);
+        var slot = SlotFor(cells, task, attemptNumber);
+        if (credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot);
     }
 
     private bool TakeTurn(WorkflowCells cells, TaskDefinition task)
     {
         var isTurn = _turn is { } turn && turn.Workflow == cells.Id && turn.Task == task.Index;
         if (isTurn) _turn = null;
-        else queue.Enter(cells.Id, task.Index, task.Tool);
+        else queue.Enter(cells.Id, task.Index, task.Need);
         return isTurn;
     }
 
@@ -71,36 +71,35 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
         // What it is given is settled now, and not when the votes were asked for.
         var given = StaleInputs.Winners(cells, task);
         if (TryResolve(cells, task, won.Generation, won.Number, given, out var arguments))
-            Grant(cells, task, new Order(won.Generation, won.Number, won.Executor, won.ExecutorEpoch, new HlcTimestamp(won.Attempt.Token), 0, arguments!, given));
+            Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new HlcTimestamp(won.Attempt.Token), 0, arguments!, given));
         else
-            credits.Unhold(won.Executor, won.ExecutorEpoch);
+            credits.Unhold(won.Slot);
     }
 
-    private (NodeId Executor, ulong Epoch) ExecutorFor(WorkflowCells cells, TaskDefinition task, int attemptNumber)
+    private SlotSource SlotFor(WorkflowCells cells, TaskDefinition task, int attemptNumber)
     {
         var hash = StableHash.Of(StableHash.Of(cells.Id.Place, cells.Id.Content), (ulong)task.Index, (ulong)attemptNumber >> 1);
-        var executor = credits.Choose(hash, task.Tool);
-        return (executor, state.Placement.EpochOf(executor));
+        return credits.Choose(hash, task.Need);
     }
 
     private void Grant(WorkflowCells cells, TaskDefinition task, Order order)
     {
-        var detail = TaskStatusDetail.Empty with { Executor = order.Executor, ExecutorEpoch = order.Epoch };
+        var detail = TaskStatusDetail.Empty with { Executor = order.Slot.Executor, ExecutorEpoch = order.Slot.Epoch };
         var status = new TaskStatus(order.Generation, TaskState.Claimed, order.Attempt, order.Timestamp, state.Self, detail);
-        state.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, order.Attempt, order.Executor, cells.WaitOf(task, state.Now)));
+        state.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, order.Attempt, order.Slot.Executor, cells.WaitOf(task, state.Now)));
         var dot = state.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        RecordInputs(attempt, order.Executor, order.Given);
+        RecordInputs(attempt, order.Slot.Executor, order.Given);
         var claim = claims.Watch(attempt, status);
-        var dispatch = new Dispatch(attempt, state.Placement.Epoch, order.Epoch, order.CreditsUsed, task.Tool, order.Arguments, task.Timeout) { TaskName = task.Id };
+        var dispatch = Dispatches.Of(state, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (claim.Ballot is not null)
         {
-            majority.Dispatch(order.Executor, dispatch with { LeaseUntilUnixMs = MajorityTiming.UntilMs(attempt.Token, state.Settings.Lease) }, dot.Seq);
+            majority.Dispatch(order.Slot, dispatch with { LeaseUntilUnixMs = MajorityTiming.UntilMs(attempt.Token, state.Settings.Lease) }, dot.Seq);
             return;
         }
 
         claim.Dispatch = dispatch;
-        state.Send(order.Executor, dispatch);
+        state.Send(order.Slot.Executor, dispatch);
     }
 
     // What an attempt was given, in the batch of its claim.
@@ -127,5 +126,5 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
 
     // CreditsUsed is 0 where the credit is set aside until the dispatch leaves.
     private readonly record struct Order(
-        int Generation, int Attempt, NodeId Executor, ulong Epoch, HlcTimestamp Timestamp, long CreditsUsed, byte[] Arguments, IReadOnlyList<TaskInput> Given);
+        int Generation, int Attempt, SlotSource Slot, HlcTimestamp Timestamp, long CreditsUsed, byte[] Arguments, IReadOnlyList<TaskInput> Given);
 }

@@ -6,8 +6,11 @@ namespace Swim.Core.Planning.Claims;
 /// <summary>What a planner knows, besides the cells, of a claim that it looks after.</summary>
 internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
 {
-    public NodeId Executor => executor;
-    public ulong ExecutorEpoch => executorEpoch;
+    public NodeId Executor { get; private set; } = executor;
+    public ulong ExecutorEpoch { get; private set; } = executorEpoch;
+
+    // True where a worker in another process may run it, and so outlive the executor.
+    public bool MayMove { get; set; }
 
     // False for a task that may run at most once: what becomes of it only its executor can say.
     public bool MayRunAgain { get; init; }
@@ -25,4 +28,10 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
 
     // A heartbeat answers a dispatch. A stop that was lost it does not: what runs on has not heard of it.
     public long LastSignTicks => StopSent ? SentTicks : Math.Max(HeardTicks, SentTicks);
+
+    // Its worker is at that node, which may be another than before.
+    public void Follow(NodeId node, ulong epoch)
+    {
+        if ((node, epoch) != (Executor, ExecutorEpoch)) (Executor, ExecutorEpoch, MayMove, Dispatch, Unanswered) = (node, epoch, true, null, 0);
+    }
 }

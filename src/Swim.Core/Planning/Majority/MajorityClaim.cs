@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
+using Swim.Core.Planning.Queue;
 
 namespace Swim.Core.Planning.Majority;
 
@@ -27,8 +27,7 @@ internal sealed class MajorityClaim(int generation, int number, long sinceUnixMs
 
     public MajorityPhase Phase { get; set; }
     public MajorityBallot? Ballot { get; set; }
-    public NodeId Executor { get; set; }
-    public ulong ExecutorEpoch { get; set; }
+    public SlotSource Slot { get; set; }
     public long RetryTicks { get; set; }
 
     public AttemptId Attempt => Ballot!.Attempt;

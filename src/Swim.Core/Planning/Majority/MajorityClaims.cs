@@ -21,7 +21,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
 
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), MajorityClaim> _claims = [];
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), List<ulong>> _ended = [];
-    private readonly SortedDictionary<AttemptId, (ulong Seq, NodeId Executor, Dispatch Dispatch)> _undurable = [];
+    private readonly SortedDictionary<AttemptId, (ulong Seq, SlotSource Slot, Dispatch Dispatch)> _undurable = [];
     private readonly SortedSet<WorkflowId> _crowded = [];
 
     /// <summary>The claim that the task waits for; null where it waits for none.</summary>
@@ -44,7 +44,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     public MajorityClaim? TakeWon(WorkflowId workflow, int task, int generation, int number)
     {
         if (!_claims.TryGetValue((workflow, task), out var claim) || claim.Phase != MajorityPhase.Won) return null;
-        if (claim.Generation == generation && claim.Number == number && state.Placement.CanRun(claim.Executor) && state.Placement.EpochOf(claim.Executor) == claim.ExecutorEpoch)
+        if (claim.Generation == generation && claim.Number == number && IsUsable(claim.Slot))
         {
             _claims.Remove((workflow, task));
             return claim;
@@ -66,13 +66,13 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     }
 
     /// <summary>Asks the voters for a lease; a credit of the executor is held for it.</summary>
-    public void Ask(WorkflowCells cells, int task, int generation, int number, NodeId executor, ulong epoch)
+    public void Ask(WorkflowCells cells, int task, int generation, int number, SlotSource slot)
     {
         var claim = Open((cells.Id, task), generation, number);
         var token = state.Clock.Tick(state.Now).Value;
         var ballot = new MajorityBallot(new AttemptId(cells.Id, task, generation, number, token), cells.Submission!.Voters, state.Placement);
         ballot.Begin(token, state.Placement, state.Now.Ticks);
-        (claim.Phase, claim.Ballot, claim.Executor, claim.ExecutorEpoch) = (MajorityPhase.Asking, ballot, executor, epoch);
+        (claim.Phase, claim.Ballot, claim.Slot) = (MajorityPhase.Asking, ballot, slot);
         var lease = ballot.Ask(state.Placement, _ended.GetValueOrDefault((cells.Id, task)) ?? []);
         foreach (var voter in ballot.Counted) state.Send(voter, new MajorityAsk(token, [lease]));
     }
@@ -91,10 +91,10 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     }
 
     /// <summary>The claim is written; it is dispatched, with the credit that was set aside, once most home owners have that write on disk.</summary>
-    public void Dispatch(NodeId executor, Dispatch dispatch, ulong seq)
+    public void Dispatch(SlotSource slot, Dispatch dispatch, ulong seq)
     {
         _ended.Remove((dispatch.Attempt.Workflow, dispatch.Attempt.Task));
-        _undurable[dispatch.Attempt] = (seq, executor, dispatch);
+        _undurable[dispatch.Attempt] = (seq, slot, dispatch);
         SendDurable(dispatch.Attempt);
     }
 
@@ -163,7 +163,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
 
     private void SendDurable(AttemptId attempt)
     {
-        var (seq, executor, dispatch) = _undurable[attempt];
+        var (seq, slot, dispatch) = _undurable[attempt];
         if (!InjectedBugs.Is(Mutant.ClaimBeforeDurable) && !IsOnMost(Buckets.BucketOf(attempt.Workflow.Place), seq)) return;
         if (claims.Find(attempt) is not { } claim || state.Now.WallMs >= dispatch.LeaseUntilUnixMs)
         {
@@ -173,15 +173,17 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
 
         _undurable.Remove(attempt);
         // Without it the executor may have no slot, and hands it back.
-        claim.Dispatch = dispatch with { CreditsUsed = credits.UseHeld(executor, dispatch.ExecutorEpoch) };
+        claim.Dispatch = dispatch with { CreditsUsed = credits.UseHeld(slot) };
         claim.SentTicks = state.Now.Ticks;
-        state.Send(executor, claim.Dispatch);
+        state.Send(slot.Executor, claim.Dispatch);
     }
 
     private void Drop(AttemptId attempt)
     {
-        if (_undurable.Remove(attempt, out var waiting)) credits.Unhold(waiting.Executor, waiting.Dispatch.ExecutorEpoch);
+        if (_undurable.Remove(attempt, out var waiting)) credits.Unhold(waiting.Slot);
     }
+
+    private bool IsUsable(SlotSource slot) => state.Placement.TakesTasks(slot.Executor) && state.Placement.EpochOf(slot.Executor) == slot.Epoch;
 
     private bool IsOnMost(int bucket, ulong seq)
     {
@@ -207,7 +209,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     // Its token was never dispatched and never will be.
     private void Fail((WorkflowId Workflow, int Task) key, MajorityClaim claim, TimeSpan wait)
     {
-        credits.Unhold(claim.Executor, claim.ExecutorEpoch);
+        credits.Unhold(claim.Slot);
         NoteEnded(claim.Attempt);
         (claim.Phase, claim.RetryTicks) = (MajorityPhase.Waiting, state.Now.After(wait));
     }

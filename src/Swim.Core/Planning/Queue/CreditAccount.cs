@@ -42,6 +42,12 @@ internal sealed class CreditAccount(ulong epoch)
     /// <summary>Slots in hand.</summary>
     public int Available => (int)(_granted - Used - _returned) - Held;
 
+    /// <summary>True when nothing is in hand, and the executor was told that nothing is wanted.</summary>
+    public bool IsAtRest => Available == 0 && Held == 0 && _said is { Demand: 0, Reserve: 0 };
+
+    /// <summary>True while the executor believes that tasks wait.</summary>
+    public bool IsAsking => _said.Demand > 0;
+
     /// <summary>Uses a slot; gives the count of used ones, this one included, or 0 when there is none.</summary>
     public long TryUse() => Available > 0 ? ++Used : 0;
 

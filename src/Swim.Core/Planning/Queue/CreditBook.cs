@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
@@ -14,7 +15,8 @@ internal sealed class CreditBook
     /// <summary>On so many executors besides its own node a planner keeps slots in reserve; these it asks first.</summary>
     public const int NeighboursMax = 4;
 
-    private const int WidenBy = 8;
+    /// <summary>So many times more are asked with each step.</summary>
+    public const int WidenBy = 8;
 
     // What was said is said again after a few seconds at most, however many are asked: it may have been lost.
     private const int LookFactorMax = 8;
@@ -32,14 +34,25 @@ internal sealed class CreditBook
     private int _asked;
     private long _othersDue;
 
-    /// <summary>True when a slot is in hand for a task of that tool.</summary>
-    public bool HasFor(string tool) => Choose(0, tool) != NodeId.None;
+    /// <summary>The same for the slots of workers.</summary>
+    public PoolCredits Pools { get; } = new();
+
+    /// <summary>True when a slot is in hand for a task with that need.</summary>
+    public bool HasFor(TaskNeed need) => Choose(0, need).Executor != NodeId.None;
+
+    /// <summary>Whose slot a task gets, of those in hand; default where there is none.</summary>
+    public SlotSource Choose(ulong taskHash, TaskNeed need)
+    {
+        if (need.IsForWorker) return Pools.Choose(taskHash, need);
+        var executor = Choose(taskHash, need.Tool);
+        return executor == NodeId.None ? default : new SlotSource(executor, _accounts[executor].Epoch);
+    }
 
     /// <summary>
     /// Who is to run a task, of those of whom a slot is in hand: a hash of both decides, which spreads the tasks of a workflow by the
     /// weights of the nodes. None where there is none.
     /// </summary>
-    public NodeId Choose(ulong taskHash, string tool)
+    private NodeId Choose(ulong taskHash, string tool)
     {
         var (best, chosen) = (0UL, NodeId.None);
         for (var at = 0; at < _accounts.Count; at++)
@@ -63,33 +76,36 @@ internal sealed class CreditBook
     }
 
     /// <summary>Uses a slot; gives the count of used ones, this one included, or 0 when there is none.</summary>
-    public long TryUse(NodeId executor, ulong epoch) => Find(executor, epoch)?.TryUse() ?? 0;
+    public long TryUse(SlotSource slot) => Find(slot)?.TryUse() ?? 0;
 
     /// <summary>Sets a slot aside, to be used or let go later; false when there is none.</summary>
-    public bool TryHold(NodeId executor, ulong epoch)
+    public bool TryHold(SlotSource slot)
     {
-        if (Find(executor, epoch) is not { Available: > 0 } account) return false;
+        if (Find(slot) is not { Available: > 0 } account) return false;
         account.Held++;
         return true;
     }
 
     /// <summary>Uses a slot that was set aside; as <see cref="TryUse"/>.</summary>
-    public long UseHeld(NodeId executor, ulong epoch)
+    public long UseHeld(SlotSource slot)
     {
-        Unhold(executor, epoch);
-        return TryUse(executor, epoch);
+        Unhold(slot);
+        return TryUse(slot);
     }
 
     /// <summary>A slot that was set aside is free again; nothing where its account has ended.</summary>
-    public void Unhold(NodeId executor, ulong epoch)
+    public void Unhold(SlotSource slot)
     {
-        if (Find(executor, epoch) is { } account) account.Held = Math.Max(0, account.Held - 1);
+        if (Find(slot) is { } account) account.Held = Math.Max(0, account.Held - 1);
     }
 
     /// <summary>An executor promises slots, or asks for some back.</summary>
     public void OnGrant(NodeId executor, ulong plannerEpoch, CreditGrant grant)
     {
-        if (grant.PlannerEpoch == plannerEpoch) Find(executor, grant.ExecutorEpoch)?.OnGrant(grant);
+        if (grant.PlannerEpoch != plannerEpoch) return;
+        var slot = new SlotSource(executor, grant.ExecutorEpoch, grant.Group);
+        if (slot.Group != 0) Pools.OnGrant(slot, grant);
+        else Find(slot)?.OnGrant(grant);
     }
 
     /// <summary>
@@ -100,6 +116,7 @@ internal sealed class CreditBook
     {
         if (ReferenceEquals(placement, _placement)) return;
         _placement = placement;
+        Pools.Follow(placement);
         // Each planner begins with another one: itself, or who comes next.
         var all = placement.Executors.ToList();
         _executors = [.. all.Where(executor => executor >= placement.Self), .. all.Where(executor => executor < placement.Self)];
@@ -117,6 +134,7 @@ internal sealed class CreditBook
     /// <summary>Tells executors what is wanted of them, where they do not know. For who waits in the queue no slot is in hand.</summary>
     public void Tell(Now now, ReadyQueue queue, Outbox outbox)
     {
+        Pools.Tell(now, queue, outbox);
         Widen(now, queue);
         var withOthers = now.Ticks >= _othersDue;
         if (withOthers) _othersDue = now.After(OthersPeriod);
@@ -136,11 +154,12 @@ internal sealed class CreditBook
         if (said is not null) outbox.Add(new SendToPeer(executor, said));
     }
 
-    private int WaitingFor(NodeId executor, ReadyQueue queue) => queue.CountOf(tool => _placement!.MayRun(executor, tool));
+    private int WaitingFor(NodeId executor, ReadyQueue queue) =>
+        queue.Count == 0 ? 0 : queue.CountOf(need => !need.IsForWorker && _placement!.MayRun(executor, need.Tool));
 
     private void Widen(Now now, ReadyQueue queue)
     {
-        if (queue.Count == 0) _asked = 0;
+        if (queue.Count == 0 || queue.CountOf(static need => !need.IsForWorker) == 0) _asked = 0;
         else if (_asked == 0) _asked = NeighboursMax + 1;
         else if (_asked < _executors.Length && !_accounts.Values.Any(account => account.IsAwaited(now)))
         {
@@ -165,6 +184,6 @@ internal sealed class CreditBook
         return Math.Max(1, slots / 2 / Math.Max(1, neighbours));
     }
 
-    private CreditAccount? Find(NodeId executor, ulong epoch) =>
-        _accounts.TryGetValue(executor, out var account) && account.Epoch == epoch ? account : null;
+    private CreditAccount? Find(SlotSource slot) => slot.Group != 0 ? Pools.Find(slot)
+        : _accounts.TryGetValue(slot.Executor, out var account) && account.Epoch == slot.Epoch ? account : null;
 }

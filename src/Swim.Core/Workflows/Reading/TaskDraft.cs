@@ -6,7 +6,7 @@ namespace Swim.Core.Workflows.Reading;
 /// <param name="Id">Null when missing or malformed.</param>
 /// <param name="Place">The task's object.</param>
 /// <param name="IdPlace">Where its id stands; the object when it has none.</param>
-/// <param name="Tool">Empty when missing.</param>
+/// <param name="Need">Its tool is empty when missing.</param>
 /// <param name="Arguments">With its references unresolved.</param>
 /// <param name="Waits">Ids of the tasks it waits for, named or referred to, each with its place; may repeat.</param>
 /// <param name="Retry">With the defaults of the workflow and the language in it.</param>
@@ -17,7 +17,7 @@ internal sealed record TaskDraft(
     string? Id,
     PlacedNode Place,
     PlacedNode IdPlace,
-    string Tool,
+    TaskNeed Need,
     JsonObject Arguments,
     IReadOnlyList<TaskWait> Waits,
     RetryPolicy Retry,

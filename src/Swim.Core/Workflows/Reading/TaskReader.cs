@@ -16,11 +16,12 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
         var waits = new List<TaskWait>();
         var id = ReadId(fields, out var idPlace);
         var arguments = ReadArguments(fields, waits);
-        var tool = ReadTool(fields, arguments);
+        var need = ReadNeed(fields, ReadTool(fields, arguments));
         ReadDependsOn(fields, waits);
         RefuseWhatDoesNotRunYet(fields);
         return new TaskDraft(
-            id, place, idPlace, tool, arguments, waits, ReadRetry(fields), ReadTimeout(fields), fields.Boolean("at_most_once") ?? false, fields.Boolean("strict_fencing") ?? false);
+            id, place, idPlace, need, arguments, waits, ReadRetry(fields, need), ReadTimeout(fields, need),
+            fields.Boolean("at_most_once") ?? false, fields.Boolean("strict_fencing") ?? false);
     }
 
     private string? ReadId(ObjectFields fields, out PlacedNode place)
@@ -48,12 +49,35 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
     {
         if (!fields.TryGet("tool", out var field)) context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
         if (fields.Text("tool") is not { } tool) return "";
-        if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
+        if (IsForWorker(tool)) AcceptForWorker(field, tool);
+        else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
         else if (tool == ToolCatalog.Shell && !context.Options.AllowShell)
             context.Report(DocumentErrorCode.PermissionDenied, field, "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
         else CheckArguments(fields, signature, arguments);
         context.Need(ToolCatalog.Find(tool)?.Level ?? 0);
         return tool;
+    }
+
+    // A misspelt tool of the nodes would wait for a worker that never comes.
+    private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
+        && (context.Options.IsStored || !ToolCatalog.IsMisspelt(tool) || context.Options.IsServed(tool));
+
+    private void AcceptForWorker(PlacedNode field, string tool)
+    {
+        context.Need(WorkerTool.Level);
+        if (context.Options.UnknownTools.TryGetValue(tool, out var message)) context.Invalid(field, message);
+    }
+
+    private TaskNeed ReadNeed(ObjectFields fields, string tool)
+    {
+        var need = new TaskNeed(tool);
+        if (!need.IsForWorker) fields.OnlyDefault("capabilities", null);
+        if (!need.IsForWorker || !fields.TryGet("capabilities", out var field)) return need;
+        var names = field.Kind == DocumentKind.List ? field.Node.Items : [field.Node];
+        if (names.Count <= WorkerTool.CapabilitiesMax && names.All(static name => name.Kind == DocumentKind.Text && WorkerTool.IsName(name.Value)))
+            return new TaskNeed(tool, string.Join(' ', names.Select(static name => name.Value).Distinct().Order(StringComparer.Ordinal)));
+        context.Invalid(field, $"'capabilities' must be a list of at most {WorkerTool.CapabilitiesMax} names, each of {WorkerTool.NameRule}.");
+        return need;
     }
 
     private void RefuseTool(PlacedNode field, string tool)
@@ -103,16 +127,18 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
         }
     }
 
-    private RetryPolicy ReadRetry(ObjectFields fields) =>
-        fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, defaults) : default(RetryDraft).Over(defaults);
+    private RetryPolicy ReadRetry(ObjectFields fields, TaskNeed need)
+    {
+        var inherited = need.IsForWorker ? defaults with { MaxAttempts = defaults.MaxAttempts ?? 0 } : defaults;
+        return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, inherited) : default(RetryDraft).Over(inherited);
+    }
 
-    private static TimeSpan ReadTimeout(ObjectFields fields) =>
-        fields.Milliseconds("timeout_ms", 1, WorkflowLimits.TimeoutMax) ?? WorkflowDefaults.Timeout;
+    private static TimeSpan ReadTimeout(ObjectFields fields, TaskNeed need) =>
+        fields.Milliseconds("timeout_ms", 1, WorkflowLimits.TimeoutMax) ?? WorkflowDefaults.TimeoutOf(need);
 
     private static void RefuseWhatDoesNotRunYet(ObjectFields fields)
     {
         fields.OnlyDefault("priority", "normal");
-        fields.OnlyDefault("capabilities", null);
         fields.OnlyDefault("when", null);
     }
 }

@@ -72,6 +72,11 @@ public static class ToolCatalog
         _ => null,
     };
 
+    /// <summary>True where the part behind the colon is that of a built-in tool, and the part before it nearly is.</summary>
+    internal static bool IsMisspelt(string tool) =>
+        WorkerTool.PoolOf(tool) is var pool && NearestName.Of(pool, WorkerTool.Reserved) is { } meant
+        && Find(meant + tool[pool.Length..]) is not null;
+
     /// <summary>What somebody who wrote <paramref name="tool"/> probably meant, as a sentence; may be empty.</summary>
     public static string Suggest(string tool)
     {

@@ -72,7 +72,7 @@ public sealed class ToolArgumentsTests
         ReadingSupport.Read($$"""{"tasks":[{"id":"a","tool":"{{tool}}","arguments":{{arguments}}}]}""", allowShell: true);
 
     private static TaskDefinition TaskOf(string tool, string arguments) =>
-        new(0, "a", tool, JsonNode.Parse(arguments)!.AsObject(), [], new RetryPolicy(1, default, default), TimeSpan.FromSeconds(1), false);
+        new(0, "a", new(tool), JsonNode.Parse(arguments)!.AsObject(), [], new RetryPolicy(1, default, default), TimeSpan.FromSeconds(1), false);
 
     private static bool Lookup(ValueReference reference, out JsonNode? output) => CanonicalJson.TryRead(
         Encoding.UTF8.GetBytes(reference.Task switch

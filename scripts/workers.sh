@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# The workers of samples/shop, in C#, Python and JavaScript, as processes beside three nodes. Each runs an order and a declined one, loses
+# its node in the middle of a charge, and is killed in the middle of another. Exits 0 only if each order was charged once.
+set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/cluster.sh"
+source "$ROOT/eng/foreign.sh"
+cd "$ROOT"
+
+readonly SHOP=samples/shop
+need_clients python_client node
+make_python_stubs
+npm ci --prefix tests/foreign/node --ignore-scripts --no-audit --no-fund --loglevel error
+scripts/swim.sh --version
+dotnet build "$SHOP/Worker" -c Release --no-restore --tl:off -nologo -v:quiet
+
+WORK="$(mktemp -d)"
+trap 'stop_nodes; rm -rf "$WORK"' EXIT
+export LEDGER="$WORK/ledger"
+BASE="$(free_base 3)"
+readonly SERVERS=("127.0.0.1:$BASE" "127.0.0.1:$((BASE + 10))" "127.0.0.1:$((BASE + 20))")
+export SWIM_SERVER="${SERVERS[0]},${SERVERS[1]},${SERVERS[2]}"
+
+fail() { echo "workers: $language: $1" >&2; tail -n 20 "$WORK/worker.log" >&2; exit 1; }
+# says TEXT COMMAND...: whether the command prints the text, whatever its exit code.
+says() { [[ "$("${@:2}" 2>&1)" == *"$1"* ]]; }
+expect() { says "$@" || fail "'${*:2}' does not say '$1': $("${@:2}" 2>&1)"; }
+
+start_member() {
+  local port=$((BASE + 10 * ${1#n}))
+  start_node "$1" --cluster "workers-$$" --grpc-port "$port" --http-port $((port + 1)) --udp-port $((port + 2)) --seeds "$SWIM_SERVER" --bootstrap
+  wait_ready "$1"
+}
+all_are_up() { for server in "${SERVERS[@]}"; do sees_alive "$server" 3 || return; done; }
+
+start_worker() {
+  local command
+  case "$language" in
+    csharp) command=(dotnet "$SHOP/Worker/bin/Release/net10.0/shop-worker.dll") ;;
+    python) command=(env PYTHONPATH="$PYTHON_STUBS" PYTHONDONTWRITEBYTECODE=1 "$PYTHON" "$SHOP/worker.py") ;;
+    javascript) command=(env NODE_PATH="$ROOT/tests/foreign/node/node_modules" node "$SHOP/worker.js") ;;
+  esac
+  "${command[@]}" "${SERVERS[@]}" >>"$WORK/worker.log" 2>&1 &
+  NODE_PID[worker]=$!
+}
+
+# Submits an order, and returns once its charge is booked and waits for the bank. Sets order.
+begin_order() {
+  rm -rf "$LEDGER"
+  mkdir "$LEDGER"
+  touch "$LEDGER/hold"
+  order="$(swim submit "$SHOP/order.yaml" --input "@$SHOP/order.json" 2>>"$WORK/worker.log")"
+  until_holds "the charge shows its progress" says "50% waiting for the bank" swim get "$order"
+  until_holds "the charge shows its log" says "Charging 19.99" swim logs "$order" charge
+}
+
+# end_order ATTEMPTS WHAT
+end_order() {
+  rm "$LEDGER/hold"
+  expect "parcel-book is on its way" swim get "$order" --wait --timeout "${PATIENCE_SECONDS}s"
+  expect "attempt $1 succeeded" swim logs "$order" charge
+  expect "Charging 19.99" swim logs "$order" charge --attempt 1
+  [[ "$(cat "$LEDGER"/*.charge | wc -l)" == 1 ]] || fail "the ledger has not one charge"
+  echo "workers: $language: $2: one charge, attempts: $1"
+}
+
+executor() { swim get "$order" | awk '$1 == "charge" { print $3 }'; }
+has_left() { [[ "$(executor)" != "$1" ]]; }
+
+for name in n0 n1 n2; do start_member "$name"; done
+for language in csharp python javascript; do
+  until_holds "three nodes are up" all_are_up
+  start_worker
+  expect CARD_DECLINED swim run "$SHOP/order.yaml" --input "$(sed s/4242/declined/ "$SHOP/order.json")" --timeout "${PATIENCE_SECONDS}s"
+  expect "attempt 1 ended" swim logs @latest charge
+
+  begin_order
+  lost="$(executor)"
+  kill_node "$lost"
+  until_holds "the charge moves to another node" has_left "$lost"
+  end_order 1 "its node was killed"
+  start_member "$lost"
+
+  begin_order
+  kill_node worker
+  start_worker
+  end_order 2 "it was killed"
+  kill_node worker
+done
+for sample in worker.py worker.js; do (($(wc -l <"$SHOP/$sample") <= 80)) || fail "$sample has more than 80 lines"; done
+echo "workers: ok"

@@ -1,0 +1,80 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim logs</c>: what an attempt logged or printed, and how it ended.</summary>
+internal static class LogsCommand
+{
+    private static readonly TimeSpan FollowPause = TimeSpan.FromMilliseconds(200);
+
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("logs", "Shows the log and the output of an attempt of a task.");
+        var id = new WorkflowIdArgument(command);
+        var task = new Argument<string>("TASK") { Description = "The task's ID in the document." };
+        var attempt = new Option<int>("--attempt") { Description = "From 1. Default: the latest.", HelpName = "N", CustomParser = WholeNumber.Read };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Continues until the task has ended, or the attempt that is named." };
+        command.Add(task);
+        command.Add(attempt);
+        command.Add(follow);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(follow), async (run, limit) =>
+        {
+            var request = new GetLogsRequest { Namespace = id.Namespace(parsed), TaskId = parsed.GetValue(task), Attempt = parsed.GetValue(attempt) };
+            request.WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
+            await (parsed.GetValue(follow) ? FollowAsync(run, request, limit) : ShowAsync(run, request, limit)).ConfigureAwait(false);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+
+    private static async Task ShowAsync(CommandRun run, GetLogsRequest request, CancellationToken cancel)
+    {
+        var logs = await run.AskAsync(run.Client.LogsAsync(request, cancel)).ConfigureAwait(false);
+        if (IsMissing(logs)) throw NoSuchAttempt(logs);
+        run.Print(logs, Write);
+        if (!logs.Ended && !run.IsJson) run.Terminal.Out.WriteLine(logs.Attempt == 0 ? "not started yet" : $"attempt {logs.Attempt} is running");
+    }
+
+    private static async Task FollowAsync(CommandRun run, GetLogsRequest request, CancellationToken cancel)
+    {
+        for (var isOfTask = request.Attempt == 0; ;)
+        {
+            var logs = await run.Client.LogsAsync(request, cancel).ConfigureAwait(false);
+            if (logs.Ended && IsMissing(logs) && !isOfTask) throw NoSuchAttempt(logs);
+            if (!IsMissing(logs) && (logs.Ended || logs.Entries.Count > 0)) run.Print(logs, Write);
+            if (logs.Ended && (!isOfTask || (logs.TaskState >= TaskState.Succeeded && logs.Attempt >= logs.LatestAttempt))) return;
+            (request.Attempt, request.From) = logs.Ended ? (logs.Attempt + 1, 0) : (Math.Max(1, logs.Attempt), logs.Next);
+            if (!logs.Ended) await Task.Delay(FollowPause, cancel).ConfigureAwait(false);
+        }
+    }
+
+    // An attempt above the one that counts may have run all the same, and lost.
+    private static bool IsMissing(GetLogsResponse logs) => logs.Attempt > logs.LatestAttempt && logs is { Next: 0, Error: null };
+
+    private static BadInputException NoSuchAttempt(GetLogsResponse logs) =>
+        new($"There is no attempt {logs.Attempt}: the task has had {logs.LatestAttempt}.");
+
+    private static void Write(TextWriter writer, GetLogsResponse logs)
+    {
+        if (logs.Dropped > 0) writer.WriteLine($"({logs.Dropped} earlier entries are not kept)");
+        foreach (var entry in logs.Entries)
+        {
+            var head = $"{Moment.Text(entry.UnixMs)} {Printable.Line(entry.Level),-6}";
+            foreach (var line in Printable.Lines(entry.Text).Split('\n')) writer.WriteLine($"{head} {line}");
+        }
+
+        if (logs.Ended) writer.WriteLine(Printable.Line(EndOf(logs)));
+    }
+
+    private static string EndOf(GetLogsResponse logs) => logs switch
+    {
+        { Attempt: 0 } => $"never started: {StateWord.Of(logs.TaskState)}",
+        { Error: { } error } => $"attempt {logs.Attempt} ended: {error.Code}: {error.Message}",
+        { OutputJson.Length: > 0 } => $"attempt {logs.Attempt} succeeded: {logs.OutputJson}",
+        { TaskState: TaskState.Succeeded } when logs.Attempt == logs.LatestAttempt => $"attempt {logs.Attempt} succeeded",
+        _ => $"attempt {logs.Attempt} ended",
+    };
+}

@@ -1,0 +1,62 @@
+using System.CommandLine;
+using System.Security;
+using System.Text.Json.Nodes;
+using Swim.Cli.Output;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim new worker</c>: writes a small project.</summary>
+internal static class NewCommand
+{
+    private static readonly string[] Files = ["Worker.csproj", "Program.cs", "workflow.yaml"];
+
+    public static Command Create(CommandRunner runner, Terminal terminal)
+    {
+        var folder = new Argument<string>("DIR") { Description = "A new or empty directory.", DefaultValueFactory = static _ => "worker" };
+        var worker = new Command("worker", "Writes a .NET worker with one task, and a workflow that uses it.") { folder };
+        worker.SetAction((parsed, _) => runner.RunHereAsync(parsed, isJson =>
+        {
+            var directory = parsed.GetRequiredValue(folder);
+            Write(directory);
+            terminal.Out.WriteLine(isJson ? new JsonObject { ["directory"] = directory }.ToJsonString() : NextSteps(Printable.Line(directory)));
+            return ExitCode.Ok;
+        }));
+        return new Command("new", "Writes a small project to start from.") { worker };
+    }
+
+    private static string NextSteps(string directory) => $"""
+        Wrote {directory}. Run each of these in a terminal of its own:
+          swim dev
+          dotnet run --project "{directory}"
+          swim run "{Path.Combine(directory, "workflow.yaml")}"
+        """;
+
+    private static void Write(string directory)
+    {
+        try
+        {
+            if (File.Exists(directory) || Directory.CreateDirectory(directory).EnumerateFileSystemInfos().Any())
+                throw new BadInputException($"{directory} exists and is not an empty directory. Name another.");
+            foreach (var name in Files) File.WriteAllText(Path.Combine(directory, name), TextOf(name));
+        }
+        catch (Exception fault) when (FileFault.Covers(fault))
+        {
+            throw new BadInputException($"Cannot write to '{directory}': {FileFault.Describe("", fault)}.");
+        }
+    }
+
+    private static string TextOf(string name)
+    {
+        using var reader = new StreamReader(typeof(NewCommand).Assembly.GetManifestResourceStream(name)!);
+        return reader.ReadToEnd().Replace("<ClientReference />", ClientReference(), StringComparison.Ordinal);
+    }
+
+    // The command that was built in a checkout has no package of its version.
+    private static string ClientReference()
+    {
+        var project = Path.GetFullPath("../../../../Swim.Client/Swim.Client.csproj", AppContext.BaseDirectory);
+        return File.Exists(project)
+            ? $"""<ProjectReference Include="{SecurityElement.Escape(project)}" />"""
+            : $"""<PackageReference Include="Swim.Client" Version="{BuildFacts.Version.Split('+')[0]}" />""";
+    }
+}

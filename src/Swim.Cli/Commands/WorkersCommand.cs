@@ -1,0 +1,41 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim workers</c>: who serves what.</summary>
+internal static class WorkersCommand
+{
+    private const int NamedMax = 3;
+
+    public static Command Create(CommandRunner runner)
+    {
+        var pool = new Argument<string?>("POOL") { Description = "Shows only this pool.", Arity = ArgumentArity.ZeroOrOne };
+        var command = new Command("workers", "Lists which workers serve which tasks, on all nodes that are up.") { pool };
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            run.Print(await run.AskAsync(run.Client.WorkersAsync(parsed.GetValue(pool) ?? "", limit)).ConfigureAwait(false), Write);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+
+    private static void Write(TextWriter writer, ListWorkersResponse answer)
+    {
+        var table = new TextTable("POOL", "NODE", "SLOTS", "WORKERS", "CAPABILITIES", "TASKS");
+        foreach (var group in answer.Groups)
+            table.Add(group.Pool, group.NodeName, $"{group.Slots}", WorkersOf(group), ListOf(group.Capabilities), ListOf(group.Tasks));
+        if (answer.Groups.Count > 0) table.WriteTo(writer);
+        else writer.WriteLine("No workers. 'swim new worker' writes a project for one.");
+    }
+
+    private static string WorkersOf(WorkerGroup group) => group switch
+    {
+        { Workers: 0 } => "gone",
+        { InProcess: true } => "in the node",
+        _ => ListOf(group.WorkerIds.Take(NamedMax)) + (group.Workers > NamedMax ? $" and {group.Workers - NamedMax} more" : ""),
+    };
+
+    private static string ListOf(IEnumerable<string> names) => string.Join(", ", names.DefaultIfEmpty("-"));
+}

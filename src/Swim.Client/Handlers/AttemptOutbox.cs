@@ -1,0 +1,131 @@
+using System.Diagnostics;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>
+/// What an attempt has to say and its node has not been sent. Of progress and checkpoints only the latest counts, and of the log its end,
+/// so a handler never waits and memory is bounded. Safe for any thread.
+/// </summary>
+/// <param name="token">The attempt's.</param>
+/// <param name="wake">Called when there is something to <see cref="Take"/>.</param>
+internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
+{
+    private const int TextLengthMax = 8 * 1024;
+    private const int LogLengthMax = 80 * 1024;
+    private const int EntryLength = 16;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    private readonly Lock _lock = new();
+    private readonly Queue<AttemptLog> _log = new();
+    private readonly Dictionary<WorkerMessage.KindOneofCase, (WorkerMessage Message, bool IsSent)> _latest = [];
+    private readonly long _begun = Stopwatch.GetTimestamp();
+    private WorkerMessage? _end;
+    private TimeSpan _quietUntil;
+    private double _extendedToMs;
+    private int _logLength;
+    private long _dropped;
+    private bool _isAwake;
+
+    private TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begun);
+
+    /// <summary>No longer than a node reads: a message that is too large would end the stream of all attempts.</summary>
+    public static string Cut(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
+
+    public void Progress(double fraction, string message) =>
+        Keep(new WorkerMessage { Progress = new AttemptProgress { Fraction = fraction, Message = Cut(message) } });
+
+    public void Checkpoint(string json) => Keep(new WorkerMessage { CheckpointJson = json });
+
+    public void Extend(TimeSpan time)
+    {
+        lock (_lock)
+        {
+            _extendedToMs = Math.Max(_extendedToMs, Elapsed.TotalMilliseconds + time.TotalMilliseconds);
+            Keep(new WorkerMessage { ExtendMs = 0 });
+        }
+    }
+
+    public void Log(string level, string text)
+    {
+        var entry = new AttemptLog { Level = level, Text = Cut(text) };
+        lock (_lock)
+        {
+            if (_end is not null) return;
+            _log.Enqueue(entry);
+            _logLength += EntryLength + entry.Text.Length;
+            for (; _logLength > LogLengthMax; _dropped++) _logLength -= EntryLength + _log.Dequeue().Text.Length;
+            WakeSoon();
+        }
+    }
+
+    /// <summary>The attempt has ended. Nothing that it says afterwards counts.</summary>
+    public void End(WorkerMessage end)
+    {
+        lock (_lock) _latest[end.KindCase] = (_end = end, false);
+        wake(this);
+    }
+
+    /// <summary>There is a new connection: its node knows nothing of the attempt.</summary>
+    public void Repeat()
+    {
+        lock (_lock) MarkAll(isSent: false);
+        wake(this);
+    }
+
+    /// <summary>What is to be sent, the end last.</summary>
+    public List<WorkerMessage> Take()
+    {
+        lock (_lock)
+        {
+            var unsent = _latest.Values.Where(static entry => !entry.IsSent).Select(static entry => entry.Message);
+            List<WorkerMessage> messages = [.. TakeLog(), .. unsent.OrderBy(message => ReferenceEquals(message, _end))];
+            MarkAll(isSent: true);
+            (_isAwake, _quietUntil) = (false, Elapsed + Pause);
+            messages.ForEach(Complete);
+            return messages;
+        }
+    }
+
+    private void Complete(WorkerMessage message)
+    {
+        message.Token = token;
+        if (message.HasExtendMs) message.ExtendMs = (long)Math.Max(0, _extendedToMs - Elapsed.TotalMilliseconds);
+    }
+
+    private IEnumerable<WorkerMessage> TakeLog()
+    {
+        if (_dropped > 0) yield return new WorkerMessage { Log = new AttemptLog { Level = "warn", Text = $"{_dropped} entries were dropped." } };
+        while (_log.TryDequeue(out var entry)) yield return new WorkerMessage { Log = entry };
+        (_logLength, _dropped) = (0, 0);
+    }
+
+    private void MarkAll(bool isSent)
+    {
+        foreach (var (kind, entry) in _latest.ToList()) _latest[kind] = (entry.Message, isSent);
+    }
+
+    private void Keep(WorkerMessage message)
+    {
+        lock (_lock)
+        {
+            if (_end is not null) return;
+            _latest[message.KindCase] = (message, false);
+            WakeSoon();
+        }
+    }
+
+    private void WakeSoon()
+    {
+        if (_isAwake) return;
+        _isAwake = true;
+        _ = WakeAsync(_quietUntil - Elapsed);
+    }
+
+    private async Task WakeAsync(TimeSpan after)
+    {
+        if (after > TimeSpan.Zero) await Task.Delay(after).ConfigureAwait(false);
+        wake(this);
+    }
+}

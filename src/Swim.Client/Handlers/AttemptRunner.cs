@@ -1,0 +1,114 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swim.V1;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>Runs one attempt: its scope, its log, its input and output. Whatever happens, it gives the message that ends the attempt.</summary>
+internal sealed class AttemptRunner(
+    HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry)
+{
+    private const int OutputBytesMax = 2 * 1024 * 1024;
+
+    private static readonly Func<ILogger, string, string, int, string, IDisposable?> LogScope =
+        LoggerMessage.DefineScope<string, string, int, string>("Workflow {Workflow}, task {Task}, attempt {Attempt}, node {Node}");
+
+    private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
+
+    public Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop) =>
+        telemetry.MeasureAsync(task, async () =>
+        {
+            logs.Current.Value = outbox;
+            using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
+            try
+            {
+                return new WorkerMessage { OutputJson = await CallAsync(task, outbox, stop).ConfigureAwait(false) };
+            }
+            catch (Exception fault)
+            {
+                // Whatever a handler throws is the end of its attempt, never of the worker.
+                return EndOf(task, fault, stop.IsCancellationRequested);
+            }
+        });
+
+    private static TaskFailedException Permanent(string code, string message, Exception? cause = null) =>
+        new(code, message, cause) { Retryable = false };
+
+    // Libraries answer a cancelled token with exceptions of their own. And a timeout of HttpClient looks like a cancel, and is none.
+    private WorkerMessage EndOf(Assignment task, Exception fault, bool isStopped)
+    {
+        if (!isStopped || fault is not OperationCanceledException) WorkerLog.AttemptFailed(_log, task.Attempt, task.Tool, fault);
+        var own = fault as TaskFailedException;
+        if (isStopped && own is null) return new WorkerMessage { Stopped = true };
+        var failure = new AttemptFailure
+        {
+            Code = AttemptOutbox.Cut(own?.Code ?? fault.GetType().Name),
+            Message = AttemptOutbox.Cut(fault.Message),
+            Permanent = own is { Retryable: false },
+            RetryAfterMs = (long)(own?.RetryAfter.TotalMilliseconds ?? 0),
+        };
+        return new WorkerMessage { Failure = failure };
+    }
+
+    private async Task<string> CallAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        var handler = handlers[task.Tool];
+        var input = handler.Inputs.FirstOrDefault() is { } type ? Read(task, type) : null;
+        var scope = scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            var output = await handler.CallAsync(input, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
+            return output is null ? "null" : Write(task, output, handler.Output!);
+        }
+    }
+
+    private TaskContext ContextOf(Assignment task, IServiceProvider services, AttemptOutbox outbox, CancellationToken stop) => new()
+    {
+        Services = services,
+        Logger = _log,
+        Namespace = task.Namespace,
+        WorkflowId = task.WorkflowId,
+        TaskId = task.TaskId,
+        Attempt = task.Attempt,
+        IdempotencyKey = task.IdempotencyKey,
+        FencingToken = task.FencingToken,
+        CancellationToken = stop,
+        Json = handlers.Json,
+        CheckpointJson = task.CheckpointJson,
+        Outbox = outbox,
+    };
+
+    private object? Read(Assignment task, Type type)
+    {
+        var contract = handlers.Json.GetTypeInfo(type);
+        try
+        {
+            return JsonSerializer.Deserialize(task.ArgumentsJson, contract);
+        }
+        catch (Exception fault) when (fault is JsonException or NotSupportedException)
+        {
+            throw Permanent("INVALID_ARGUMENT", $"{task.Tool}: {ArgumentWords.Of(task.ArgumentsJson, contract, fault)}", fault);
+        }
+    }
+
+    private string Write(Assignment task, object output, Type type)
+    {
+        byte[] json;
+        try
+        {
+            json = JsonSerializer.SerializeToUtf8Bytes(output, handlers.Json.GetTypeInfo(type));
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Getters may throw anything. The handler has had its effect, so it must not run again.
+            var message = $"{task.Tool} returned a {output.GetType().Name}, which cannot be written as JSON. 'swim logs' shows why.";
+            throw Permanent("INVALID_RESULT", message, fault);
+        }
+
+        return json.Length <= OutputBytesMax ? Encoding.UTF8.GetString(json) : throw Permanent(
+            "RESULT_TOO_LARGE", $"The result has {json.Length} bytes, and {OutputBytesMax} are allowed: store it elsewhere and return a reference.");
+    }
+}

@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using Swim.V1;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>The span and the metrics of each attempt, under the name <c>Swim</c>.</summary>
+internal sealed class AttemptTelemetry : IDisposable
+{
+    private const string Name = "Swim";
+
+    private readonly ActivitySource _source = new(Name);
+    private readonly Histogram<double> _duration;
+    private readonly UpDownCounter<long> _running;
+
+    public AttemptTelemetry(IMeterFactory meters)
+    {
+        var meter = meters.Create(Name);
+        var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.01, 0.05, 0.1, 0.5, 1, 5, 30, 300, 3_600] };
+        _duration = meter.CreateHistogram("swim.handler.duration", "s", "How long attempts took.", advice: advice);
+        _running = meter.CreateUpDownCounter<long>("swim.handler.running", "{attempt}", "Attempts that run.");
+    }
+
+    /// <summary>Runs an attempt in a span that continues the submitter's trace.</summary>
+    public async Task<WorkerMessage> MeasureAsync(Assignment task, Func<Task<WorkerMessage>> run)
+    {
+        var (tool, begun) = (KeyValuePair.Create<string, object?>("swim.tool", task.Tool), Stopwatch.GetTimestamp());
+        using var span = StartSpan(task);
+        _running.Add(1, tool);
+        var end = await run().ConfigureAwait(false);
+        _running.Add(-1, tool);
+        var outcome = end.HasOutputJson ? "succeeded" : end.Stopped ? "stopped" : "failed";
+        _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", outcome));
+        if (end.Failure is { } failure) span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
+        return end;
+    }
+
+    public void Dispose() => _source.Dispose();
+
+    private Activity? StartSpan(Assignment task)
+    {
+        // Without a parent it would belong to the worker's own connection.
+        Activity.Current = null;
+        var state = task.Tracestate.Length > 0 ? task.Tracestate : null;
+        var parent = ActivityContext.TryParse(task.Traceparent, state, isRemote: true, out var context) ? context : default;
+        return _source.StartActivity(task.Tool, ActivityKind.Consumer, parent)
+            ?.SetTag("swim.workflow.id", task.WorkflowId).SetTag("swim.task.id", task.TaskId).SetTag("swim.attempt", task.Attempt);
+    }
+}

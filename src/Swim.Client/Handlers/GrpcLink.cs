@@ -1,0 +1,57 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>Reaches one of the servers by <c>Workers.Connect</c>.</summary>
+internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink, IDisposable
+{
+    // Workers with the same list spread over its nodes. Each failure is logged once, by the worker.
+    private readonly ServerPool _pool = new([.. options.Value.Servers.Shuffle()], NullLoggerFactory.Instance);
+
+    public bool IsRemote => true;
+
+    public async Task<string> ConnectAsync(IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
+    {
+        var server = _pool.Current;
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var call = new Workers.WorkersClient(_pool.InvokerOf(server)).Connect(cancellationToken: over.Token);
+        var writing = WriteAsync(outgoing, call.RequestStream, over.Token);
+        var reason = await ReadAsync(call.ResponseStream, onMessage, _pool.AddressOf(server)).ConfigureAwait(false);
+        await over.CancelAsync().ConfigureAwait(false);
+        // It fails only for the reason that reading gave.
+        await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _pool.Leave(server);
+        return reason;
+    }
+
+    public void Dispose() => _pool.Dispose();
+
+    private static async Task WriteAsync(IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationToken over)
+    {
+        await foreach (var message in outgoing.WithCancellation(over).ConfigureAwait(false))
+            await stream.WriteAsync(message, over).ConfigureAwait(false);
+    }
+
+    private static async Task<string> ReadAsync(IAsyncStreamReader<NodeMessage> stream, Action<NodeMessage> onMessage, ServerAddress server)
+    {
+        try
+        {
+            while (await stream.MoveNext().ConfigureAwait(false)) onMessage(stream.Current);
+            return $"{server} has closed the stream.";
+        }
+        catch (RpcException failure) when (failure.StatusCode != StatusCode.Cancelled)
+        {
+            return failure.StatusCode == StatusCode.Unimplemented
+                ? $"{server} has a version without workers. Upgrade it."
+                : CallFailure.Describe(failure, server.ToString()).Message;
+        }
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException or IOException)
+        {
+            return $"{server} does not answer.";
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>A method that runs a task, and how to call it.</summary>
+/// <param name="task">Its name and defaults.</param>
+/// <param name="origin">What messages call it.</param>
+/// <param name="method">The method, or <c>Invoke</c> of a delegate.</param>
+/// <param name="target">Gives the object to call it on.</param>
+internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo method, Func<IServiceProvider, object?> target)
+{
+    private readonly Type[] _parameters = [.. method.GetParameters().Select(static parameter => parameter.ParameterType)];
+    private readonly MethodInfo? _asTask = IsOf(method.ReturnType, typeof(ValueTask), typeof(ValueTask<>)) ? method.ReturnType.GetMethod("AsTask") : null;
+
+    public SwimTaskAttribute Settings => task;
+
+    public string Origin => origin;
+
+    public MethodInfo Method => method;
+
+    /// <summary>The parameters that the runtime does not fill; at most one is allowed.</summary>
+    public IEnumerable<Type> Inputs => _parameters.Where(static type => type != typeof(TaskContext) && type != typeof(CancellationToken));
+
+    /// <summary>What it gives, once awaited; null for nothing.</summary>
+    public Type? Output => IsAwaited ? method.ReturnType.GenericTypeArguments.FirstOrDefault()
+        : method.ReturnType == typeof(void) ? null : method.ReturnType;
+
+    private bool IsAwaited => _asTask is not null || IsOf(method.ReturnType, typeof(Task), typeof(Task<>));
+
+    /// <summary>Calls it, and gives its output.</summary>
+    public async Task<object?> CallAsync(object? input, TaskContext context)
+    {
+        // One that blocks would take a thread of the pool, which heartbeats need.
+        if (!IsAwaited) return await OnOwnThreadAsync(() => Invoke(input, context)).ConfigureAwait(false);
+        var returned = Invoke(input, context);
+        var running = (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
+        await running.ConfigureAwait(false);
+        return Output is null ? null : running.GetType().GetProperty(nameof(Task<>.Result))!.GetValue(running);
+    }
+
+    private static Task<object?> OnOwnThreadAsync(Func<object?> call) =>
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private static bool IsOf(Type type, Type plain, Type generic) => type.IsGenericType ? type.GetGenericTypeDefinition() == generic : type == plain;
+
+    private object? Invoke(object? input, TaskContext context)
+    {
+        var arguments = Array.ConvertAll(
+            _parameters, type => type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : input);
+        return method.Invoke(target(context.Services), BindingFlags.DoNotWrapExceptions, null, arguments, null);
+    }
+}
+
+/// <summary>A class whose marked methods are handlers.</summary>
+internal sealed record HandlerClass(Type Type)
+{
+    private const BindingFlags Any =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
+
+    public IEnumerable<Handler> Handlers() =>
+        from method in Type.GetMethods(Any)
+        from task in method.GetCustomAttributes<SwimTaskAttribute>()
+        select new Handler(task, $"{Type.Name}.{method.Name}", method, services => method.IsStatic ? null : services.GetRequiredService(Type));
+}

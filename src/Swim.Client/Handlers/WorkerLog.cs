@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>What a worker tells its program's operator.</summary>
+internal static partial class WorkerLog
+{
+    [LoggerMessage(2010, LogLevel.Information, "Worker {Worker} handles {Tasks}")]
+    public static partial void Serving(ILogger log, string worker, IEnumerable<string> tasks);
+
+    [LoggerMessage(2011, LogLevel.Information, "Connected to node {Node}")]
+    public static partial void Connected(ILogger log, string node);
+
+    [LoggerMessage(EventId = 2012, Message = "No connection, trying again: {Reason}")]
+    public static partial void Disconnected(ILogger log, LogLevel level, string reason);
+
+    [LoggerMessage(2013, LogLevel.Warning, "Cancelling {Count} attempts, which will run again: {Reason}")]
+    public static partial void Cancelling(ILogger log, int count, string reason);
+
+    [LoggerMessage(2014, LogLevel.Warning, "Attempt {Attempt} of {Tool} failed")]
+    public static partial void AttemptFailed(ILogger log, int attempt, string tool, Exception fault);
+}

@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>Keeps the worker connected while its program runs, and drains it when that stops.</summary>
+internal sealed class WorkerService(HandlerTable handlers, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options)
+    : BackgroundService
+{
+    private const int TickMs = 250;
+
+    // A node pings every second.
+    private const int SilenceMs = 4_000;
+
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
+    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(10);
+
+    private long _leaseMs = long.MaxValue;
+    private long _heard = Stopwatch.GetTimestamp();
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        // A node has checked them before it joined.
+        if (link.IsRemote) await handlers.CheckAsync().ConfigureAwait(false);
+        if (handlers.Count == 0 && link.IsRemote) throw new InvalidOperationException("The worker has no handlers. Call AddTasks or AddTask.");
+        if (handlers.Count == 0) return;
+        WorkerLog.Serving(state.Log, state.Id, handlers.Names);
+        await base.StartAsync(CancellationToken.None).ConfigureAwait(false);
+    }
+
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        state.Drain();
+        await UntilDrainedAsync(options.Value.DrainTimeout, cancellationToken).ConfigureAwait(false);
+        state.StopAll("the application stops.");
+        await UntilDrainedAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        for (var failures = 0; !stoppingToken.IsCancellationRequested;)
+        {
+            var reason = await ConnectAsync(stoppingToken).ConfigureAwait(false);
+            failures = state.Ping is null ? failures + 1 : 1;
+            state.OnDisconnected();
+            var isNews = link.IsRemote && int.IsPow2(failures) && !stoppingToken.IsCancellationRequested;
+            WorkerLog.Disconnected(state.Log, isNews ? LogLevel.Warning : LogLevel.Debug, reason);
+            await Task.Delay(Backoff.After(failures, TimeSpan.Zero), stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        state.StopAll("the application has stopped.");
+    }
+
+    private async Task<string> ConnectAsync(CancellationToken stopping)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var connection = link.ConnectAsync(state.OutgoingAsync(CancellationToken.None), OnMessage, over.Token);
+        if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false)) await over.CancelAsync().ConfigureAwait(false);
+        return await connection.ConfigureAwait(false);
+    }
+
+    // Counted in ticks: a process that stood still first reads what came meanwhile.
+    private async Task<bool> IsSilentAsync(Task connection)
+    {
+        for (var silentMs = 0; silentMs < SilenceMs;)
+        {
+            var heard = Volatile.Read(ref _heard);
+            await Task.WhenAny(connection, Task.Delay(TickMs)).ConfigureAwait(false);
+            silentMs = heard == Volatile.Read(ref _heard) ? silentMs + TickMs : 0;
+            if (state.Ping is null && silentMs > 0 && Stopwatch.GetElapsedTime(heard).TotalMilliseconds >= Volatile.Read(ref _leaseMs))
+                state.StopAll("no node has answered, and their lease has ended.");
+            if (connection.IsCompleted) return false;
+        }
+
+        return true;
+    }
+
+    private void OnMessage(V1.NodeMessage message)
+    {
+        Volatile.Write(ref _heard, Stopwatch.GetTimestamp());
+        if (message.Ping is { } ping) Volatile.Write(ref _leaseMs, ping.LeaseMs);
+        state.OnMessage(message);
+    }
+
+    private async Task UntilDrainedAsync(TimeSpan patience, CancellationToken cancel)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        while (!state.IsDrained && Stopwatch.GetElapsedTime(begun) < patience && !cancel.IsCancellationRequested)
+            await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,123 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>The attempts of this worker, which outlast its connections, and what it says on the one that it has.</summary>
+internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, ILoggerFactory loggers) : IHealthCheck
+{
+    private readonly ConcurrentDictionary<string, Attempt> _attempts = new();
+    private volatile ChannelWriter<Func<List<WorkerMessage>>>? _toSend;
+    private volatile WorkerPing? _ping;
+    private volatile TaskCompletionSource _accepted = new();
+    private volatile bool _isDraining;
+
+    public string Id { get; } = $"{Environment.MachineName}-{Environment.ProcessId}-{Random.Shared.GetHexString(6, lowercase: true)}";
+
+    public ILogger Log { get; } = loggers.CreateLogger("Swim.Worker");
+
+    /// <summary>The last of this connection; null without one.</summary>
+    public WorkerPing? Ping => _ping;
+
+    /// <summary>True when it has no attempt, and none can be on its way.</summary>
+    public bool IsDrained => _ping is not { Drained: false } && _attempts.IsEmpty;
+
+    /// <summary>All that is said on a new connection.</summary>
+    public async IAsyncEnumerable<WorkerMessage> OutgoingAsync([EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        // Each attempt stands in it a few times at most.
+        var toSend = Channel.CreateUnbounded<Func<List<WorkerMessage>>>(new UnboundedChannelOptions { SingleReader = true });
+        (_toSend, _accepted) = (toSend.Writer, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        if (_isDraining) Drain();
+        foreach (var attempt in _attempts.Values) attempt.Outbox.Repeat();
+        yield return new WorkerMessage { Hello = handlers.Hello(Id, _attempts.Keys) };
+        // A node that refuses the connection must not be given the log.
+        await _accepted.Task.WaitAsync(cancel).ConfigureAwait(false);
+        await foreach (var take in toSend.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
+        {
+            foreach (var message in take()) yield return message;
+        }
+    }
+
+    public void OnMessage(NodeMessage message)
+    {
+        if (message.Ping is { } ping) OnPing(ping);
+        if (message.Assignment is { } task) Start(message.Token, task);
+        if (!_attempts.TryGetValue(message.Token, out var attempt)) return;
+        if (message.HasLeaseUntilUnixMs) attempt.StopAt(message.LeaseUntilUnixMs);
+        if (message.HasCancel || message.Release) attempt.Stop();
+        if (message.Release) _attempts.TryRemove(message.Token, out _);
+    }
+
+    public void OnDisconnected() => (_ping, _toSend) = (null, null);
+
+    /// <summary>Asks for no new tasks.</summary>
+    public void Drain()
+    {
+        _isDraining = true;
+        _toSend?.TryWrite(static () => [new WorkerMessage { Drain = true }]);
+    }
+
+    /// <summary>Cancels all that run. Their ends are reported as usual.</summary>
+    public void StopAll(string reason)
+    {
+        if (_attempts.Values.Count(static attempt => attempt.Stop()) is > 0 and var count) WorkerLog.Cancelling(Log, count, reason);
+    }
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(
+        _ping is { } ping ? HealthCheckResult.Healthy($"Connected to node {ping.Node}.") : HealthCheckResult.Unhealthy("No node answers."));
+
+    private void OnPing(WorkerPing ping)
+    {
+        if (_ping is null) WorkerLog.Connected(Log, ping.Node);
+        _ping = ping;
+        _accepted.TrySetResult();
+        _toSend?.TryWrite(static () => [new WorkerMessage { Heartbeat = true }]);
+    }
+
+    private void Start(string token, Assignment task)
+    {
+        var attempt = new Attempt(new AttemptOutbox(token, outbox => _toSend?.TryWrite(outbox.Take)), new CancellationTokenSource());
+        if (!_attempts.TryAdd(token, attempt)) return;
+        if (task.LeaseUntilUnixMs > 0) attempt.StopAt(task.LeaseUntilUnixMs);
+        var node = _ping?.Node ?? "";
+        _ = Task.Run(async () => attempt.End(await runner.RunAsync(task, node, attempt.Outbox, attempt.Stopping).ConfigureAwait(false)));
+    }
+
+    // The source is never disposed: a stop may come while the attempt ends.
+    private sealed class Attempt(AttemptOutbox outbox, CancellationTokenSource stop)
+    {
+        private volatile bool _hasEnded;
+
+        public AttemptOutbox Outbox => outbox;
+
+        public CancellationToken Stopping => stop.Token;
+
+        public void End(WorkerMessage end)
+        {
+            _hasEnded = true;
+            stop.CancelAfter(Timeout.Infinite);
+            outbox.End(end);
+        }
+
+        // False where there was nothing to stop. The handler's callbacks run on another thread.
+        public bool Stop()
+        {
+            if (_hasEnded || stop.IsCancellationRequested) return false;
+            _ = stop.CancelAsync();
+            return true;
+        }
+
+        public void StopAt(long unixMs)
+        {
+            var leftMs = Math.Min(unixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), int.MaxValue);
+            if (leftMs > 0) stop.CancelAfter((int)leftMs);
+            else Stop();
+        }
+    }
+}

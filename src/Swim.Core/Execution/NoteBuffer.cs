@@ -1,0 +1,72 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Execution;
+
+/// <summary>What one attempt has logged and saved on this node, until an owner has stored it. Of a long log the end is kept.</summary>
+internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
+{
+    private static readonly TimeSpan LogPeriod = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(2);
+
+    private readonly Queue<LogEntry> _entries = new();
+    private long _first;
+    private int _bytes;
+    private bool _isLogFull;
+    private ReadOnlyMemory<byte> _checkpoint;
+    private long _version;
+    private long _storedVersion;
+    private long _checkpointDue;
+    private long _sentTicks;
+
+    // An attempt that is shorter costs no message and no write beside those of its end.
+    private long _due = begun.After(LogPeriod / 2);
+
+    /// <summary>True once something was sent while the attempt ran.</summary>
+    public bool WasSent { get; private set; }
+
+    /// <summary>All that is not known to be stored; null for nothing.</summary>
+    public AttemptNotes? Rest => Notes(withLog: true, withCheckpoint: true);
+
+    public void Log(Now now, string level, string text)
+    {
+        var entry = new LogEntry(now.WallMs, CellPayloads.Clip(level, LogEntry.LevelBytesMax), CellPayloads.Clip(text, LogEntry.TextBytesMax));
+        _entries.Enqueue(entry);
+        _bytes += entry.Bytes;
+        while (_bytes - _entries.Peek().Bytes >= LogEntry.OfAttemptBytes) DropFirst();
+    }
+
+    public void Checkpoint(ReadOnlyMemory<byte> json) => (_checkpoint, _version) = (json, _version + 1);
+
+    /// <summary>Sends what is due.</summary>
+    public void Tend(ExecutorCall call)
+    {
+        if (call.Now.Ticks < _due || Notes(!_isLogFull, call.Now.Ticks >= _checkpointDue) is not { } notes) return;
+        (_sentTicks, _due, WasSent) = (call.Now.Ticks, call.Now.After(ResendAfter), true);
+        call.Send(call.PlannerOf(attempt), notes);
+    }
+
+    public void OnAck(AttemptNotesAck ack)
+    {
+        if (ack.Source != source) return;
+        while (_first < ack.Next && _entries.Count > 0) DropFirst();
+        if (ack.Version > _storedVersion) (_storedVersion, _checkpointDue) = (ack.Version, _sentTicks + CheckpointPeriod.Ticks);
+        (_isLogFull, _due) = (ack.IsLogFull, _sentTicks + LogPeriod.Ticks);
+    }
+
+    private AttemptNotes? Notes(bool withLog, bool withCheckpoint)
+    {
+        var version = withCheckpoint && _version > _storedVersion ? _version : 0;
+        if (version == 0 && (!withLog || _entries.Count == 0)) return null;
+        return new AttemptNotes(attempt, source, _first, withLog ? [.. _entries] : [], version, version == 0 ? default : _checkpoint);
+    }
+
+    private void DropFirst()
+    {
+        _bytes -= _entries.Dequeue().Bytes;
+        _first++;
+    }
+}

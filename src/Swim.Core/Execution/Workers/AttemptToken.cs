@@ -1,0 +1,48 @@
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>
+/// What a worker knows an attempt by: all that another node needs to take the attempt over. Its checksum finds mistakes, not forgery.
+/// </summary>
+internal sealed record AttemptToken(AttemptId Attempt, string Tool, long StartedUnixMs, TimeSpan Timeout)
+{
+    private const int LengthMax = 1_024;
+
+    public string Encode()
+    {
+        var fields = CellPayloads.Write((ref writer) =>
+        {
+            Attempt.Write(ref writer);
+            writer.Write(Tool);
+            writer.Write(StartedUnixMs);
+            writer.Write(Timeout.Ticks);
+        });
+        Span<byte> checksum = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(checksum, StableHash.Of(fields));
+        return Base64Url.EncodeToString([.. checksum, .. fields]);
+    }
+
+    /// <summary>Reads what <see cref="Encode"/> wrote; null for anything else.</summary>
+    public static AttemptToken? Decode(string text)
+    {
+        if (text.Length > LengthMax || !Base64Url.IsValid(text, out var length) || length <= sizeof(ulong)) return null;
+        try
+        {
+            var reader = new MessagePackReader(Base64Url.DecodeFromChars(text).AsMemory(sizeof(ulong)));
+            var token = new AttemptToken(
+                AttemptId.Read(ref reader), reader.ReadText(), reader.ReadCount(), new TimeSpan(reader.ReadCount(WorkflowLimits.TimeoutMax.Ticks)));
+            return token.Encode() == text ? token : null;
+        }
+        catch (Exception fault) when (Malformed.Covers(fault) || fault is FormatException)
+        {
+            return null;
+        }
+    }
+}

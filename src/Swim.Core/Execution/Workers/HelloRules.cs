@@ -1,0 +1,56 @@
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>What a worker may say of itself.</summary>
+public static class HelloRules
+{
+    /// <summary>Most pools of a worker.</summary>
+    public const int PoolsMax = 64;
+
+    /// <summary>Most tasks of a worker.</summary>
+    public const int HandlersMax = 1_000;
+
+    private const int IdLengthMax = 128;
+    private const int SlotsMax = 10_000;
+    private const int TokensMax = 20_000;
+
+    /// <summary>All that is wrong with it; nothing where the core may be given it.</summary>
+    public static IEnumerable<string> FaultsIn(WorkerHello hello)
+    {
+        if (hello.Id.Length is 0 or > IdLengthMax || hello.Id.Any(char.IsControl))
+            yield return $"The worker's ID must have 1 to {IdLengthMax} characters in one line.";
+        if (hello.Pools.Count is 0 or > PoolsMax) yield return $"A worker must serve 1 to {PoolsMax} pools.";
+        if (hello.Pools.DistinctBy(static pool => pool.Pool).Count() < hello.Pools.Count) yield return "A pool is named twice.";
+        if (hello.Pools.Sum(static pool => pool.Handlers.Count) > HandlersMax) yield return $"A worker can have {HandlersMax} tasks.";
+        if (hello.Tokens.Count > TokensMax) yield return $"A worker can bring {TokensMax} attempts along.";
+        if (hello.Capabilities.Count > WorkerTool.CapabilitiesMax || !hello.Capabilities.All(WorkerTool.IsName))
+            yield return $"A worker can have {WorkerTool.CapabilitiesMax} capabilities, each of {WorkerTool.NameRule}.";
+        foreach (var fault in hello.Pools.SelectMany(FaultsIn)) yield return fault;
+    }
+
+    private static IEnumerable<string> FaultsIn(ServedPool pool)
+    {
+        var name = DocumentPath.Shorten(pool.Pool);
+        if (!WorkerTool.IsPool(pool.Pool))
+            yield return $"'{name}' cannot be a pool: use {WorkerTool.NameRule}, and none of {string.Join(", ", WorkerTool.Reserved)}.";
+        if (pool.Slots is < 1 or > SlotsMax) yield return $"The pool '{name}' must have 1 to {SlotsMax} slots.";
+        if (pool.Handlers.Count == 0) yield return $"The pool '{name}' has no tasks.";
+        if (pool.Handlers.DistinctBy(static handler => handler.Tool).Count() < pool.Handlers.Count)
+            yield return $"The pool '{name}' names a task twice.";
+        foreach (var fault in pool.Handlers.SelectMany(FaultsIn)) yield return fault;
+    }
+
+    private static IEnumerable<string> FaultsIn(HandlerOffer handler)
+    {
+        var name = DocumentPath.Shorten(handler.Tool);
+        if (!WorkerTool.Is(handler.Tool)) yield return $"'{name}' cannot be a task: name it without its pool, with {WorkerTool.NameRule}.";
+        if (handler.Attempts is < 0 or > WorkflowLimits.AttemptsMax) yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
+        if (!IsTimeout(handler.Timeout) || !IsTimeout(handler.HeartbeatTimeout))
+            yield return $"The timeouts of {name} must be from 0 to {DurationText.Of(WorkflowLimits.TimeoutMax)}.";
+    }
+
+    private static bool IsTimeout(TimeSpan time) => time >= TimeSpan.Zero && time <= WorkflowLimits.TimeoutMax;
+}

@@ -1,0 +1,57 @@
+using Swim.Core.Membership;
+using Swim.Core.Planning;
+using Swim.Core.Pools;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>The slots of workers that serve a pool alike: which are idle, and to which planners they are promised.</summary>
+internal sealed class SlotGroup(WorkerGroup kind)
+{
+    private static readonly Comparer<WorkerSlots> LeastBusy =
+        Comparer<WorkerSlots>.Create(static (one, other) => (one.Busy, one.Turn).CompareTo((other.Busy, other.Turn)));
+
+    private readonly SortedSet<WorkerSlots> _withRoom = new(LeastBusy);
+    private long _lastTurn;
+    private int _idle;
+    private int _offered;
+
+    /// <summary>What its workers have in common.</summary>
+    public WorkerGroup Kind => kind;
+
+    public SlotLedger Ledger { get; } = new(MemberMeta.SlotsMax);
+
+    /// <summary>Of those that are connected.</summary>
+    public SortedSet<string> WorkerIds { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>When a worker last left it.</summary>
+    public long LeftTicks { get; set; }
+
+    /// <summary>Who gets the next task; null where all are busy.</summary>
+    public WorkerSlots? Next => _withRoom.Min;
+
+    public WorkerGroup Describe() =>
+        kind with { Workers = WorkerIds.Count, Slots = _offered, WorkerIds = [.. WorkerIds.Take(WorkerGroup.NamedMax)] };
+
+    /// <summary>Counts a worker's slots as it is now, with so many <paramref name="more"/> of them busy.</summary>
+    public void Update(WorkerSlots slots, int more = 0)
+    {
+        Count(slots, -1);
+        if (slots.Idle > 0) _withRoom.Remove(slots);
+        (slots.Busy, slots.IsOffered, slots.Turn) = (slots.Busy + more, slots.Worker.TakesTasks, ++_lastTurn);
+        if (slots.Idle > 0) _withRoom.Add(slots);
+        Count(slots, 1);
+    }
+
+    /// <summary>Promises idle slots to the planners that want them.</summary>
+    public void Grant(ExecutorCall call)
+    {
+        foreach (var (planner, epoch, granted, recall) in Ledger.GrantOf(_idle))
+            call.Send(planner, new CreditGrant(call.Placement.Epoch, epoch, granted, recall) { Group = kind.Number });
+    }
+
+    private void Count(WorkerSlots slots, int sign)
+    {
+        _idle += sign * slots.Idle;
+        if (slots.IsOffered) _offered += sign * slots.Count;
+    }
+}

@@ -1,0 +1,99 @@
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>Sorts the workers of this node into groups.</summary>
+internal sealed class SlotGroups
+{
+    /// <summary>Most groups on one node.</summary>
+    public const int CountMax = 1_024;
+
+    // Of the names of all groups: each member is sent them.
+    private const int LengthMax = 1 << 20;
+
+    private readonly SortedDictionary<long, SlotGroup> _byNumber = [];
+    private readonly Dictionary<string, SlotGroup> _byKind = [];
+    private long _lastNumber;
+    private int _length;
+
+    /// <summary>Grows with each change of what <see cref="Describe"/> gives; 0 until the first worker.</summary>
+    public long Version { get; private set; }
+
+    public IEnumerable<SlotGroup> All => _byNumber.Values;
+
+    public SlotGroup? Find(long number) => _byNumber.GetValueOrDefault(number);
+
+    public IReadOnlyList<WorkerGroup> Describe() => [.. All.Select(static group => group.Describe())];
+
+    /// <summary>Puts a worker into a group for each of its pools; false where there is no room for one of them.</summary>
+    public bool TryJoin(Worker worker, WorkerHello hello)
+    {
+        Version++;
+        foreach (var pool in hello.Pools)
+        {
+            var tools = Sorted(pool.Handlers.Select(static handler => handler.Tool));
+            if (Open(new WorkerGroup(0, pool.Pool, tools, Sorted(hello.Capabilities), hello.IsInProcess)) is not { } group) return false;
+            group.WorkerIds.Add(worker.Id);
+            worker.Slots.Add(new WorkerSlots(worker, group, pool));
+        }
+
+        return true;
+    }
+
+    /// <summary>Offers the worker's slots, or no longer, as it is now.</summary>
+    public void Refresh(ExecutorCall call, Worker worker)
+    {
+        foreach (var slots in worker.Slots)
+        {
+            if (slots.IsOffered == worker.TakesTasks) continue;
+            slots.Group.Update(slots);
+            slots.Group.Grant(call);
+            Version++;
+        }
+    }
+
+    /// <summary>The worker's connection has ended.</summary>
+    public void Leave(ExecutorCall call, Worker worker)
+    {
+        Refresh(call, worker);
+        Version++;
+        foreach (var slots in worker.Slots)
+        {
+            slots.Group.WorkerIds.Remove(worker.Id);
+            slots.Group.LeftTicks = call.Now.Ticks;
+        }
+    }
+
+    /// <summary>Withdraws the groups that have had no worker for a while.</summary>
+    public void Tend(Now now) => RemoveEmpty(group => now.Since(group.LeftTicks) >= WorkerTiming.Linger);
+
+    private static string[] Sorted(IEnumerable<string> names) => [.. names.Distinct().Order(StringComparer.Ordinal)];
+
+    private static string KeyOf(WorkerGroup kind) => $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}";
+
+    private SlotGroup? Open(WorkerGroup kind)
+    {
+        var key = KeyOf(kind);
+        if (_byKind.TryGetValue(key, out var group)) return group;
+        if (!HasRoom(key)) RemoveEmpty(static _ => true);
+        if (!HasRoom(key)) return null;
+        _length += key.Length;
+        group = new SlotGroup(kind with { Number = ++_lastNumber });
+        return _byKind[key] = _byNumber[_lastNumber] = group;
+    }
+
+    private bool HasRoom(string key) => _byNumber.Count < CountMax && _length + key.Length <= LengthMax;
+
+    private void RemoveEmpty(Func<SlotGroup, bool> isDue)
+    {
+        foreach (var group in All.Where(group => group.WorkerIds.Count == 0 && isDue(group)).ToList())
+        {
+            var key = KeyOf(group.Kind);
+            _byKind.Remove(key);
+            _byNumber.Remove(group.Kind.Number);
+            _length -= key.Length;
+            Version++;
+        }
+    }
+}

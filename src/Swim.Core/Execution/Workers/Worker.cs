@@ -1,0 +1,55 @@
+using Swim.Core.Pools;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>One connection of a worker. It stays after the connection has ended, until its attempts have moved or are lost.</summary>
+internal sealed class Worker(long connection, WorkerHello hello)
+{
+    public long Connection => connection;
+
+    public string Id { get; } = hello.Id;
+
+    public bool IsInProcess { get; } = hello.IsInProcess;
+
+    /// <summary>One for each pool that it serves.</summary>
+    public List<WorkerSlots> Slots { get; } = [];
+
+    /// <summary>Those that it was not released from, by token.</summary>
+    public SortedDictionary<string, WorkerAttempt> Attempts { get; } = new(StringComparer.Ordinal);
+
+    public bool IsConnected { get; set; } = true;
+
+    public bool IsDraining { get; set; }
+
+    /// <summary>True once it has answered a ping: one that only connects takes no tasks from others.</summary>
+    public bool HasAnswered { get; set; }
+
+    /// <summary>Since its last message. Counted in ticks of the node: one that stood still could not hear it meanwhile.</summary>
+    public TimeSpan Silent { get; set; }
+
+    public bool IsHeard => IsConnected && Silent < WorkerTiming.Silence;
+
+    public bool TakesTasks => IsHeard && HasAnswered && !IsDraining;
+}
+
+/// <summary>The slots of one worker for one pool. Only its group changes them.</summary>
+internal sealed class WorkerSlots(Worker worker, SlotGroup group, ServedPool pool)
+{
+    public Worker Worker => worker;
+
+    public SlotGroup Group => group;
+
+    public int Count { get; } = pool.Slots;
+
+    public Dictionary<string, HandlerOffer> Handlers { get; } = pool.Handlers.ToDictionary(static handler => handler.Tool);
+
+    public int Busy { get; set; }
+
+    /// <summary>True while they count in the group.</summary>
+    public bool IsOffered { get; set; }
+
+    /// <summary>Of equally busy workers, the one with the lowest turn gets the next task.</summary>
+    public long Turn { get; set; }
+
+    public int Idle => IsOffered ? Math.Max(0, Count - Busy) : 0;
+}

@@ -1,0 +1,193 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Planning.Majority;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>The attempts of this node's workers, from their assignment until an owner has stored their end.</summary>
+internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
+{
+    private static readonly TaskFailure Cancelled = new(ToolFailureCode.Cancelled, "Stopped on request.", true);
+
+    private readonly SortedDictionary<AttemptId, WorkerAttempt> _attempts = [];
+
+    /// <summary>How many there are. One counts until its end is stored.</summary>
+    public int Count => _attempts.Count;
+
+    public HeldReports Reports { get; } = new();
+
+    public bool Runs(AttemptId id) => Running(id) is not null;
+
+    /// <summary>Gives a dispatched attempt to a worker.</summary>
+    public void Assign(ExecutorCall call, NodeId planner, Dispatch dispatch, WorkerSlots slots)
+    {
+        var timeout = dispatch.Timeout > TimeSpan.Zero ? dispatch.Timeout : slots.Handlers[dispatch.Tool].Timeout;
+        if (timeout == TimeSpan.Zero) timeout = WorkflowDefaults.Timeout;
+        var attempt = new WorkerAttempt(new AttemptToken(dispatch.Attempt, dispatch.Tool, call.Now.WallMs, timeout), slots, planner, call.Now);
+        attempt.Extend(call.Now, timeout);
+        attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
+        Seat(attempt, slots);
+        call.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout));
+    }
+
+    /// <summary>Takes over what a worker brings along. Whether an attempt still counts, its planner says.</summary>
+    public void Adopt(ExecutorCall call, Worker worker, IEnumerable<string> tokens)
+    {
+        foreach (var text in tokens.Distinct())
+        {
+            if (!TryAdopt(call, worker, text)) call.Outbox.Add(new ReleaseWorker(worker.Connection, text));
+        }
+
+        HeldReports.Send(call, worker.Attempts.Values);
+    }
+
+    /// <summary>A worker says something of an attempt. Nothing counts of one that it does not hold.</summary>
+    public void OnInput(ExecutorCall call, Worker worker, AttemptInput input)
+    {
+        var attempt = worker.Attempts.GetValueOrDefault(input.Token);
+        if (attempt is null && input is ResultInput) call.Outbox.Add(new ReleaseWorker(worker.Connection, input.Token));
+        if (attempt is not { HasEnded: false }) return;
+        if (input is ProgressInput or CheckpointInput) attempt.OnAlive(call.Now);
+        switch (input)
+        {
+            case ProgressInput said: OnProgress(call, attempt, said.Progress); break;
+            case CheckpointInput said: notes.Of(call, attempt.Id).Checkpoint(said.Json); break;
+            case LogInput said: notes.Of(call, attempt.Id).Log(call.Now, said.Level, said.Text); break;
+            case ExtendInput said: attempt.Extend(call.Now, said.Time); break;
+            case BreachInput said: Stop(call, attempt, AttemptOutcomeKind.Failed, said.Failure); break;
+            case ResultInput said: OnResult(call, attempt, said); break;
+        }
+    }
+
+    /// <summary>Has a worker stop the attempt; false where none runs it.</summary>
+    public bool TryStop(ExecutorCall call, AttemptId id)
+    {
+        if (Running(id) is not { } attempt) return false;
+        Stop(call, attempt, AttemptOutcomeKind.Stopped, Cancelled);
+        return true;
+    }
+
+    public void OnLeases(ExecutorCall call, LeaseExtended extended)
+    {
+        foreach (var id in extended.Attempts)
+        {
+            if (Running(id) is not { Verdict: null } attempt || attempt.LeaseUntilUnixMs >= extended.UntilUnixMs) continue;
+            attempt.LeaseUntilUnixMs = extended.UntilUnixMs;
+            call.Outbox.Add(new RenewAtWorker(attempt.Worker.Connection, attempt.Token, extended.UntilUnixMs));
+        }
+    }
+
+    /// <summary>An owner has the end. Only now may the worker forget it: this node could have crashed with it.</summary>
+    public void OnStored(ExecutorCall call, AttemptId id)
+    {
+        if (_attempts.GetValueOrDefault(id) is not { HasEnded: true } attempt) return;
+        Unseat(attempt);
+        call.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
+    }
+
+    /// <summary>Gives up all that a worker held.</summary>
+    public void Lose(ExecutorCall call, Worker worker)
+    {
+        var lost = new TaskFailure(TaskEnds.WorkerLost, $"The worker {worker.Id} was lost.", true);
+        foreach (var attempt in worker.Attempts.Values.ToList())
+        {
+            if (!attempt.HasEnded) End(call, attempt, attempt.Verdict ?? (AttemptOutcomeKind.Stopped, lost), null);
+            Unseat(attempt);
+        }
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend(ExecutorCall call, bool isHeartbeatDue)
+    {
+        foreach (var attempt in _attempts.Values.ToList())
+        {
+            if (attempt.HasEnded && !ends.Has(attempt.Id)) OnStored(call, attempt.Id);
+            // One that is not heard may be at another node, and report there.
+            if (!attempt.HasEnded && attempt.Worker.IsHeard) Judge(call, attempt);
+        }
+
+        if (isHeartbeatDue) HeldReports.Send(call, _attempts.Values);
+    }
+
+    private static void Stop(ExecutorCall call, WorkerAttempt attempt, AttemptOutcomeKind kind, TaskFailure failure)
+    {
+        if (attempt.Verdict is not null) return;
+        attempt.Stop(call.Now, kind, failure);
+        call.Outbox.Add(new CancelAtWorker(attempt.Worker.Connection, attempt.Token, failure.Code));
+    }
+
+    private WorkerAttempt? Running(AttemptId id) => _attempts.GetValueOrDefault(id) is { HasEnded: false } attempt ? attempt : null;
+
+    private void Judge(ExecutorCall call, WorkerAttempt attempt)
+    {
+        if (attempt.IsOverdue(call.Now)) End(call, attempt, attempt.Verdict!.Value, null);
+        else if (attempt.TimeoutAt(call.Now) is { } timeout) Stop(call, attempt, AttemptOutcomeKind.Failed, timeout);
+        else if (attempt.LeaseUntilUnixMs > 0 && call.Now.WallMs >= attempt.LeaseUntilUnixMs) TryStop(call, attempt.Id);
+    }
+
+    private bool TryAdopt(ExecutorCall call, Worker worker, string text)
+    {
+        if (AttemptToken.Decode(text) is not { } token) return false;
+        if (worker.Slots.Find(slots => slots.Handlers.ContainsKey(token.Tool)) is not { } slots) return false;
+        var attempt = _attempts.GetValueOrDefault(token.Attempt);
+        if (attempt is not null && (attempt.Worker.Id != worker.Id || attempt.Token != text)) return false;
+        if (attempt is null) ends.Withdraw(token.Attempt);
+        else Unseat(attempt);
+        attempt ??= new WorkerAttempt(token, slots, NodeId.None, call.Now);
+        var leftMs = Math.Min(0, token.StartedUnixMs - call.Now.WallMs) + (long)token.Timeout.TotalMilliseconds;
+        // A moment at least, in which the worker can repeat an extension.
+        attempt.Extend(call.Now, TimeSpan.FromMilliseconds(Math.Max(leftMs, WorkerTiming.PingPeriod.TotalMilliseconds)));
+        Seat(attempt, slots);
+        if (attempt.Verdict is { } verdict) call.Outbox.Add(new CancelAtWorker(worker.Connection, text, verdict.Failure.Code));
+        return true;
+    }
+
+    private void OnProgress(ExecutorCall call, WorkerAttempt attempt, TaskProgress progress)
+    {
+        attempt.Progress = new TaskProgress(
+            Math.Clamp(progress.Millionths, 0, TaskProgress.Whole), CellPayloads.Clip(progress.Message, TaskProgress.MessageBytesMax));
+        Reports.OnProgress(call, attempt);
+    }
+
+    // A success stands even if it was told to stop: its effect has happened.
+    private void OnResult(ExecutorCall call, WorkerAttempt attempt, ResultInput result)
+    {
+        var said = (result.Kind, result.Failure);
+        End(call, attempt, result.Kind == AttemptOutcomeKind.Succeeded ? said : attempt.Verdict ?? said, result);
+        if (InjectedBugs.Is(Mutant.ResultReleasedEarly)) OnStored(call, attempt.Id);
+    }
+
+    private void End(ExecutorCall call, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) how, ResultInput? result)
+    {
+        attempt.HasEnded = true;
+        var outcome = new AttemptOutcome(how.Kind, result?.Output ?? default, how.Failure, attempt.StartedUnixMs, call.Now.WallMs);
+        var end = new AttemptEnded(attempt.Id, outcome)
+        {
+            Notes = notes.Take(attempt.Id)?.Rest,
+            IsFromWorker = result is not null,
+            HandlerAttempts = attempt.Handler.Attempts,
+        };
+        ends.Add(call, end, attempt.Planner);
+        attempt.Slots.Group.Update(attempt.Slots, -1);
+        attempt.Slots.Group.Grant(call);
+    }
+
+    private void Seat(WorkerAttempt attempt, WorkerSlots slots)
+    {
+        attempt.Slots = slots;
+        _attempts[attempt.Id] = slots.Worker.Attempts[attempt.Token] = attempt;
+        if (!attempt.HasEnded) slots.Group.Update(slots, 1);
+    }
+
+    private void Unseat(WorkerAttempt attempt)
+    {
+        _attempts.Remove(attempt.Id);
+        attempt.Worker.Attempts.Remove(attempt.Token);
+        if (!attempt.HasEnded) attempt.Slots.Group.Update(attempt.Slots, -1);
+    }
+}

@@ -1,0 +1,59 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>What a worker says on one connection. The host has checked the limits of JSON values, and nothing else.</summary>
+public abstract record WorkerInput;
+
+/// <summary>A handler, with its defaults; zero where it has none.</summary>
+/// <param name="Tool">Its whole name.</param>
+/// <param name="Attempts">Failures after which its task is FAILED.</param>
+/// <param name="Timeout">How long an attempt may run.</param>
+/// <param name="HeartbeatTimeout">How long an attempt may go without progress or a checkpoint.</param>
+public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeout = default, TimeSpan HeartbeatTimeout = default);
+
+/// <summary>What a worker serves of one pool, and how many tasks of it at once.</summary>
+public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers);
+
+/// <summary>The first message.</summary>
+/// <param name="Id">The same on all connections of one worker, and no other's.</param>
+/// <param name="Pools">What it serves.</param>
+/// <param name="Capabilities">What it has besides.</param>
+/// <param name="Tokens">The attempts that it was given and not released from.</param>
+public sealed record WorkerHello(string Id, IReadOnlyList<ServedPool> Pools, IReadOnlyList<string> Capabilities, IReadOnlyList<string> Tokens)
+    : WorkerInput
+{
+    /// <summary>True for the handlers in the node's own process.</summary>
+    public bool IsInProcess { get; init; }
+}
+
+/// <summary>The answer to a ping.</summary>
+public sealed record WorkerHeartbeat : WorkerInput;
+
+/// <summary>It wants no new tasks.</summary>
+public sealed record WorkerDrains : WorkerInput;
+
+/// <summary>The connection has ended.</summary>
+public sealed record WorkerGone : WorkerInput;
+
+/// <summary>Something about one attempt.</summary>
+public abstract record AttemptInput(string Token) : WorkerInput;
+
+/// <summary>How far it is.</summary>
+public sealed record ProgressInput(string Token, TaskProgress Progress) : AttemptInput(Token);
+
+/// <summary>Where another attempt could continue.</summary>
+public sealed record CheckpointInput(string Token, ReadOnlyMemory<byte> Json) : AttemptInput(Token);
+
+/// <summary>An entry of its log.</summary>
+public sealed record LogInput(string Token, string Level, string Text) : AttemptInput(Token);
+
+/// <summary>It may run for at least so long from now.</summary>
+public sealed record ExtendInput(string Token, TimeSpan Time) : AttemptInput(Token);
+
+/// <summary>It broke a limit: it is stopped, and ends with this failure.</summary>
+public sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInput(Token);
+
+/// <summary>It has ended.</summary>
+public sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure) : AttemptInput(Token);

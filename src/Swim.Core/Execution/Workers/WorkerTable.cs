@@ -1,0 +1,155 @@
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>The workers of this node: who is connected, who answers, and who gets a dispatched attempt.</summary>
+internal sealed class WorkerTable
+{
+    /// <summary>Most workers on one node.</summary>
+    public const int WorkersMax = 20_000;
+
+    private static readonly Refused Full = new(RefusalReason.ResourceExhausted, "TOO_MANY_WORKERS",
+        $"This node has its limit of {WorkersMax} workers, or of {SlotGroups.CountMax} kinds of them. Use another node.");
+
+    private static readonly Refused Draining = new(RefusalReason.Unavailable, "DRAINING", "This node takes no new tasks. Use another node.");
+
+    private static readonly Refused Replaced =
+        new(RefusalReason.AlreadyExists, "WORKER_REPLACED", "A worker with the same ID has connected. Give each worker its own ID.");
+
+    private static readonly Refused Unheard =
+        new(RefusalReason.Unavailable, "NO_HEARTBEAT", "The worker's lease has ended. Answer each ping with a heartbeat.");
+
+    private readonly SortedDictionary<long, Worker> _workers = [];
+    private readonly Dictionary<string, Worker> _byId = [];
+
+    public WorkerTable(EndReports ends, NoteBook notes) => (Attempts, Catalog) = (new WorkerAttempts(ends, notes), new CatalogSender(Groups));
+
+    public SlotGroups Groups { get; } = new();
+
+    public WorkerAttempts Attempts { get; }
+
+    public CatalogSender Catalog { get; }
+
+    /// <summary>True while the node takes no new tasks: idle workers are sent to other nodes.</summary>
+    public bool IsDraining { get; set; }
+
+    public void OnPlacement(ExecutorCall call)
+    {
+        foreach (var group in Groups.All) group.Ledger.Keep(call.Placement);
+        Catalog.OnPlacement();
+    }
+
+    public void OnInput(ExecutorCall call, long connection, WorkerInput input)
+    {
+        if (!_workers.TryGetValue(connection, out var worker) && input is WorkerHello hello) OnHello(call, connection, hello);
+        if (worker is not { IsConnected: true }) return;
+        if (input is WorkerGone) Disconnect(call, worker);
+        else OnHeard(call, worker, input);
+        Catalog.Tend(call);
+    }
+
+    public void OnDemand(ExecutorCall call, NodeId planner, CreditDemand demand)
+    {
+        var group = Groups.Find(demand.Group);
+        group?.Ledger.OnDemand(planner, demand);
+        group?.Grant(call);
+    }
+
+    /// <summary>Gives a dispatched attempt to the least busy worker that meets its need; false where none has room.</summary>
+    public bool TryAssign(ExecutorCall call, NodeId planner, Dispatch dispatch)
+    {
+        var terms = dispatch.ForWorker!;
+        var need = new TaskNeed(dispatch.Tool, terms.Capabilities);
+        var groups = terms.Group == 0 ? Groups.All : Groups.Find(terms.Group) is { } named ? [named] : [];
+        if (groups.FirstOrDefault(group => group.Next is not null && group.Kind.Meets(need))?.Next is not { } slots) return false;
+        Attempts.Assign(call, planner, dispatch, slots);
+        return true;
+    }
+
+    /// <summary>A tick of that <paramref name="length"/> has passed.</summary>
+    public void Tend(ExecutorCall call, TimeSpan length, bool isHeartbeatDue)
+    {
+        if (Groups.Version == 0) return;
+        foreach (var worker in _workers.Values.ToList()) Tend(call, worker, length, isHeartbeatDue);
+        Attempts.Tend(call, isHeartbeatDue);
+        Groups.Tend(call.Now);
+        foreach (var group in Groups.All)
+        {
+            // Also repeats the recalls that were not answered.
+            group.Ledger.Close(IsDraining);
+            group.Grant(call);
+        }
+
+        Catalog.Tend(call);
+    }
+
+    private void Tend(ExecutorCall call, Worker worker, TimeSpan length, bool isPingDue)
+    {
+        // Handlers in this process are there as long as it is, however busy.
+        if (!worker.IsInProcess || !worker.IsConnected) worker.Silent += length;
+        Groups.Refresh(call, worker);
+        if (worker.Silent >= WorkerTiming.Lease && !InjectedBugs.Is(Mutant.WorkerLeaseEndless)) Dismiss(call, worker, Unheard);
+        else if (IsDraining && !worker.IsInProcess && worker.Attempts.Count == 0) Dismiss(call, worker, Draining);
+        else if (isPingDue && worker.IsConnected) call.Outbox.Add(new PingWorker(worker.Connection, worker.IsDraining));
+    }
+
+    private void OnHello(ExecutorCall call, long connection, WorkerHello hello)
+    {
+        var (worker, former) = (new Worker(connection, hello), _byId.GetValueOrDefault(hello.Id));
+        if (former is not null) HangUp(call, former, Replaced);
+        var refusal = IsDraining && !hello.IsInProcess && hello.Tokens.Count == 0 ? Draining
+            : _workers.Count >= WorkersMax || !Groups.TryJoin(worker, hello) ? Full : null;
+        if (refusal is not null)
+        {
+            HangUp(call, worker, refusal);
+            return;
+        }
+
+        _workers[connection] = _byId[hello.Id] = worker;
+        Attempts.Adopt(call, worker, hello.Tokens);
+        // What it did not bring along never reached it.
+        if (former is not null) Remove(call, former);
+        call.Outbox.Add(new PingWorker(connection));
+    }
+
+    private void OnHeard(ExecutorCall call, Worker worker, WorkerInput input)
+    {
+        worker.Silent = TimeSpan.Zero;
+        worker.HasAnswered |= input is WorkerHeartbeat;
+        worker.IsDraining |= input is WorkerDrains;
+        Groups.Refresh(call, worker);
+        if (input is WorkerDrains) call.Outbox.Add(new PingWorker(worker.Connection, IsDrained: true));
+        if (input is AttemptInput said) Attempts.OnInput(call, worker, said);
+    }
+
+    private void Dismiss(ExecutorCall call, Worker worker, Refused why)
+    {
+        HangUp(call, worker, why);
+        Remove(call, worker);
+    }
+
+    private void HangUp(ExecutorCall call, Worker worker, Refused why)
+    {
+        if (!worker.IsConnected) return;
+        call.Outbox.Add(new DismissWorker(worker.Connection, why));
+        Disconnect(call, worker);
+    }
+
+    private void Disconnect(ExecutorCall call, Worker worker)
+    {
+        worker.IsConnected = false;
+        Groups.Leave(call, worker);
+        if (worker.Attempts.Count == 0) Remove(call, worker);
+    }
+
+    private void Remove(ExecutorCall call, Worker worker)
+    {
+        Attempts.Lose(call, worker);
+        _workers.Remove(worker.Connection);
+        if (_byId.GetValueOrDefault(worker.Id) == worker) _byId.Remove(worker.Id);
+    }
+}

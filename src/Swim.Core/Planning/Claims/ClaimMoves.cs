@@ -1,0 +1,70 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Planning.Claims;
+
+/// <summary>Lets the claim of a worker's attempt follow the worker from node to node, and shows how far the attempt is.</summary>
+internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
+{
+    /// <summary>A node has heard the worker of an attempt. True where the attempt's progress is new.</summary>
+    public bool OnHeld(NodeId executor, ulong epoch, HeldAttempt held)
+    {
+        var attempt = held.Attempt;
+        if (state.Store.Find(attempt.Workflow) is not { Run: { } run } cells || cells.StatusOf(attempt.Task) is not { } status) return false;
+        if (IsOver(cells, attempt, status))
+        {
+            state.Send(executor, new StopAttempt(attempt));
+            return false;
+        }
+
+        if (claims.Find(attempt) is not { } claim || !Names(status, attempt)) return false;
+        var hasMoved = (status.Detail.Executor, status.Detail.ExecutorEpoch) != (executor, epoch);
+        if (hasMoved && !InjectedBugs.Is(Mutant.ClaimStaysBehind)) Move(cells, attempt, status, executor, epoch);
+        claims.Watch(attempt, cells.StatusOf(attempt.Task)!);
+        if (claim.Executor == executor) claims.OnHeard(attempt, claim);
+        return held.Progress is { } progress && Show(run, attempt, progress);
+    }
+
+    /// <summary>What an attempt was given is found by its executor, so it is recorded for the node that reports it now.</summary>
+    public void CopyInputs(WorkflowCells cells, AttemptId attempt, NodeId executor)
+    {
+        var key = KeyOf(attempt, executor);
+        if (cells.Definition!.Tasks[attempt.Task].Inputs.Count == 0 || cells.Find(CellKind.Inputs, key) is not null) return;
+        var given = cells.OfTask(CellKind.Inputs, attempt.Task)
+            .FirstOrDefault(cell => cell.Key.Subkey == KeyOf(attempt, RunPayloads.Inputs(cell).Executor));
+        if (given is null) return;
+        state.Write(new CellKey(cells.Id, CellKind.Inputs, key), RunPayloads.Encode(RunPayloads.Inputs(given) with { Executor = executor }));
+    }
+
+    private static Subkey KeyOf(AttemptId attempt, NodeId executor) =>
+        RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
+
+    private static bool Names(TaskStatus status, AttemptId attempt) =>
+        status.State is TaskState.Claimed or TaskState.Running && ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status) == attempt;
+
+    private static bool IsOver(WorkflowCells cells, AttemptId attempt, TaskStatus status) => status.Generation != attempt.Generation
+        ? status.Generation > attempt.Generation
+        : status.State.IsTerminal() || status.Attempt > attempt.Attempt || cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt);
+
+    private static bool Show(RunState run, AttemptId attempt, TaskProgress progress)
+    {
+        run.Progress ??= [];
+        if (run.Progress.GetValueOrDefault(attempt.Task) == (attempt.Token, progress)) return false;
+        run.Progress[attempt.Task] = (attempt.Token, progress);
+        run.Shown?.Forget(attempt.Task);
+        return true;
+    }
+
+    private void Move(WorkflowCells cells, AttemptId attempt, TaskStatus status, NodeId executor, ulong epoch)
+    {
+        CopyInputs(cells, attempt, executor);
+        var stamp = state.Clock.Tick(state.Now);
+        var detail = status.Detail with { Executor = executor, ExecutorEpoch = epoch, Token = attempt.Token };
+        var moved = status with { State = TaskState.Running, Timestamp = stamp, Node = state.Self, Detail = detail };
+        state.WriteStatus(cells.Id, attempt.Task, stamp, moved);
+    }
+}

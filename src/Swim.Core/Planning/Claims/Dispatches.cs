@@ -1,0 +1,31 @@
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Claims;
+
+/// <summary>Makes the message that starts an attempt.</summary>
+internal static class Dispatches
+{
+    /// <summary>The dispatch of a claimed attempt, without a credit.</summary>
+    public static Dispatch Of(ReplicaState state, WorkflowCells cells, AttemptId attempt, SlotSource slot, byte[] arguments)
+    {
+        var task = cells.Definition!.Tasks[attempt.Task];
+        return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, arguments, task.Timeout)
+        {
+            TaskName = task.Id,
+            ForWorker = task.Need.IsForWorker ? TermsOf(cells, task, attempt, slot) : null,
+        };
+    }
+
+    private static WorkerTerms TermsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
+    {
+        var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : TaskCheckpoint.Of(cells, attempt);
+        var trace = cells.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
+        return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default);
+    }
+}

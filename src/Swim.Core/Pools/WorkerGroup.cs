@@ -1,0 +1,65 @@
+using MessagePack;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Pools;
+
+/// <summary>The workers of one node that serve a pool alike. Their slots are interchangeable, so credits are given by group.</summary>
+/// <param name="Number">From 1; never used again within a life of the node.</param>
+/// <param name="Pool">Which pool.</param>
+/// <param name="Tools">Whole names, in ordinal order.</param>
+/// <param name="Capabilities">In ordinal order.</param>
+/// <param name="IsInProcess">True for handlers in the node's own process: their attempts end with the node.</param>
+public sealed record WorkerGroup(long Number, string Pool, string[] Tools, string[] Capabilities, bool IsInProcess)
+{
+    /// <summary>Most of <see cref="WorkerIds"/>.</summary>
+    public const int NamedMax = 16;
+
+    /// <summary>How many are connected; 0 for a while after the last has gone.</summary>
+    public int Workers { get; init; }
+
+    /// <summary>The slots of those that take tasks.</summary>
+    public int Slots { get; init; }
+
+    /// <summary>The first of them.</summary>
+    public IReadOnlyList<string> WorkerIds { get; init; } = [];
+
+    /// <summary>True when they have a handler for the tool.</summary>
+    public bool Has(string tool) => Array.BinarySearch(Tools, tool, StringComparer.Ordinal) >= 0;
+
+    /// <summary>True when they can run a task with that need.</summary>
+    public bool Meets(TaskNeed need)
+    {
+        if (!Has(need.Tool)) return false;
+        foreach (var word in need.Capabilities.AsSpan().Split(' '))
+        {
+            if (need.Capabilities.Length > 0 && !Capabilities.Contains(need.Capabilities[word])) return false;
+        }
+
+        return true;
+    }
+
+    internal static void Write(ref MessagePackWriter writer, WorkerGroup group)
+    {
+        writer.WriteArrayHeader(8);
+        writer.Write(group.Number);
+        writer.Write(group.Pool);
+        writer.WriteTexts(group.Tools);
+        writer.WriteTexts(group.Capabilities);
+        writer.Write(group.IsInProcess);
+        writer.Write(group.Workers);
+        writer.Write(group.Slots);
+        writer.WriteTexts(group.WorkerIds);
+    }
+
+    internal static WorkerGroup Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(8);
+        return new WorkerGroup(reader.ReadCount(), reader.ReadText(), [.. reader.ReadTexts()], [.. reader.ReadTexts()], reader.ReadBoolean())
+        {
+            Workers = (int)reader.ReadCount(int.MaxValue),
+            Slots = (int)reader.ReadCount(int.MaxValue),
+            WorkerIds = reader.ReadTexts(),
+        };
+    }
+}

@@ -1,0 +1,24 @@
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>What a slot must offer to a task. Tasks with the same need wait for the same slots.</summary>
+/// <param name="Tool">The tool's name.</param>
+/// <param name="Capabilities">What a worker must have besides: words in ordinal order, separated by spaces.</param>
+public sealed record TaskNeed(string Tool, string Capabilities = "")
+{
+    /// <summary>By tool, then capabilities.</summary>
+    internal static readonly Comparer<TaskNeed> Order = Comparer<TaskNeed>.Create(static (one, other) =>
+        string.CompareOrdinal(one.Tool, other.Tool) is not 0 and var order
+            ? order
+            : string.CompareOrdinal(one.Capabilities, other.Capabilities));
+
+    /// <summary>True where a worker runs it; false for the tools of the nodes themselves.</summary>
+    public bool IsForWorker { get; } = WorkerTool.Is(Tool);
+
+    /// <summary>The part of the tool before the colon.</summary>
+    public string Pool => WorkerTool.PoolOf(Tool);
+
+    /// <summary>The words of <see cref="Capabilities"/>.</summary>
+    public string[] CapabilityList() => Capabilities.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+}

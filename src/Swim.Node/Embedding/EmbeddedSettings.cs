@@ -1,0 +1,78 @@
+using System.Globalization;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Options;
+using Swim.Client;
+using Swim.Core.Workflows.Documents;
+using Swim.Node.Configuration;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Makes a node's options from its application's code and configuration, by the table that <c>swim node</c> uses.</summary>
+internal static class EmbeddedSettings
+{
+    private const string Section = "Swim:Node";
+
+    /// <summary>Throws <see cref="OptionsValidationException"/> with all that is wrong.</summary>
+    public static NodeOptions Read(SwimNodeOptions code, IConfiguration configuration)
+    {
+        var (options, faults) = (new NodeOptions(), UnknownKeys(configuration).ToList());
+        foreach (var setting in NodeSettings.All)
+        {
+            var (source, text) = Sources(setting, code, configuration).FirstOrDefault(static given => given.Text is not null);
+            if (text is null) options = FollowGrpcPort(setting, options);
+            else if (setting.Apply(options, text, out var fault) is { } applied) options = applied;
+            else faults.Add($"{source} '{text}' {fault}");
+        }
+
+        options = code.Node?.Invoke(options) ?? options;
+        faults.AddRange(options.Validate());
+        return faults.Count == 0 ? options : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults);
+    }
+
+    private static string KeyOf(NodeSetting setting) =>
+        string.Concat(setting.Name.Split('-').Select(CultureInfo.InvariantCulture.TextInfo.ToTitleCase));
+
+    // The first that has a text counts.
+    private static IEnumerable<(string Source, string? Text)> Sources(NodeSetting setting, SwimNodeOptions code, IConfiguration configuration)
+    {
+        yield return (KeyOf(setting), InCode(setting, code));
+        yield return InSection(configuration.GetSection($"{Section}:{KeyOf(setting)}"));
+        yield return (setting.Variable, NodeSettings.VariableOf(setting, name => configuration[name]));
+        if (setting.Name == "seeds") yield return InSection(configuration.GetSection($"ConnectionStrings:{SwimWorkerRegistration.Name}"));
+    }
+
+    private static (string, string?) InSection(IConfigurationSection section)
+    {
+        var text = SettingText.Clean(section.Value ?? string.Join(',', section.GetChildren().Select(static item => item.Value)));
+        return (section.Path, text.Length == 0 ? null : text);
+    }
+
+    private static string? InCode(NodeSetting setting, SwimNodeOptions code) => setting.Name switch
+    {
+        "data" => code.Data,
+        "seeds" => code.Seeds is null ? null : string.Join(',', code.Seeds),
+        "cluster" => code.Cluster,
+        "name" => code.Name,
+        "bind" => code.Bind,
+        "advertise" => code.Advertise,
+        "grpc-port" => code.GrpcPort?.ToString(CultureInfo.InvariantCulture),
+        "http-port" => code.HttpPort?.ToString(CultureInfo.InvariantCulture),
+        "udp-port" => code.UdpPort?.ToString(CultureInfo.InvariantCulture),
+        _ => null,
+    };
+
+    // So a second instance on one machine needs one port more, not three.
+    private static NodeOptions FollowGrpcPort(NodeSetting setting, NodeOptions options) => setting.Name switch
+    {
+        "http-port" => options with { HttpPort = options.GrpcPort == 0 ? 0 : options.GrpcPort + 1 },
+        "udp-port" => options with { UdpPort = options.GrpcPort == 0 ? 0 : options.GrpcPort + 2 },
+        _ => options,
+    };
+
+    private static IEnumerable<string> UnknownKeys(IConfiguration configuration)
+    {
+        var keys = NodeSettings.All.Select(KeyOf).ToList();
+        return configuration.GetSection(Section).GetChildren().Where(given => !keys.Contains(given.Key, StringComparer.OrdinalIgnoreCase))
+            .Select(given => $"{given.Path} is not a setting of the node.{NearestName.Suggest(given.Key, keys)}");
+    }
+}

@@ -1,0 +1,31 @@
+using Grpc.Core;
+using Swim.Client.Handlers;
+using Swim.Node.Grpc;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Connects the handlers to the node in their process: the messages of any worker, without a socket.</summary>
+internal sealed class LocalLink(EmbeddedNode node) : INodeLink
+{
+    public bool IsRemote => false;
+
+    public async Task<string> ConnectAsync(IAsyncEnumerable<V1.WorkerMessage> outgoing, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
+    {
+        try
+        {
+            var service = new WorkersService(await node.Parts.ConfigureAwait(false));
+            await service.ServeAsync(outgoing, Write, isInProcess: true, cancel).ConfigureAwait(false);
+            return "The node has closed the stream.";
+        }
+        catch (RpcException refusal)
+        {
+            return refusal.Status.Detail;
+        }
+
+        Task Write(V1.NodeMessage message, CancellationToken _)
+        {
+            onMessage(message);
+            return Task.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Workers;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>The log of an attempt as the API shows it.</summary>
+internal static class LogMapping
+{
+    public static V1.GetLogsResponse ToProto(LogsShown logs, long from)
+    {
+        var (task, past) = (logs.Task, logs.Task.Attempts is [var one] ? one : null);
+        var isLatest = logs.Attempt == task.Attempt;
+        var hasSucceeded = isLatest && task.State == TaskState.Succeeded;
+        var failure = hasSucceeded ? null : past?.Failure ?? (isLatest ? task.Failure : null);
+        // A short program has no log, and neither has one that an older node ran: what it wrote is stored with its end.
+        var written = logs.Next == 0 && task.Tool == ToolCatalog.Shell ? WrittenBy(task, past, hasSucceeded).ToList() : [];
+        return new V1.GetLogsResponse
+        {
+            Attempt = logs.Attempt,
+            Entries = { logs.Entries.Concat(written.Where((_, number) => number >= from)).Select(ToProto) },
+            Dropped = Math.Max(0, logs.Next - from - logs.Entries.Count),
+            Next = Math.Max(from, logs.Next + written.Count),
+            Ended = past is not null || logs.Attempt < task.Attempt || task.State.IsTerminal(),
+            OutputJson = hasSucceeded && task.Tool != ToolCatalog.Shell ? Encoding.UTF8.GetString(task.Output.Span) : "",
+            Error = failure is { Code.Length: > 0 } ? new V1.Error { Code = failure.Code, Message = failure.Message } : null,
+            TaskState = (V1.TaskState)task.State,
+            LatestAttempt = task.Attempt,
+        };
+    }
+
+    private static V1.TaskLogEntry ToProto(LogEntry entry) => new() { UnixMs = entry.UnixMs, Level = entry.Level, Text = entry.Text };
+
+    private static IEnumerable<LogEntry> WrittenBy(TaskView task, AttemptView? past, bool hasSucceeded)
+    {
+        var tail = hasSucceeded ? TailOf(JsonNode.Parse(task.Output.Span)) : past?.Written ?? OutputTail.Empty;
+        var unixMs = past?.EndedUnixMs ?? task.FinishedUnixMs;
+        return new (string Name, ReadOnlyMemory<byte> Bytes)[] { ("stdout", tail.StandardOutput), ("stderr", tail.StandardError) }
+            .Where(static stream => !stream.Bytes.IsEmpty)
+            .Select(stream => new LogEntry(unixMs, stream.Name, OutputText.WithoutLineEnd(OutputText.Of(stream.Bytes.Span))));
+    }
+
+    private static OutputTail TailOf(JsonNode? result) => new(BytesOf(result, "stdout"), BytesOf(result, "stderr"));
+
+    private static byte[] BytesOf(JsonNode? result, string name) =>
+        (string?)result?[name] is { } text ? Encoding.UTF8.GetBytes(text) : Convert.FromBase64String((string?)result?[name + "_base64"] ?? "");
+}

@@ -1,0 +1,62 @@
+using Grpc.Core;
+using Swim.Core.Membership;
+using Swim.Core.Pools;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Hosting;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Compares the tasks of a submitted document with what workers serve.</summary>
+internal sealed class PoolCheck(NodeParts parts)
+{
+    private const int NamedMax = 20;
+    private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(2);
+
+    private IEnumerable<WorkerGroup> Groups =>
+        parts.State.Pools.GroupsOn(node => parts.Membership.Members.Members.GetValueOrDefault(node) is { IsLive: true });
+
+    /// <summary>True where a worker has the tool, or had it a moment ago.</summary>
+    public bool IsServed(string tool) => Groups.Any(group => group.Has(tool));
+
+    /// <summary>What its tasks would wait for.</summary>
+    public IEnumerable<string> Warnings(WorkflowDefinition definition) =>
+        NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax).Distinct();
+
+    /// <summary>
+    /// The tools that their pools do not have, each with its message. Before one is refused, all reachable nodes are asked: a new version
+    /// may have connected to one of them just now.
+    /// </summary>
+    public async Task<Dictionary<string, string>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
+    {
+        var doubted = NeedsOf(definition).DistinctBy(static need => need.Tool)
+            .Where(need => !IsServed(need.Tool) && Groups.Any(group => group.Pool == need.Pool)).Take(NamedMax).ToList();
+        if (doubted.Count == 0) return [];
+        var asked = parts.Membership.Members.Members.Values.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
+        var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
+        var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
+        return doubted.Where(need => Lacks(pools[need.Pool], need))
+            .ToDictionary(static need => need.Tool, need => PoolWords.Unknown(need, pools[need.Pool].SelectMany(static group => group.Tasks)));
+    }
+
+    private static bool Lacks(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>
+        pool.Any(static group => group.Workers > 0) && !pool.Any(group => group.Tasks.Contains(need.Tool[(need.Pool.Length + 1)..]));
+
+    private static IEnumerable<TaskNeed> NeedsOf(WorkflowDefinition definition) =>
+        definition.Level == 0 ? [] : definition.Tasks.Select(static task => task.Need).Where(static need => need.IsForWorker).Distinct();
+
+    private async Task<IEnumerable<V1.WorkerGroup>> AskAsync(MemberRecord member, CancellationToken cancel)
+    {
+        var client = new V1.Workers.WorkersClient(parts.Channels.To(member.Meta.GrpcAddress));
+        try
+        {
+            using var call = client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + AskPatience, cancel);
+            return (await call.ConfigureAwait(false)).Groups;
+        }
+        catch (RpcException)
+        {
+            // Only those count that can be reached.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Between the messages of <c>Workers.Connect</c> and those of the core. A value beyond a limit fails its own attempt.</summary>
+internal static class WorkerMapping
+{
+    // Of tokens and texts; the core cuts texts exactly.
+    private const int TokenLengthMax = 1_024;
+    private const int TextLengthMax = LogEntry.TextBytesMax + 1;
+
+    public static WorkerHello FromProto(V1.WorkerHello hello) =>
+        new(hello.WorkerId, [.. hello.Pools.Take(HelloRules.PoolsMax + 1).Select(FromProto)], hello.Capabilities, [.. hello.Tokens.Select(TokenOf)]);
+
+    /// <summary>Null for what a later version may add.</summary>
+    public static WorkerInput? FromProto(V1.WorkerMessage message)
+    {
+        var token = TokenOf(message.Token);
+        return message switch
+        {
+            { Hello: not null } => throw ApiErrors.Invalid("Only the first message of a stream can be a hello."),
+            { HasHeartbeat: true } => new WorkerHeartbeat(),
+            { Drain: true } => new WorkerDrains(),
+            { HasOutputJson: true } => EndOf(token, OutcomeOf(message.OutputJson)),
+            { Failure: { } failure } => EndOf(token, OutcomeOf(failure)),
+            { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
+            { Progress: { } said } => new ProgressInput(token, new TaskProgress(MillionthsOf(said.Fraction), Cut(said.Message))),
+            { HasCheckpointJson: true } => CheckpointOf(token, Encoding.UTF8.GetBytes(message.CheckpointJson)),
+            { Log: { } log } => new LogInput(token, log.Level.Length == 0 ? "info" : Cut(log.Level), Cut(log.Text)),
+            { HasExtendMs: true } => new ExtendInput(token, TimeOf(message.ExtendMs)),
+            _ => null,
+        };
+    }
+
+    public static V1.NodeMessage ToProto(WorkerOutput output, string node) => output switch
+    {
+        PingWorker ping => new() { Ping = new() { LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds, Node = node, Drained = ping.IsDrained } },
+        AssignToWorker assign => new() { Token = assign.Token, Assignment = ToProto(assign) },
+        CancelAtWorker cancel => new() { Token = cancel.Token, Cancel = cancel.Reason },
+        ReleaseWorker release => new() { Token = release.Token, Release = true },
+        RenewAtWorker renew => new() { Token = renew.Token, LeaseUntilUnixMs = renew.UntilUnixMs },
+        _ => throw new ArgumentOutOfRangeException(nameof(output), "A dismissal is a status, not a message."),
+    };
+
+    public static V1.WorkerGroup ToProto(WorkerGroup group, NodeId node, string nodeName) => new()
+    {
+        Pool = group.Pool,
+        Tasks = { group.Tools.Select(static tool => tool.Split(':')[^1]) },
+        Capabilities = { group.Capabilities },
+        NodeId = node.ToString(),
+        NodeName = nodeName,
+        Workers = group.Workers,
+        Slots = group.Slots,
+        WorkerIds = { group.WorkerIds },
+        InProcess = group.IsInProcess,
+    };
+
+    private static V1.Assignment ToProto(AssignToWorker assign)
+    {
+        var (dispatch, terms) = (assign.Dispatch, assign.Dispatch.ForWorker!);
+        var trace = terms.Trace.Split(' ', 2);
+        return new V1.Assignment
+        {
+            Tool = dispatch.Tool,
+            ArgumentsJson = Encoding.UTF8.GetString(dispatch.Arguments.Span),
+            Namespace = terms.Namespace,
+            WorkflowId = dispatch.Attempt.Workflow.ToString(),
+            TaskId = dispatch.TaskName,
+            Attempt = dispatch.Attempt.Attempt,
+            IdempotencyKey = dispatch.Attempt.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture),
+            FencingToken = dispatch.Attempt.Token,
+            TimeoutMs = (long)assign.Timeout.TotalMilliseconds,
+            CheckpointJson = Encoding.UTF8.GetString(terms.Checkpoint.Span),
+            Traceparent = trace[0],
+            Tracestate = trace.ElementAtOrDefault(1) ?? "",
+            LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
+        };
+    }
+
+    // A long name is not repeated for each task.
+    private static ServedPool FromProto(V1.WorkerPool pool) => new(pool.Name, pool.Slots, [.. pool.Tasks.Take(HelloRules.HandlersMax + 1).Select(
+        task => new HandlerOffer($"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs)))]);
+
+    private static ResultInput EndOf(string token, ToolOutcome outcome) => new(
+        token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson, outcome.Failure ?? TaskFailure.None);
+
+    private static ToolOutcome OutcomeOf(V1.AttemptFailure failure) => ToolOutcome.Failed(
+        failure.Code.Length == 0 ? "TASK_FAILED" : failure.Code, failure.Message, !failure.Permanent, TimeOf(Math.Max(0, failure.RetryAfterMs)));
+
+    private static ToolOutcome OutcomeOf(string json) =>
+        JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json.Length == 0 ? "null" : json)).TryGet(out var root, out var error)
+            ? ToolOutcome.Succeeded(root.ToJsonNode())
+            : ToolOutcome.Failed("INVALID_RESULT", $"The worker's output cannot be read as JSON: {error}");
+
+    private static AttemptInput CheckpointOf(string token, byte[] json)
+    {
+        if (json.Length > TaskCheckpoint.BytesMax)
+            return Breach("CHECKPOINT_TOO_LARGE", $"The checkpoint has {json.Length} bytes, and {TaskCheckpoint.BytesMax} are allowed.");
+        return JsonDocumentReader.Read(json).TryGet(out _, out var error)
+            ? new CheckpointInput(token, json)
+            : Breach("INVALID_CHECKPOINT", $"The worker's checkpoint cannot be read as JSON: {error}");
+
+        BreachInput Breach(string code, string message) => new(token, new TaskFailure(code, message, Retryable: false));
+    }
+
+    private static int MillionthsOf(double fraction) => double.IsNaN(fraction) ? 0 : (int)Math.Round(Math.Clamp(fraction, 0, 1) * TaskProgress.Whole);
+
+    // What is out of range stays so.
+    private static TimeSpan TimeOf(long ms) => TimeSpan.FromMilliseconds(Math.Clamp(ms, -1, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds + 1));
+
+    private static string TokenOf(string token) => token.Length <= TokenLengthMax ? token : "";
+
+    private static string Cut(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
+}

@@ -1,0 +1,79 @@
+using Grpc.Core;
+using Swim.Core.Execution.Workers;
+using Swim.Node.Hosting;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>The API's workers: checks and translates, for workers outside and for the handlers in this process alike.</summary>
+internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
+{
+    /// <summary>Room for the largest output, however its JSON is escaped.</summary>
+    public const int MessageBytesMax = 8 << 20;
+
+    private const int FaultsShownMax = 5;
+    private static readonly TimeSpan HelloPatience = TimeSpan.FromSeconds(10);
+
+    public override Task Connect(
+        IAsyncStreamReader<V1.WorkerMessage> requestStream, IServerStreamWriter<V1.NodeMessage> responseStream, ServerCallContext context) =>
+        ServeAsync(requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, context.CancellationToken);
+
+    public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
+    {
+        var own = await parts.State.LookAtWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];
+        var members = parts.Membership.Members.Members;
+        var others =
+            from catalog in parts.State.Pools.Catalogs
+            where !request.Local && catalog.Key != parts.Self && members.GetValueOrDefault(catalog.Key) is { IsLive: true }
+            from one in catalog.Value.Groups
+            select WorkerMapping.ToProto(one, catalog.Key, members[catalog.Key].Meta.Name);
+        var groups = own.Select(group => WorkerMapping.ToProto(group, parts.Self, parts.Name)).Concat(others)
+            .Where(group => request.Pool.Length == 0 || group.Pool == request.Pool)
+            .OrderBy(static group => group.Pool, StringComparer.Ordinal).ThenBy(static group => group.NodeName, StringComparer.Ordinal);
+        return new V1.ListWorkersResponse { Groups = { groups } };
+    }
+
+    /// <summary>Serves one connection. Throws <see cref="RpcException"/> unless the worker itself has ended it.</summary>
+    public async Task ServeAsync(
+        IAsyncEnumerable<V1.WorkerMessage> incoming, Func<V1.NodeMessage, CancellationToken, Task> write, bool isInProcess, CancellationToken cancel)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel, parts.Stopping);
+        var messages = incoming.GetAsyncEnumerator(over.Token);
+        try
+        {
+            var hello = await HelloAsync(messages, over).ConfigureAwait(false) with { IsInProcess = isInProcess };
+            var why = await parts.State.Connections.ServeAsync(hello, InputsAsync(messages), WriteAsync, over).ConfigureAwait(false);
+            if (why is not null) throw ApiErrors.Of(why);
+        }
+        catch (Exception fault) when (fault is OperationCanceledException or IOException)
+        {
+            throw parts.Stopping.IsCancellationRequested
+                ? ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true)
+                : ApiErrors.Of(StatusCode.Unavailable, "STREAM_ENDED", "The stream broke, or no hello came within 10 s.", true);
+        }
+        finally
+        {
+            await messages.DisposeAsync().ConfigureAwait(false);
+        }
+
+        Task WriteAsync(WorkerOutput output) => write(WorkerMapping.ToProto(output, parts.Name), over.Token);
+    }
+
+    private static async Task<WorkerHello> HelloAsync(IAsyncEnumerator<V1.WorkerMessage> messages, CancellationTokenSource over)
+    {
+        over.CancelAfter(HelloPatience);
+        if (!await messages.MoveNextAsync().ConfigureAwait(false) || messages.Current.Hello is not { } said)
+            throw ApiErrors.Invalid("The first message of a worker must be its hello.");
+        over.CancelAfter(Timeout.Infinite);
+        var hello = WorkerMapping.FromProto(said);
+        var faults = string.Join('\n', HelloRules.FaultsIn(hello).Take(FaultsShownMax));
+        return faults.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(faults));
+    }
+
+    private static async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages)
+    {
+        while (await messages.MoveNextAsync().ConfigureAwait(false))
+        {
+            if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
+        }
+    }
+}

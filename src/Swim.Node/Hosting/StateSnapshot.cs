@@ -1,0 +1,92 @@
+namespace Swim.Node.Hosting;
+
+/// <summary>What a state loop holds and does at one moment.</summary>
+internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long Cells, long LogPosition, long LogBytes, ulong RingFingerprint, int SlotsBusy, bool IsDraining)
+{
+    /// <summary>Bytes of the newest checkpoint.</summary>
+    public long CheckpointBytes { get; init; }
+
+    /// <summary>Attempts of this node's workers.</summary>
+    public int WorkerAttempts { get; init; }
+
+    /// <summary>All attempts here: those of built-in tools and those of workers.</summary>
+    public int TasksRunning => SlotsBusy + WorkerAttempts;
+
+    /// <summary>How far this node's clock is ahead of the others', behind where negative, while it is off by so much that it originates nothing.</summary>
+    public long ClockOffMs { get; init; }
+
+    /// <summary>Members that refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
+    public int ClockRefusedBy { get; init; }
+
+    /// <summary>Tasks planned here that wait for a slot.</summary>
+    public int TasksWaiting { get; init; }
+
+    /// <summary>Members that are up and said last that they have another ring.</summary>
+    public int OnOtherRings { get; init; }
+
+    /// <summary>How often this node followed its members although others did not make the same ring.</summary>
+    public int RingsAlone { get; init; }
+
+    /// <summary>Members that die and come back again and again.</summary>
+    public int Flapping { get; init; }
+
+    /// <summary>Frames that wait until their stamps are due.</summary>
+    public int FramesHeld { get; init; }
+
+    /// <summary>Cells refused so far as malformed.</summary>
+    public long CellsMalformed { get; init; }
+
+    /// <summary>Frames refused so far because a stamp was too far ahead.</summary>
+    public long FramesTooFarAhead { get; init; }
+
+    /// <summary>Buckets found so far to differ where both nodes had seen the same writes.</summary>
+    public long RepairsUnexplained { get; init; }
+
+    /// <summary>True while this node leaves.</summary>
+    public bool IsLeaving { get; init; }
+
+    /// <summary>True when it leaves, and others have all that it held.</summary>
+    public bool HasLeftNothing { get; init; }
+
+    /// <summary>Buckets held here that others own.</summary>
+    public int HandoffBuckets { get; init; }
+
+    /// <summary>How often one of those waits for an owner that is down.</summary>
+    public int HandoffWaiting { get; init; }
+
+    /// <summary>Buckets handed over and dropped so far.</summary>
+    public long BucketsHandedOver { get; init; }
+
+    /// <summary>Buckets that this node owns anew and may lack writes of.</summary>
+    public int InitialSync { get; init; }
+
+    /// <summary>Frames dropped so far that found no room to wait.</summary>
+    public long FramesWithoutRoom { get; init; }
+
+    /// <summary>Cells of a life of this node that was removed, seen by no owner in reach.</summary>
+    public long LostCells { get; init; }
+
+    /// <summary>Of how many workflows those are.</summary>
+    public long LostWorkflows { get; init; }
+
+    /// <summary>What is left of workflows that were forgotten.</summary>
+    public long Tombstones { get; init; }
+
+    /// <summary>Workflows forgotten so far by this node as their planner.</summary>
+    public long WorkflowsCollected { get; init; }
+
+    /// <summary>Workflows refused so far as older than all that is known here.</summary>
+    public long WorkflowsBelowFloor { get; init; }
+
+    /// <summary>Workflows kept aside so far since every other owner refuses them.</summary>
+    public long WorkflowsSetAside { get; init; }
+
+    /// <summary>How far that up to which everybody was heard lies behind now.</summary>
+    public TimeSpan FloorLag { get; init; }
+
+    /// <summary>The most writer ids in the context of one bucket.</summary>
+    public int WritersMost { get; init; }
+
+    /// <summary>Entries of writer ids that were given up and forgotten here so far.</summary>
+    public long WritersRetired { get; init; }
+}

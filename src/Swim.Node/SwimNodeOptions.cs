@@ -1,0 +1,40 @@
+using Swim.Node.Configuration;
+
+namespace Swim.Node;
+
+/// <summary>
+/// The node inside an application. What is null here comes from the application's configuration: <c>Swim:Node:GrpcPort</c> or
+/// <c>SWIM_GRPC_PORT</c>, and so for every setting of <c>swim node</c>.
+/// </summary>
+public sealed class SwimNodeOptions
+{
+    /// <summary>Directory of the node's data; each instance needs its own. Default <c>swim-data</c>.</summary>
+    public string? Data { get; set; }
+
+    /// <summary>Nodes to join, as <c>HOST[:PORT]</c>. Default the connection string <c>swim</c>, or none.</summary>
+    public IReadOnlyList<string>? Seeds { get; set; }
+
+    /// <summary>The same on every node. Default <c>swim</c>.</summary>
+    public string? Cluster { get; set; }
+
+    /// <summary>Shown to people. Default host name and gRPC port.</summary>
+    public string? Name { get; set; }
+
+    /// <summary>The address to listen on. Default <c>127.0.0.1</c>; instances on several machines need another, such as <c>0.0.0.0</c>.</summary>
+    public string? Bind { get; set; }
+
+    /// <summary>The name or address at which the others reach this node. Default: found by itself.</summary>
+    public string? Advertise { get; set; }
+
+    /// <summary>0 takes a free one. Default 7400.</summary>
+    public int? GrpcPort { get; set; }
+
+    /// <summary>The node's own HTTP port, beside the application's. Default the one after the gRPC port.</summary>
+    public int? HttpPort { get; set; }
+
+    /// <summary>Default the second after the gRPC port.</summary>
+    public int? UdpPort { get; set; }
+
+    /// <summary>Has the last word on any option: <c>o.Node = node => node with { Zone = "a" }</c>.</summary>
+    public Func<NodeOptions, NodeOptions>? Node { get; set; }
+}

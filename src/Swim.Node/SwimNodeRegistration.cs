@@ -1,0 +1,50 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client;
+using Swim.Node.Embedding;
+using Swim.Node.Http;
+
+namespace Swim.Node;
+
+/// <summary>Makes an application a node: its instances are the cluster.</summary>
+public static class SwimNodeRegistration
+{
+    private const string Description = "/openapi.json";
+
+    /// <summary>
+    /// Runs a node, and the handlers that are added to the result. Also adds a <see cref="SwimClient"/> that uses this node, and the health
+    /// check <c>swim</c>. Calls add up. If the node fails or leaves its cluster, the application stops.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The application is a worker already.</exception>
+    public static SwimBuilder AddSwimNode(this IServiceCollection services, Action<SwimNodeOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (configure is not null) services.Configure(configure);
+        if (!SwimWorkerRegistration.TryAddLink<LocalLink>(services)) return new SwimBuilder(services);
+        services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
+        services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<EmbeddedNode>(SwimWorkerRegistration.Name);
+        services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<EmbeddedNode>(static (client, node) => client.Servers = node.Servers());
+        return new SwimBuilder(services);
+    }
+
+    /// <summary>
+    /// Serves an overview page and the HTTP API below <paramref name="prefix"/>. The application does not start unless the result gets
+    /// <c>RequireAuthorization</c> or <c>AllowAnonymous</c>, or there is a fallback policy.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The application is no node.</exception>
+    public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim")
+    {
+        var node = endpoints.ServiceProvider.GetService<EmbeddedNode>() ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
+        var (group, routes) = (endpoints.MapGroup(prefix), new WorkflowRoutes(node.Parts).All());
+        foreach (var route in routes) group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), WithProblems(HttpApi.Guarded(route)));
+        group.MapGet("/", WithProblems(context => OverviewPage.WriteAsync(context, node.Parts)));
+        group.MapGet(Description, WithProblems(
+            context => ProtoJson.WriteAsync(context, ProtoJson.ContentType, OpenApi.Write(routes, HttpApi.BaseOf(context.Request, Description)))));
+        return group.WithMetadata(new AccessCheck());
+    }
+
+    private static RequestDelegate WithProblems(RequestDelegate handle) => context => HttpFailures.InvokeAsync(context, handle);
+}

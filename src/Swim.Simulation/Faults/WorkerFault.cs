@@ -1,0 +1,12 @@
+namespace Swim.Simulation.Faults;
+
+/// <summary>A worker is killed, or its stream goes silent. It connects again after <paramref name="Away"/>.</summary>
+public sealed record WorkerFault(int Worker, bool IsKilled, TimeSpan Away) : Fault
+{
+    /// <inheritdoc/>
+    internal override void Befall(Simulator cluster)
+    {
+        if (IsKilled) cluster.Workers[Worker].Crash(Away);
+        else cluster.Workers[Worker].Cut(Away);
+    }
+}

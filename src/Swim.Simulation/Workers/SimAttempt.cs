@@ -1,0 +1,20 @@
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+
+namespace Swim.Simulation.Workers;
+
+/// <summary>An attempt as a simulated worker holds it.</summary>
+internal sealed class SimAttempt(AssignToWorker assignment)
+{
+    public AssignToWorker Assignment => assignment;
+
+    public AttemptId Id => assignment.Dispatch.Attempt;
+
+    /// <summary>How often it has logged and saved a checkpoint: once a second.</summary>
+    public int Steps { get; set; }
+
+    public long LeaseUntilUnixMs { get; set; } = assignment.Dispatch.LeaseUntilUnixMs;
+
+    /// <summary>Null while it runs.</summary>
+    public ResultInput? End { get; set; }
+}

@@ -1,0 +1,136 @@
+using System.Text;
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Tools;
+using Swim.Simulation.Time;
+
+namespace Swim.Simulation.Workers;
+
+/// <summary>A worker outside the nodes that keeps to the protocol of docs/WORKERS.md, with a true clock.</summary>
+internal sealed class SimWorker
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+
+    private readonly Simulator _cluster;
+    private readonly int _index;
+    private readonly Prng _prng;
+    private readonly SortedDictionary<string, SimAttempt> _attempts = new(StringComparer.Ordinal);
+    private WorkerStream? _stream;
+    private int _node;
+    private int _life;
+    private TimeSpan _heard;
+    private TimeSpan _givesUpAt;
+    private TimeSpan _awayUntil;
+
+    public SimWorker(Simulator cluster, int index)
+    {
+        (_cluster, _index, _node, _prng) = (cluster, index, index, cluster.Draw($"worker {index}"));
+        After(_prng.Between(TimeSpan.Zero, Step), OnTick);
+    }
+
+    /// <summary>Those that it runs now.</summary>
+    public IEnumerable<SimAttempt> Running => _attempts.Values.Where(static attempt => attempt.End is null);
+
+    private string Id => $"w{_index}.{_life}";
+
+    /// <summary>The process is killed, and another starts after that time.</summary>
+    public void Crash(TimeSpan away)
+    {
+        Disconnect();
+        StopAll();
+        _attempts.Clear();
+        (_life, _awayUntil) = (_life + 1, _cluster.Elapsed + away);
+    }
+
+    /// <summary>Its stream goes silent, and it reaches no node for that time.</summary>
+    public void Cut(TimeSpan away)
+    {
+        _stream?.IsCut = true;
+        _awayUntil = _cluster.Elapsed + away;
+    }
+
+    private void OnTick()
+    {
+        After(Tick, OnTick);
+        if (_stream is { IsReset: true } || _cluster.Elapsed >= _givesUpAt) Disconnect();
+        if (_cluster.Elapsed - _heard >= WorkerTiming.Lease) StopAll();
+        foreach (var attempt in Running.Where(attempt => attempt.LeaseUntilUnixMs is > 0 and var ms && ms <= _cluster.TrueMs)) End(attempt, null);
+        if (_stream is null && _cluster.Elapsed >= _awayUntil) Connect();
+    }
+
+    private void Connect()
+    {
+        if (_cluster.Nodes[++_node % _cluster.Nodes.Count] is not { IsUp: true } node) return;
+        _stream = new WorkerStream(_cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
+        _givesUpAt = _cluster.Elapsed + Silence;
+        _stream.Send(SimPool.Hello(_index, Id, _attempts.Keys));
+        foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) _stream.Send(attempt.End!);
+    }
+
+    private void Disconnect()
+    {
+        _stream?.Close();
+        _stream = null;
+    }
+
+    private void OnOutput(WorkerOutput output)
+    {
+        if (output is not DismissWorker) (_heard, _givesUpAt) = (_cluster.Elapsed, _cluster.Elapsed + Silence);
+        switch (output)
+        {
+            case PingWorker: _stream!.Send(new WorkerHeartbeat()); break;
+            case AssignToWorker assignment: Begin(assignment); break;
+            case CancelAtWorker said when _attempts.TryGetValue(said.Token, out var attempt): End(attempt, null); break;
+            case RenewAtWorker said when _attempts.TryGetValue(said.Token, out var attempt): attempt.LeaseUntilUnixMs = said.UntilUnixMs; break;
+            case ReleaseWorker said when _attempts.Remove(said.Token, out var attempt):
+                _cluster.World.Observers.OnReleased(attempt);
+                End(attempt, null);
+                break;
+            case DismissWorker: Disconnect(); break;
+        }
+    }
+
+    private void Begin(AssignToWorker assignment)
+    {
+        var (hello, dispatch) = (SimPool.Hello(_index, Id, []), assignment.Dispatch);
+        Invariant.Holds(hello.Pools[0].Handlers.Any(handler => handler.Tool == dispatch.Tool), "a worker gets only tasks that it has");
+        Invariant.Holds(dispatch.ForWorker!.Capabilities.Length == 0 || hello.Capabilities.Count > 0, "a worker has what its task needs");
+        Invariant.Holds(Running.Count() < hello.Pools[0].Slots, "a worker gets no more tasks than it has slots");
+        var attempt = new SimAttempt(assignment);
+        if (!_attempts.TryAdd(assignment.Token, attempt)) return;
+        _cluster.World.Observers.OnAssigned(attempt);
+        var outcome = SimPool.Run(dispatch);
+        After(outcome.Delay, () => End(attempt, outcome));
+        OnStep(attempt);
+    }
+
+    private void OnStep(SimAttempt attempt)
+    {
+        if (attempt.End is not null) return;
+        var (token, step) = (attempt.Assignment.Token, ++attempt.Steps);
+        _stream?.Send(new LogInput(token, "info", $"{Id} {attempt.Id.Token} step {step}"));
+        _stream?.Send(new CheckpointInput(token, Encoding.UTF8.GetBytes($"{step}")));
+        _stream?.Send(new ProgressInput(token, new TaskProgress(step, "")));
+        After(Step, () => OnStep(attempt));
+    }
+
+    private void StopAll()
+    {
+        foreach (var attempt in Running) End(attempt, null);
+    }
+
+    private void End(SimAttempt attempt, ToolOutcome? outcome)
+    {
+        if (attempt.End is not null) return;
+        var kind = outcome is null ? AttemptOutcomeKind.Stopped : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed;
+        attempt.End = new ResultInput(attempt.Assignment.Token, kind, outcome?.OutputJson ?? default, outcome?.Failure ?? TaskFailure.None);
+        _cluster.World.Observers.OnFinished(attempt);
+        _stream?.Send(attempt.End);
+    }
+
+    private void After(TimeSpan delay, Action happen) => _cluster.Post(EventKind.Worker, -1, delay, happen);
+}

@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using Swim.Client;
+using Swim.Node;
+
+namespace Swim.Benchmarks;
+
+/// <summary>This program once more, with handlers: as a node, whose pool is "handler", or as a worker, whose pool is "worker".</summary>
+internal sealed class HandlerProcess : IDisposable
+{
+    public const int ProgressSteps = 200;
+
+    private readonly Process _process;
+
+    private HandlerProcess(params string[] args)
+    {
+        string[] all = [typeof(HandlerProcess).Assembly.Location, "serve", .. args];
+        _process = Process.Start(new ProcessStartInfo("dotnet", all) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        Server = ServerAddress.Parse(_process.StandardOutput.ReadLine()!);
+    }
+
+    /// <summary>Its node.</summary>
+    public ServerAddress Server { get; }
+
+    /// <summary>Measures so many nodes, through the first, with a worker at the last.</summary>
+    public static async Task<T> WithClusterAsync<T>(int nodes, string directory, Func<SwimClient, Task<T>> measure)
+    {
+        var all = new List<HandlerProcess>();
+        try
+        {
+            while (all.Count < nodes) all.Add(new("handler", $"{all.FirstOrDefault()?.Server}", Path.Combine(directory, Path.GetRandomFileName())));
+            all.Add(new HandlerProcess("worker", $"{all[^1].Server}", ""));
+            using var client = new SwimClient(new SwimClientOptions { Servers = [all[0].Server] });
+            using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+            while ((await client.WorkersAsync(cancel: patience.Token)).Groups.Count < all.Count) await Task.Delay(100);
+            return await measure(client);
+        }
+        finally
+        {
+            all.ForEach(static process => process.Dispose());
+        }
+    }
+
+    /// <summary>The other side: serves until its standard input ends.</summary>
+    public static async Task ServeAsync(string pool, string server, string data)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var swim = pool == "worker"
+            ? builder.Services.AddSwimWorker(server)
+            : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (data, 0, [server]));
+        swim.Configure(static options => options.Slots = 64).AddTask($"{pool}:progress", ReportAsync, timeout: "5m")
+            .AddTask($"{pool}:echo", static (Echo echo) => Task.FromResult(echo.Value));
+        using var host = builder.Build();
+        await host.StartAsync();
+        Console.WriteLine(host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]);
+        await Console.In.ReadToEndAsync();
+    }
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.WaitForExit();
+        _process.Dispose();
+    }
+
+    // The processes of a machine share this clock.
+    private static async Task ReportAsync(TaskContext task)
+    {
+        for (var step = 0; step < ProgressSteps; step++)
+        {
+            task.ReportProgress((double)step / ProgressSteps, $"{Stopwatch.GetTimestamp()}");
+            await Task.Delay(Random.Shared.Next(60));
+        }
+    }
+
+    private sealed record Echo(JsonElement Value);
+}

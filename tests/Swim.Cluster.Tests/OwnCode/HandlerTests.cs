@@ -1,0 +1,142 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Text.Json.Serialization;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client;
+using Xunit;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Cluster.Tests.OwnCode;
+
+public sealed partial class HandlerTests
+{
+    [Fact]
+    public async Task Each_attempt_has_its_own_scope_and_all_have_one_key()
+    {
+        var seen = new ConcurrentQueue<(Scoped Service, TaskContext Task)>();
+        await using var app = await TestApp.NodeAsync(swim => swim.AddTasks<Billing>().Services.AddScoped<Scoped>().AddSingleton(seen));
+
+        var task = await app.RunAsync("billing:charge", "arguments: { amount: 9.99, day: friday }");
+
+        Assert.Equal("""{"amount":9.99,"day":"Friday","note":null}""", task.OutputJson);
+        Assert.Equal([1, 2, 3], seen.Select(static one => one.Task.Attempt));
+        Assert.Equal(3, seen.Select(static one => one.Service).Distinct().Count(static service => service.IsDisposed));
+        Assert.Equal(16, Assert.Single(seen.Select(static one => one.Task.IdempotencyKey).Distinct()).Length);
+        Assert.True(seen.First().Task.FencingToken < seen.Last().Task.FencingToken);
+    }
+
+    [Fact]
+    public async Task The_document_overrides_the_handler_and_the_handler_the_cluster()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => swim
+            .AddTask("a:thrice", static int () => throw new TaskCanceledException("as HttpClient does"), attempts: 3)
+            .AddTask("a:plain", static int () => throw new FormatException())
+            .AddTask("a:never", static int () => throw new TaskFailedException("DECLINED", "No.") { Retryable = false }, attempts: 3)
+            .AddTask("a:slow", static (CancellationToken stop) => Task.Delay(3_000, stop), timeout: "100 ms"));
+
+        Assert.Equal((3, "TaskCanceledException"), Of(await app.RunAsync("a:thrice", "retry: { backoff_ms: 1 }")));
+        Assert.Equal((1, "TaskCanceledException"), Of(await app.RunAsync("a:thrice", "retry: { max_attempts: 1 }")));
+        Assert.Equal((1, "FormatException"), Of(await app.RunAsync("a:plain")));
+        Assert.Equal((1, "DECLINED"), Of(await app.RunAsync("a:never")));
+        Assert.Equal((1, "TIMEOUT"), Of(await app.RunAsync("a:slow")));
+        Assert.Equal((1, null), Of(await app.RunAsync("a:slow", "timeout_ms: 30000")));
+    }
+
+    [Fact]
+    public async Task Values_that_do_not_fit_fail_at_once_and_are_named()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => swim.AddJsonContext(Generated.Default)
+            .AddTask("a:echo", static (Charge charge) => ValueTask.FromResult(charge.Amount), attempts: 3)
+            .AddTask("a:odd", static object () => new Unwritable(double.NaN), attempts: 3)
+            .AddTask("a:large", static () => new string('x', 100 << 20), attempts: 3)
+            .AddTask("a:save", static (TaskContext task) => task.Checkpoint(new string('x', 40_000)), attempts: 3));
+
+        Assert.Equal("2", (await app.RunAsync("a:echo", "arguments: { Amount: '2' }")).OutputJson);
+        Assert.Contains("'amount' is missing", (await app.RunAsync("a:echo", "arguments: { amuont: 2 }")).Error.Message);
+        Assert.Contains("'amount' does not fit", (await app.RunAsync("a:echo", "arguments: { amount: much }")).Error.Message);
+        var odd = await app.RunAsync("a:odd");
+        Assert.Equal((1, "INVALID_RESULT"), Of(odd));
+        Assert.Contains(nameof(Unwritable), odd.Error.Message);
+        Assert.Equal((1, "RESULT_TOO_LARGE"), Of(await app.RunAsync("a:large")));
+        Assert.Equal((1, "CHECKPOINT_TOO_LARGE"), Of(await app.RunAsync("a:save")));
+    }
+
+    [Fact]
+    public async Task A_handler_extends_its_deadline_and_a_silent_one_times_out()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => swim
+            .AddTask("a:silent", static (CancellationToken stop) => Task.Delay(Timeout.Infinite, stop), heartbeatTimeout: "200ms")
+            .AddTask("a:long", static (TaskContext task) =>
+            {
+                task.ExtendDeadline(TimeSpan.FromMinutes(1));
+                return Task.Delay(4_000, task.CancellationToken);
+            }, timeout: "3s"));
+
+        Assert.Equal((1, "HEARTBEAT_TIMEOUT"), Of(await app.RunAsync("a:silent")));
+        Assert.Equal((1, null), Of(await app.RunAsync("a:long")));
+    }
+
+    [Fact]
+    public async Task A_handler_that_ignores_its_token_frees_its_slot()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => swim.Configure(static options => options.Slots = 1)
+            .AddTask("a:hang", static () => new TaskCompletionSource().Task, timeout: "50ms").AddTask("a:next", static () => 7));
+
+        Assert.Equal((1, "TIMEOUT"), Of(await app.RunAsync("a:hang")));
+        Assert.Equal("7", (await app.RunAsync("a:next")).OutputJson);
+    }
+
+    [Fact]
+    public async Task The_span_continues_the_trace_of_the_submitter()
+    {
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = static source => source.Name == "Swim",
+            Sample = static (ref _) => ActivitySamplingResult.AllData,
+        };
+        ActivitySource.AddActivityListener(listener);
+        await using var app = await TestApp.NodeAsync(
+            static swim => swim.AddTask("a:trace", static () => $"{Activity.Current?.DisplayName} {Activity.Current?.TraceId}"));
+        using var request = new Activity("request").Start();
+
+        Assert.Equal($"\"a:trace {request.TraceId}\"", (await app.RunAsync("a:trace")).OutputJson);
+    }
+
+    [Fact]
+    public void A_context_works_without_a_host()
+    {
+        var task = new TaskContext { Attempt = 2 };
+        Assert.Equal(0, task.LastCheckpoint<int>());
+        task.Checkpoint(5);
+        task.ReportProgress(0.5);
+        task.ExtendDeadline(TimeSpan.FromHours(1));
+        Assert.Equal(5, task.LastCheckpoint<int>());
+    }
+
+    private static (int, string?) Of(V1.Task task) => (task.Attempt, task.Error?.Code);
+
+    internal sealed record Charge(decimal Amount, string? Note, DayOfWeek Day = DayOfWeek.Monday);
+
+    private sealed record Unwritable(double Number);
+
+    [JsonSerializable(typeof(Charge))]
+    private sealed partial class Generated : JsonSerializerContext;
+
+    private sealed class Scoped : IDisposable
+    {
+        public bool IsDisposed { get; private set; }
+
+        public void Dispose() => IsDisposed = true;
+    }
+
+    private sealed class Billing(Scoped scoped, ConcurrentQueue<(Scoped, TaskContext)> seen)
+    {
+        [SwimTask("billing:charge", Attempts = 5)]
+        public async Task<Charge> Charge(TaskContext task, Charge charge)
+        {
+            await Task.Yield();
+            seen.Enqueue((scoped, task));
+            return task.Attempt < 3 ? throw new IOException() : charge;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+using System.Text;
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
+using Xunit;
+
+namespace Swim.Core.Tests.Execution;
+
+public sealed class WorkerAttemptTests
+{
+    private readonly WorkerKernel _node = new();
+
+    [Fact]
+    public void The_least_busy_worker_gets_the_next_task_and_none_gets_more_than_its_slots()
+    {
+        _node.Connect(slots: 2);
+        _node.Connect(slots: 3);
+        Submit(tasks: 9);
+
+        Assert.Equal([1, 2, 1, 2, 2], _node.Assigned.Select(static attempt => attempt.Connection));
+        _node.End(_node.Assigned.Peek());
+        Assert.Equal((6, 1), (_node.Assigned.Count, _node.Assigned.Last().Connection));
+    }
+
+    [Fact]
+    public void Checkpoints_are_stored_every_five_seconds_and_the_last_reaches_the_next_attempt()
+    {
+        var attempt = Begin();
+        var before = _node.Records;
+        for (var step = 1; step <= 200; step++) SayAndPass(attempt, new CheckpointInput(attempt.Token, Encoding.UTF8.GetBytes($"{step}")), 100);
+        Assert.InRange(_node.Records - before, 4, 5);
+
+        _node.Connect();
+        SayAndPass(attempt, new WorkerGone(), 9_000);
+        Assert.Empty(_node.Assigned);
+        _node.Pass(1_500);
+
+        Assert.Equal("200"u8, _node.Assigned.Single().Dispatch.ForWorker!.Checkpoint.Span);
+    }
+
+    [Fact]
+    public void Progress_is_a_sign_of_life_and_is_shown_without_a_write()
+    {
+        var attempt = Begin(heartbeatTimeout: TimeSpan.FromSeconds(3));
+        var before = _node.Records;
+        for (var step = 1; step <= 20; step++) SayAndPass(attempt, new ProgressInput(attempt.Token, new TaskProgress(step, "")), 1_000);
+        Assert.Equal((20, before), (LogOf(attempt).Task.Progress!.Millionths, _node.Records));
+
+        _node.Pass(8_000);
+
+        Assert.Equal("HEARTBEAT_TIMEOUT", LogOf(attempt).Task.Failure!.Code);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public void Of_a_long_log_the_end_is_kept(int pauseMs)
+    {
+        var attempt = Begin();
+        for (var line = 0; line < 5_000; line++) SayAndPass(attempt, new LogInput(attempt.Token, "info", $"{line,100}"), pauseMs);
+        _node.End(attempt);
+
+        var log = LogOf(attempt);
+        Assert.Equal(5_000, log.Next);
+        Assert.InRange(log.Entries.Sum(static entry => entry.Bytes), 64 * 1024, 72 * 1024);
+        Assert.Equal(Enumerable.Range(0, 5_000).TakeLast(log.Entries.Count).Select(line => $"{line,100}"), log.Entries.Select(entry => entry.Text));
+    }
+
+    [Fact]
+    public void When_the_logs_of_a_workflow_are_full_those_of_failures_are_still_kept()
+    {
+        _node.Connect(slots: 220);
+        Submit(tasks: 220);
+        var attempts = _node.Assigned.ToList();
+        foreach (var attempt in attempts.SelectMany(static attempt => Enumerable.Repeat(attempt, 8)))
+            _node.Say(attempt.Connection, new LogInput(attempt.Token, "info", new string('x', 8_000)));
+        _node.Pass(3_000);
+
+        _node.End(attempts[^2]);
+        _node.End(attempts[^1], hasFailed: true);
+
+        Assert.Equal([8, 0, 8], new[] { attempts[0], attempts[^2], attempts[^1] }.Select(attempt => LogOf(attempt).Entries.Count));
+    }
+
+    [Fact]
+    public void A_task_that_three_workers_died_of_is_poisoned()
+    {
+        var attempt = Begin();
+        for (var next = attempt; next is not null; _node.Assigned.TryDequeue(out next))
+        {
+            _node.Connect();
+            SayAndPass(next, new WorkerGone(), 11_000);
+        }
+
+        Assert.Equal((3, "POISONED"), (LogOf(attempt).Attempt, LogOf(attempt).Task.Failure!.Code));
+    }
+
+    [Fact]
+    public void A_token_with_any_other_character_is_none()
+    {
+        var (token, prng) = (Begin().Token, new Prng(1));
+        Assert.NotNull(AttemptToken.Decode(token));
+        for (var round = 0; round < 5_000; round++)
+        {
+            var at = prng.Next(token.Length);
+            var changed = $"{token[..at]}{(char)prng.Next(128)}{(prng.Chance(900) ? token[(at + 1)..] : "")}";
+            Assert.Equal(changed == token, AttemptToken.Decode(changed) is not null);
+        }
+    }
+
+    private AssignToWorker Begin(TimeSpan heartbeatTimeout = default)
+    {
+        _node.Connect(heartbeatTimeout: heartbeatTimeout);
+        Submit(tasks: 1);
+        return _node.Assigned.Dequeue();
+    }
+
+    private void Submit(int tasks)
+    {
+        _node.Ask(_node.Submission(tasks));
+        _node.Pass(2_000);
+    }
+
+    private void SayAndPass(AssignToWorker attempt, WorkerInput input, int ms)
+    {
+        _node.Say(attempt.Connection, input);
+        _node.Pass(ms);
+    }
+
+    private LogsShown LogOf(AssignToWorker attempt) =>
+        (LogsShown)_node.Ask(new LogsCommand("default", attempt.Dispatch.Attempt.Workflow, attempt.Dispatch.TaskName, 0, 0))!;
+}

@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using System.Text;
+using Swim.Core.Contract;
+using Swim.Core.Execution;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Kernel;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Tests.Execution;
+
+/// <summary>One node on virtual time, whose disk takes no time, with workers that answer pings and do nothing else by themselves.</summary>
+internal sealed class WorkerKernel
+{
+    private static readonly NodeId Self = new(1);
+
+    private readonly StateKernel _kernel = new(Self, new ReplicaCore(new ReplicaSettings(Self, 7), new Prng(3)), new SchedulerCore(0));
+    private readonly PriorityQueue<NodeTimer, long> _timers = new();
+    private long _ticks;
+    private long _number;
+    private Reply? _reply;
+
+    public WorkerKernel()
+    {
+        var self = new MemberRecord(Self, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 0) { Level = LanguageLevel.Spoken });
+        _kernel.Start(Now);
+        _kernel.OnMembers(Now, new MembersSnapshot(1, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty.Add(Self, self), 1));
+        Pass(2_000);
+    }
+
+    /// <summary>What workers were given, and the caller has not taken.</summary>
+    public Queue<AssignToWorker> Assigned { get; } = new();
+
+    /// <summary>Records written to the log.</summary>
+    public long Records => _kernel.Appended;
+
+    private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
+
+    /// <summary>A worker of the task a:b connects.</summary>
+    public void Connect(int slots = 1, string[]? capabilities = null, TimeSpan heartbeatTimeout = default)
+    {
+        var pool = new ServedPool("a", slots, [new HandlerOffer("a:b", 1, TimeSpan.FromHours(1), heartbeatTimeout)]);
+        Say(++_number, new WorkerHello($"w{_number}", [pool], capabilities ?? [], []));
+    }
+
+    /// <summary>A workflow of so many tasks a:b, named t0, t1 and so on.</summary>
+    public SubmitCommand Submission(int tasks = 1, string capabilities = "[]")
+    {
+        var list = Enumerable.Range(0, tasks).Select(at => $$"""{"id":"t{{at}}","tool":"a:b","capabilities":{{capabilities}}}""");
+        var read = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes($$"""{"tasks":[{{string.Join(',', list)}}]}"""));
+        var definition = CanonicalWorkflow.Write(read.Definition!);
+        return new SubmitCommand(WorkflowId.FromKey("default", $"{++_number}", definition, []), "default", "", definition, default, AckLevel.K);
+    }
+
+    /// <summary>The answer, if it came at once.</summary>
+    public Reply? Ask(Command command)
+    {
+        _reply = null;
+        _kernel.OnCommand(Now, ++_number, command);
+        Drain();
+        return _reply;
+    }
+
+    public void Say(long connection, WorkerInput input)
+    {
+        _kernel.OnWorker(Now, connection, input);
+        Drain();
+    }
+
+    public void End(AssignToWorker attempt, bool hasFailed = false) => Say(attempt.Connection, hasFailed
+        ? new ResultInput(attempt.Token, AttemptOutcomeKind.Failed, default, new TaskFailure("NO", "", false))
+        : new ResultInput(attempt.Token, AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None));
+
+    public void Pass(int ms)
+    {
+        var end = _ticks + (ms * Now.TicksPerMs);
+        for (Drain(); _timers.TryPeek(out _, out var due) && due <= end; Drain())
+        {
+            _ticks = Math.Max(_ticks, due);
+            _kernel.OnTimer(Now, _timers.Dequeue());
+        }
+
+        _ticks = end;
+    }
+
+    private void Drain()
+    {
+        while (_kernel.TryTake(out var output))
+        {
+            switch (output)
+            {
+                case Persist: _kernel.OnPersisted(Now, _kernel.Appended); break;
+                case SetTimer timer: _timers.Enqueue(timer.Timer, timer.DueTicks); break;
+                case PingWorker ping: _kernel.OnWorker(Now, ping.Connection, new WorkerHeartbeat()); break;
+                case AssignToWorker assignment: Assigned.Enqueue(assignment); break;
+                case Answer answer: _reply = answer.Reply; break;
+            }
+        }
+    }
+}
