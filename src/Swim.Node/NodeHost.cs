@@ -141,6 +141,7 @@ public sealed class NodeHost : IAsyncDisposable
 
     private async Task StartAsync(CancellationToken cancellation)
     {
+        _ = WarmUp.BeginAsync();
         _web = BuildWeb();
         MeasureFromHere();
         _disk = LinuxDisk.OpenDirectory(Path.GetFullPath(_options.DataDirectory));

@@ -1,0 +1,11 @@
+using Swim.Node.Hosting;
+using Xunit;
+
+namespace Swim.Node.Tests.Hosting;
+
+public sealed class WarmUpTests
+{
+    // Nobody else looks at how it ends.
+    [Fact]
+    public async Task Its_workflow_runs_to_the_end() => Assert.Equal("1", (await WarmUp.BeginAsync())?.OutputJson);
+}
