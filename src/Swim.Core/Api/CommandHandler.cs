@@ -123,14 +123,14 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         }
     }
 
-    private TimeSpan Patience(Command command) => state.Settings.CommandTimeout + (command is GetCommand get ? get.Wait : TimeSpan.Zero);
+    private TimeSpan Patience(Command command) => state.Settings.CommandTimeout + Relay.OwnTimeOf(command);
 
     // An owner may take its time where it was asked to wait: for the end of a workflow, or for a submission's acks. Where none answered, all have
     // much to do, and being asked again and again would add to that.
     private TimeSpan AnswerWithin(Relay relay) => relay.IsRefused ? state.Settings.ForwardTimeout : (state.Settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8))) + relay.Command switch
     {
         GetCommand get => get.Wait,
-        _ when relay.Asked is { } owner && !state.Placement.IsDown(owner) => state.Settings.AckTimeout,
+        _ when relay.Asked is { } owner && !state.Placement.IsDown(owner) => state.Settings.AckTimeout + Relay.OwnTimeOf(relay.Command),
         _ => TimeSpan.Zero,
     };
 
@@ -147,7 +147,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         relay.IsRefused = false;
         relay.Asked = relay.Owners[relay.Next++];
         relay.AskedTicks = state.Now.Ticks;
-        state.Send(relay.Asked.Value, new Forward(request, relay.Command));
+        state.Send(relay.Asked.Value, new Forward(request, NeededLevel.ReadableAt(state.Placement.LevelOf(relay.Asked.Value), relay.Command)));
     }
 
     // While its disk is full others act for this node, and it is the last that is asked.
@@ -275,7 +275,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         }
 
         if (!_gets.TryGetValue(get.Id, out var waits)) _gets[get.Id] = waits = [];
-        waits.Add(new GetWait(origin, state.Now.After(get.Wait), get.Known, get.Task));
+        waits.Add(new GetWait(origin, state.Now.After(get.Wait), get));
         Review(get.Id, waits);
     }
 
@@ -345,16 +345,16 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         // An end that is not durable enough is told to nobody yet.
         var isHeldBack = run.Outcome.IsTerminal() && !isShowable;
         if (!run.Outcome.IsTerminal() && !_looks.TryLook(workflow, run, waits.Exists(wait => state.Now.Ticks >= wait.Deadline))) return;
-        var isFollowed = waits.Exists(static wait => wait.Known != 0);
+        var isFollowed = waits.Exists(static wait => wait.Get.Known != 0);
         WorkflowView? view = null;
         ulong hash = 0;
+        WorkflowView Whole() => view ??= isFollowed ? WorkflowViews.OfFollowed(cells, run, level) : WorkflowViews.Of(cells, run, level);
         waits.RemoveAll(wait =>
         {
-            var isDue = isShowable || (!isHeldBack && (state.Now.Ticks >= wait.Deadline || wait.Known != 0));
+            var isDue = isShowable || (!isHeldBack && (state.Now.Ticks >= wait.Deadline || wait.Get.Known != 0));
             if (!isDue) return false;
-            view ??= isFollowed ? WorkflowViews.OfFollowed(cells, run, level) : WorkflowViews.Of(cells, run, level);
-            if (!isShowable && state.Now.Ticks < wait.Deadline && (hash == 0 ? hash = _looks.FingerprintOf(view) : hash) == wait.Known) return false;
-            Reply(wait.Origin, new Shown(wait.Task.Length == 0 ? view : WorkflowViews.Of(cells, run, level, wait.Task)));
+            if (!isShowable && state.Now.Ticks < wait.Deadline && (hash == 0 ? hash = _looks.FingerprintOf(Whole()) : hash) == wait.Get.Known) return false;
+            Reply(wait.Origin, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? new Shown(Whole()));
             return true;
         });
         if (waits.Count == 0) _gets.Remove(workflow);
@@ -390,5 +390,5 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
 
     private void Answer(long commandId, Reply reply) => state.Outbox.Add(new Answer(commandId, reply));
 
-    private sealed record GetWait(Origin Origin, long Deadline, ulong Known, string Task);
+    private sealed record GetWait(Origin Origin, long Deadline, GetCommand Get);
 }

@@ -24,6 +24,9 @@ internal static class NeededLevel
         _ => 0,
     };
 
+    /// <summary>The command as an owner of that level reads it: without what only saves work.</summary>
+    public static Command ReadableAt(int level, Command command) => level == 0 && command is GetCommand get ? get with { Page = null } : command;
+
     /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>
     public static Refused? WhyNot(ReplicaState state, int level)
     {

@@ -21,4 +21,12 @@ internal sealed class Relay(long commandId, Command command, NodeId[] owners, lo
     public long BegunTicks => begunTicks;
     public long AskedTicks { get; set; }
     public SortedSet<NodeId> Strangers { get; } = [];
+
+    /// <summary>What a command may take on an owner that is well: a wait that was asked for, or reading a large document.</summary>
+    public static TimeSpan OwnTimeOf(Command asked) => asked switch
+    {
+        GetCommand get => get.Wait,
+        SubmitCommand submit => TimeSpan.FromMilliseconds(1_500 * (submit.Definition.Length >> 20)),
+        _ => TimeSpan.Zero,
+    };
 }

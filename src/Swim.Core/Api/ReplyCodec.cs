@@ -23,8 +23,9 @@ internal static class ReplyCodec
                 writer.Write(r.Existing);
                 break;
             case Shown r:
-                Head(ref writer, 2, 14);
+                Head(ref writer, 2, r.Page is null ? 14 : 15);
                 WriteView(ref writer, withAttempts ? r.View : WithoutProgress(r.View), withAttempts);
+                if (r.Page is { } page) writer.WritePair(page);
                 break;
             case CancelAccepted r:
                 Head(ref writer, 3, 1);
@@ -94,6 +95,7 @@ internal static class ReplyCodec
         {
             (1, 4) => new Submitted(ReadId(ref reader), (AckLevel)reader.ReadByte(), reader.ReadBoolean()),
             (2, 14) => new Shown(ReadView(ref reader)),
+            (2, 15) => new Shown(ReadView(ref reader)) { Page = reader.ReadPair() },
             (3, 1) => new CancelAccepted((WorkflowState)reader.ReadByte()),
             (4, 3) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader)),
             (7, 7) => new Explained(ReadId(ref reader), (WorkflowState)reader.ReadByte(), new NodeId(reader.ReadUInt64()), new NodeId(reader.ReadUInt64()), ReadExplanations(ref reader), reader.ReadInt32()),

@@ -53,6 +53,9 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
 {
     /// <summary>Show this task alone, with its output however large; empty: all tasks.</summary>
     public string Task { get; init; } = "";
+
+    /// <summary>Show only so many tasks from that index on; null for all. An owner of the first release shows all.</summary>
+    public (int From, int Count)? Page { get; init; }
 }
 
 /// <summary>Ask for the end of a workflow.</summary>
@@ -74,7 +77,11 @@ public abstract record Reply;
 public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply;
 
 /// <summary>What a workflow looks like.</summary>
-public sealed record Shown(WorkflowView View) : Reply;
+public sealed record Shown(WorkflowView View) : Reply
+{
+    /// <summary>Where the view has only some tasks: the index of its first, and how many the workflow has.</summary>
+    public (int From, int Total)? Page { get; init; }
+}
 
 /// <summary>The wish to cancel is stored; <paramref name="State"/> is the state then.</summary>
 public sealed record CancelAccepted(WorkflowState State) : Reply;

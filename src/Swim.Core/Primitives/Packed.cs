@@ -50,6 +50,19 @@ internal static class Packed
         return count;
     }
 
+    public static void WritePair(this ref MessagePackWriter writer, (int, int) counts)
+    {
+        writer.WriteArrayHeader(2);
+        writer.Write(counts.Item1);
+        writer.Write(counts.Item2);
+    }
+
+    public static (int, int) ReadPair(this ref MessagePackReader reader)
+    {
+        reader.ExpectFields(2);
+        return ((int)reader.ReadCount(int.MaxValue), (int)reader.ReadCount(int.MaxValue));
+    }
+
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
         Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
 }

@@ -22,11 +22,11 @@ internal static class WorkflowViews
     private const int BeginningLength = 80;
 
     /// <summary>The view of a workflow whose definition has arrived.</summary>
-    public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable)
+    public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, int from = 0, int count = int.MaxValue)
     {
         var left = ViewRoom.Full;
-        var tasks = new List<TaskView>(run.Definition.Tasks.Count);
-        foreach (var task in run.Definition.Tasks) tasks.Add(TaskOf(cells, run, task, ref left));
+        var tasks = new List<TaskView>(Math.Min(count, run.Definition.Tasks.Count));
+        foreach (var task in run.Definition.Tasks.Skip(from).Take(count)) tasks.Add(TaskOf(cells, run, task, ref left));
         return Of(cells, run, durable, tasks);
     }
 
@@ -55,7 +55,8 @@ internal static class WorkflowViews
     {
         var definition = run.Definition;
         var outcome = run.Outcome;
-        var finished = outcome.IsTerminal() ? tasks.Max(static task => task.FinishedUnixMs) : 0;
+        var finished = !outcome.IsTerminal() ? 0
+            : tasks.Count == definition.Tasks.Count ? tasks.Max(static task => task.FinishedUnixMs) : DerivedRun.Of(cells).Summary!.FinishedMs;
         return new WorkflowView(
             cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, OutputOf(cells, definition, outcome), definition.Layers,
             cells.Created.PhysicalMs, finished, durable, cells.SupersededBy)
@@ -68,8 +69,16 @@ internal static class WorkflowViews
     public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, string taskId)
     {
         var left = new ViewRoom(int.MaxValue, int.MaxValue, AttemptView.OfTaskBytesMax);
-        var view = Of(cells, run, durable);
+        var view = Of(cells, run, durable, count: 0);
         return view with { Tasks = run.Definition.Find(taskId) is { } task ? [TaskOf(cells, run, task, ref left)] : [], Output = default };
+    }
+
+    /// <summary>The one task or the page that a command asks for, at the cost of those alone; null where it asks for all tasks.</summary>
+    public static Shown? PartOf(WorkflowCells cells, RunState run, AckLevel durable, GetCommand get)
+    {
+        if (get.Task.Length > 0) return new Shown(Of(cells, run, durable, get.Task));
+        if (get.Page is not var (from, count) || (from == 0 && count >= run.Definition.Tasks.Count)) return null;
+        return new Shown(Of(cells, run, durable, from, count)) { Page = (from, run.Definition.Tasks.Count) };
     }
 
     /// <summary>One task, as far as there is room <paramref name="left"/>.</summary>

@@ -15,21 +15,28 @@ internal static class TaskPages
     /// <summary>The largest message made here.</summary>
     public const int BytesMax = 15 << 18;
 
+    // What an owner shows in a few dozen milliseconds.
+    private const int TasksMax = 10_000;
+
     private const int MergesBytesMax = 1 << 20;
 
     // Of a task within the list: its tag and its length.
     private const int FrameBytes = 6;
 
+    /// <summary>The tasks that an owner is asked for, for that page.</summary>
+    public static (int From, int Count) RangeOf(int most, string token) => (PlaceOf(token).Task, most is 0 or > TasksMax ? TasksMax : most);
+
     /// <summary>The page that begins at <paramref name="token"/>, with at most <paramref name="most"/> tasks; 0: as many as fit.</summary>
-    public static Workflow PageOf(Workflow workflow, int most, string token)
+    public static Workflow PageOf(Workflow workflow, int most, string token, (int From, int Total)? part = null)
     {
-        var from = PlaceOf(token);
         var all = workflow.Tasks.ToList();
+        var (first, total) = part ?? (0, all.Count);
+        var from = PlaceOf(token) with { Task = PlaceOf(token).Task - first };
         workflow.Tasks.Clear();
         if (token.Length > 0) (workflow.OutputJson, workflow.Merges) = ("", null);
         Shorten(workflow.Merges);
         var next = Fill(workflow.Tasks, all, from, most == 0 ? int.MaxValue : most, BytesMax - workflow.CalculateSize());
-        workflow.NextPageToken = next.Task < all.Count ? string.Create(CultureInfo.InvariantCulture, $"{next.Task}.{next.Dependency}") : "";
+        workflow.NextPageToken = first + next.Task < total ? string.Create(CultureInfo.InvariantCulture, $"{first + next.Task}.{next.Dependency}") : "";
         return workflow;
     }
 

@@ -61,10 +61,12 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
         Check("task_id", request.TaskId);
         var command = new GetCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId), wait) { Task = request.TaskId };
-        var view = (await AskAsync<Shown>(command, wait + Patience, context).ConfigureAwait(false)).View;
+        if (request.PageSize > 0 || request.PageToken.Length > 0) command = command with { Page = TaskPages.RangeOf(request.PageSize, request.PageToken) };
+        var shown = await AskAsync<Shown>(command, wait + Patience, context).ConfigureAwait(false);
+        var view = shown.View;
         if (request.TaskId.Length > 0 && view.Tasks.Count == 0) throw ApiErrors.Of(StatusCode.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{request.TaskId}'. 'swim get' shows its tasks.");
         var workflow = ProtoMapping.ToProto(view);
-        return request.PageSize == 0 && request.PageToken.Length == 0 ? workflow : TaskPages.PageOf(workflow, request.PageSize, request.PageToken);
+        return command.Page is null ? workflow : TaskPages.PageOf(workflow, request.PageSize, request.PageToken, shown.Page);
     }
 
     public override async Task<CancelWorkflowResponse> CancelWorkflow(CancelWorkflowRequest request, ServerCallContext context)

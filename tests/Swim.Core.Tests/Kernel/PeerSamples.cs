@@ -107,6 +107,8 @@ internal static class PeerSamples
         yield return new Dispatch(Attempt, 1, 2, 3, "a:b", json, default) { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };
         yield return new AttemptsHeld(2, [new HeldAttempt(Attempt, null), new HeldAttempt(Attempt, progress)]);
         yield return notes;
+        yield return new Forward(1, new GetCommand("default", Workflow, default) { Page = (5, 2) });
+        yield return new ForwardAnswer(1, new Shown(View()) { Page = (5, 9) });
         yield return new AttemptNotesAck(Attempt, 7, 4, 2, true);
         yield return new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, json, TaskFailure.None, 1, 2)) { Notes = notes, IsFromWorker = true };
         yield return new Forward(1, new LogsCommand("default", Workflow, "t", 1, 5));
