@@ -85,7 +85,10 @@ for language in csharp python javascript; do
   kill_node worker
   start_worker
   end_order 2 "it was killed"
-  kill_node worker
+
+  kill -TERM "${NODE_PID[worker]}"
+  wait "${NODE_PID[worker]}" || fail "it does not end in order"
+  unset "NODE_PID[worker]"
 done
 for sample in worker.py worker.js; do (($(wc -l <"$SHOP/$sample") <= 80)) || fail "$sample has more than 80 lines"; done
 echo "workers: ok"

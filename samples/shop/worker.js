@@ -25,7 +25,8 @@ const pool = { name: 'shop', slots: 8, tasks: Object.keys(handlers).map((name) =
 const workerId = `node-${crypto.randomUUID().slice(0, 8)}`;
 const servers = process.argv.length > 2 ? process.argv.slice(2) : ['127.0.0.1:7400'];
 const attempts = new Map(); // by token, until the node releases them
-let stream, leaseOfAll;
+let stream, leaseOfAll, stopping;
+process.on('SIGTERM', () => (stopping = true));
 
 async function run(token, task) {
   const attempt = { stop: new AbortController() }, { signal } = attempt.stop;
@@ -34,6 +35,7 @@ async function run(token, task) {
   try {
     const output = await handlers[task.tool.split(':')[1]](JSON.parse(task.argumentsJson), { ...task, say, signal });
     attempt.end = { outputJson: JSON.stringify(output ?? null) };
+    if (attempt.end.outputJson.length > 2 << 20) throw { code: 'RESULT_TOO_LARGE', message: 'An output can have 2 MiB.', permanent: true };
   } catch ({ code, name, message, permanent }) {
     attempt.end = signal.aborted ? { stopped: true } : { failure: { code: code ?? name, message, permanent } };
   }
@@ -42,7 +44,8 @@ async function run(token, task) {
 
 function receive({ token, ping, assignment, cancel, release, leaseUntilUnixMs }) {
   if (ping) {
-    stream?.write({ heartbeat: true });
+    if (ping.drained && !attempts.size) process.exit();
+    stream?.write(stopping && !ping.drained ? { drain: true } : { heartbeat: true });
     clearTimeout(leaseOfAll);
     leaseOfAll = setTimeout(() => attempts.forEach(({ stop }) => stop.abort()), Number(ping.leaseMs));
   }
@@ -57,6 +60,7 @@ function receive({ token, ping, assignment, cancel, release, leaseUntilUnixMs })
 }
 
 function connect(turn) {
+  if (stopping && !attempts.size) process.exit();
   const server = servers[turn % servers.length], options = { 'grpc.enable_http_proxy': 0, 'grpc.use_local_subchannel_pool': 1 };
   const client = new Workers(server, grpc.credentials.createInsecure(), options);
   const call = (stream = client.connect()), silence = setTimeout(() => call.cancel(), 4000);

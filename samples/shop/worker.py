@@ -1,5 +1,5 @@
 """The shop's tasks as a worker in Python: python3 worker.py HOST:PORT [HOST:PORT ...]"""
-import asyncio, itertools, json, os, pathlib, sys, time, uuid
+import asyncio, itertools, json, os, pathlib, signal, sys, time, uuid
 from typing import Any, Callable
 
 import grpc
@@ -27,6 +27,7 @@ POOL = {"name": "shop", "slots": 8, "tasks": [{"name": name, "attempts": 5, "tim
 WORKER_ID = f"python-{uuid.uuid4().hex[:8]}"
 attempts: dict[str, asyncio.Task[str]] = {}  # by token, until the node releases them
 leases: dict[str, asyncio.TimerHandle] = {}  # by token; "" is the lease of all
+stopping = asyncio.Event()
 outbox: asyncio.Queue[pb.WorkerMessage] = asyncio.Queue()
 
 def send(token: str, **kind: Any) -> None: outbox.put_nowait(pb.WorkerMessage(token=token, **kind))
@@ -36,7 +37,9 @@ def lease(token: str, seconds: float) -> None:
     leases[token] = asyncio.get_running_loop().call_later(seconds, lambda: [a.cancel() for t, a in attempts.items() if token in ("", t)])
 
 async def run(token: str, task: pb.Assignment) -> str:
-    return json.dumps(await HANDLERS[task.tool.split(":")[1]](json.loads(task.arguments_json), task, lambda **kind: send(token, **kind)))
+    output = await HANDLERS[task.tool.split(":")[1]](json.loads(task.arguments_json), task, lambda **kind: send(token, **kind))
+    if len(text := json.dumps(output)) > 6 << 20: raise Permanent("RESULT_TOO_LARGE", "An output can have 2 MiB.")
+    return text
 
 def report(token: str, ended: asyncio.Task[str]) -> None:
     if ended.cancelled(): send(token, stopped=True)
@@ -47,7 +50,7 @@ def report(token: str, ended: asyncio.Task[str]) -> None:
 def receive(message: pb.NodeMessage) -> None:
     token, kind = message.token, message.WhichOneof("kind")
     if kind == "ping":
-        send("", heartbeat=True)
+        send("", **{"drain" if stopping.is_set() and not message.ping.drained else "heartbeat": True})
         lease("", message.ping.lease_ms / 1000)
     if kind == "assignment":
         attempts[token] = asyncio.create_task(run(token, message.assignment))
@@ -62,12 +65,13 @@ async def write(call: grpc.aio.StreamStreamCall) -> None:
     while True: await call.write(await outbox.get())
 
 async def main() -> None:
-    for server in itertools.cycle(sys.argv[1:] or ["127.0.0.1:7400"]):
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stopping.set)
+    for server in itertools.takewhile(lambda _: attempts or not stopping.is_set(), itertools.cycle(sys.argv[1:] or ["127.0.0.1:7400"])):
         async with grpc.aio.insecure_channel(server, [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]) as channel:
             call = rpc.WorkersStub(channel).Connect()
             writer = asyncio.create_task(write(call))
             try:
-                while message := await asyncio.wait_for(call.read(), timeout=4): receive(message)
+                while (message := await asyncio.wait_for(call.read(), 4)) and (attempts or not message.ping.drained): receive(message)
             except (grpc.RpcError, asyncio.TimeoutError) as error:
                 print(server, error.details() if isinstance(error, grpc.RpcError) else "is silent", file=sys.stderr)
             writer.cancel()

@@ -41,7 +41,7 @@ public sealed class TaskContext
     /// <summary>Cancelled when the workflow is, after a timeout, when the lease is lost, and when the application stops.</summary>
     public CancellationToken CancellationToken { get; init; }
 
-    internal JsonSerializerOptions? Json { get; init; }
+    internal JsonSerializerOptions Json { get => field ??= new SwimWorkerOptions().Json; init; }
 
     internal string CheckpointJson { get; set; } = "";
 
@@ -49,13 +49,13 @@ public sealed class TaskContext
 
     /// <summary>The latest checkpoint of this attempt or an earlier one, wherever that ran; the type's default where there is none.</summary>
     public T? LastCheckpoint<T>() =>
-        CheckpointJson is { Length: > 0 } json ? JsonSerializer.Deserialize<T>(json, Json ?? JsonSerializerOptions.Web) : default;
+        CheckpointJson is { Length: > 0 } json ? JsonSerializer.Deserialize<T>(json, Json) : default;
 
     /// <summary>Saves where another attempt can continue. The latest is stored every 5 s at most, and when the attempt ends.</summary>
     /// <exception cref="TaskFailedException">It has more than 32 KiB as JSON.</exception>
     public void Checkpoint<T>(T value)
     {
-        var json = JsonSerializer.Serialize(value, Json ?? JsonSerializerOptions.Web);
+        var json = JsonSerializer.Serialize(value, Json);
         if (Encoding.UTF8.GetByteCount(json) is > CheckpointBytesMax and var bytes)
         {
             var message = $"The checkpoint has {bytes} bytes, and {CheckpointBytesMax} are allowed: save a position, not the data.";

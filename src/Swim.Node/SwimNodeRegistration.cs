@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Node.Embedding;
 using Swim.Node.Http;
@@ -39,12 +40,18 @@ public static class SwimNodeRegistration
     {
         var node = endpoints.ServiceProvider.GetService<EmbeddedNode>() ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
         var (group, routes) = (endpoints.MapGroup(prefix), new WorkflowRoutes(node.Parts).All());
-        foreach (var route in routes) group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), WithProblems(HttpApi.Guarded(route)));
-        group.MapGet("/", WithProblems(context => OverviewPage.WriteAsync(context, node.Parts)));
-        group.MapGet(Description, WithProblems(
+        foreach (var route in routes) group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), Hosted(HttpApi.Guarded(route)));
+        group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Parts)));
+        group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(context, ProtoJson.ContentType, OpenApi.Write(routes, HttpApi.BaseOf(context.Request, Description)))));
         return group.WithMetadata(new AccessCheck());
     }
 
-    private static RequestDelegate WithProblems(RequestDelegate handle) => context => HttpFailures.InvokeAsync(context, handle);
+    // A watch would keep the application from stopping; its client continues at another instance.
+    private static RequestDelegate Hosted(RequestDelegate handle) => async context =>
+    {
+        var stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using var ending = HttpMethods.IsGet(context.Request.Method) ? stopping.Register(context.Abort) : default;
+        await HttpFailures.InvokeAsync(context, handle).ConfigureAwait(false);
+    };
 }

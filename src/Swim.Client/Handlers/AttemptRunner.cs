@@ -58,10 +58,27 @@ internal sealed class AttemptRunner(
         var handler = handlers[task.Tool];
         var input = handler.Inputs.FirstOrDefault() is { } type ? Read(task, type) : null;
         var scope = scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        try
         {
             var output = await handler.CallAsync(input, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
             return output is null ? "null" : Write(task, output, handler.Output!);
+        }
+        finally
+        {
+            await CloseAsync(scope, task).ConfigureAwait(false);
+        }
+    }
+
+    // The handler has had its effect, so its outcome stands whatever a service throws now.
+    private async ValueTask CloseAsync(AsyncServiceScope scope, Assignment task)
+    {
+        try
+        {
+            await scope.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            WorkerLog.NotDisposed(_log, task.Tool, fault);
         }
     }
 

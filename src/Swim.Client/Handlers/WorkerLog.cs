@@ -19,4 +19,7 @@ internal static partial class WorkerLog
 
     [LoggerMessage(2014, LogLevel.Warning, "Attempt {Attempt} of {Tool} failed")]
     public static partial void AttemptFailed(ILogger log, int attempt, string tool, Exception fault);
+
+    [LoggerMessage(2015, LogLevel.Error, "A service of {Tool} threw while it was disposed")]
+    public static partial void NotDisposed(ILogger log, string tool, Exception fault);
 }

@@ -7,7 +7,7 @@ namespace Swim.Client.Handlers;
 
 /// <summary>Keeps the worker connected while its program runs, and drains it when that stops.</summary>
 internal sealed class WorkerService(HandlerTable handlers, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options)
-    : BackgroundService
+    : BackgroundService, IHostedLifecycleService
 {
     private const int TickMs = 250;
 
@@ -18,6 +18,11 @@ internal sealed class WorkerService(HandlerTable handlers, WorkerState state, IN
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(10);
 
+    // The web server stops first, and its requests may wait for their tasks. But it may also take all the time that there is.
+    private static readonly TimeSpan TurnPatience = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _drained = Task.CompletedTask;
     private long _leaseMs = long.MaxValue;
     private long _heard = Stopwatch.GetTimestamp();
 
@@ -31,14 +36,24 @@ internal sealed class WorkerService(HandlerTable handlers, WorkerState state, IN
         await base.StartAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _drained = DrainAsync(cancellationToken);
+        return Task.CompletedTask;
+    }
+
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        state.Drain();
-        await UntilDrainedAsync(options.Value.DrainTimeout, cancellationToken).ConfigureAwait(false);
-        state.StopAll("the application stops.");
-        await UntilDrainedAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+        _turn.TrySetResult();
+        await _drained.ConfigureAwait(false);
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -84,6 +99,15 @@ internal sealed class WorkerService(HandlerTable handlers, WorkerState state, IN
         Volatile.Write(ref _heard, Stopwatch.GetTimestamp());
         if (message.Ping is { } ping) Volatile.Write(ref _leaseMs, ping.LeaseMs);
         state.OnMessage(message);
+    }
+
+    private async Task DrainAsync(CancellationToken cancel)
+    {
+        await Task.WhenAny(_turn.Task, Task.Delay(TurnPatience, cancel)).ConfigureAwait(false);
+        state.Drain();
+        await UntilDrainedAsync(options.Value.DrainTimeout, cancel).ConfigureAwait(false);
+        state.StopAll("the application stops.");
+        await UntilDrainedAsync(StopGrace, cancel).ConfigureAwait(false);
     }
 
     private async Task UntilDrainedAsync(TimeSpan patience, CancellationToken cancel)

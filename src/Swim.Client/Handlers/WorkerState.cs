@@ -34,7 +34,8 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
         var toSend = Channel.CreateUnbounded<Func<List<WorkerMessage>>>(new UnboundedChannelOptions { SingleReader = true });
         (_toSend, _accepted) = (toSend.Writer, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         if (_isDraining) Drain();
-        foreach (var attempt in _attempts.Values) attempt.Outbox.Repeat();
+        // Extensions must not wait behind large results.
+        foreach (var attempt in _attempts.Values.OrderBy(static attempt => attempt.HasEnded)) attempt.Outbox.Repeat();
         yield return new WorkerMessage { Hello = handlers.Hello(Id, _attempts.Keys) };
         // A node that refuses the connection must not be given the log.
         await _accepted.Task.WaitAsync(cancel).ConfigureAwait(false);
@@ -86,8 +87,14 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
         if (!_attempts.TryAdd(token, attempt)) return;
         if (task.LeaseUntilUnixMs > 0) attempt.StopAt(task.LeaseUntilUnixMs);
         var node = _ping?.Node ?? "";
-        _ = Task.Run(async () => attempt.End(await runner.RunAsync(task, node, attempt.Outbox, attempt.Stopping).ConfigureAwait(false)));
+        _ = Task.Run(() => runner.RunAsync(task, node, attempt.Outbox, attempt.Stopping))
+            .ContinueWith(run => attempt.End(EndOf(run)), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
+
+    // The runner fails only where a logger or a listener of the application throws.
+    private static WorkerMessage EndOf(Task<WorkerMessage> run) => run.IsCompletedSuccessfully
+        ? run.Result
+        : new WorkerMessage { Failure = new() { Code = "TOOL_CRASHED", Message = AttemptOutbox.Cut(run.Exception?.Message ?? "") } };
 
     // The source is never disposed: a stop may come while the attempt ends.
     private sealed class Attempt(AttemptOutbox outbox, CancellationTokenSource stop)
@@ -95,6 +102,8 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
         private volatile bool _hasEnded;
 
         public AttemptOutbox Outbox => outbox;
+
+        public bool HasEnded => _hasEnded;
 
         public CancellationToken Stopping => stop.Token;
 

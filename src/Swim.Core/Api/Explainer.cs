@@ -42,6 +42,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
 
     private static bool IsWaiting(TaskState task) => !task.IsTerminal() && task != TaskState.Running;
 
+    private static string EndOf(TaskStatus status) => status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})" : "was interrupted";
+
     private NodeId PlannerOf(WorkflowCells cells) => state.Placement.PlannerOf(cells.Bucket, cells.Level);
 
     private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task)
@@ -55,7 +57,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         if (run.Phase >= WorkflowPhase.Cancelling) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > state.Now.WallMs)
-            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} failed ({status.Detail.Failure.Code}). The next attempt starts in {Time(status.Detail.RetryAtUnixMs - state.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
+            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - state.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
         return Ready(cells, task, current);
     }
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Unicode;
 using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -134,8 +135,7 @@ public static class CellPayloads
     public static string Clip(string text, int bytes)
     {
         if (Encoding.UTF8.GetByteCount(text) <= bytes) return text;
-        var end = Math.Min(text.Length, bytes);
-        while (end > 0 && (Encoding.UTF8.GetByteCount(text.AsSpan(0, end)) > bytes - 3 || char.IsHighSurrogate(text[end - 1]))) end--;
+        Utf8.FromUtf16(text, new byte[bytes - 3], out var end, out _);
         return string.Concat(text.AsSpan(0, end), "…");
     }
 

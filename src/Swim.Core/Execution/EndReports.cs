@@ -16,6 +16,7 @@ internal sealed class EndReports
     private static readonly TimeSpan ResendMax = TimeSpan.FromSeconds(5);
 
     private readonly SortedDictionary<AttemptId, Ended> _ended = [];
+    private readonly HashSet<AttemptId> _ofWorkers = [];
     private readonly HashSet<AttemptId> _done = [];
     private readonly Queue<AttemptId> _doneOrder = new();
 
@@ -28,10 +29,20 @@ internal sealed class EndReports
     /// <summary>True for an attempt that must not begin again.</summary>
     public bool IsDone(AttemptId attempt) => _done.Contains(attempt);
 
-    /// <summary>Reports an end. <paramref name="planner"/> dispatched the attempt; none where a worker brought it along.</summary>
+    /// <summary>Reports the end of a built-in tool, first to the planner that dispatched it.</summary>
     public void Add(ExecutorCall call, AttemptEnded end, NodeId planner)
     {
-        while (_ended.Count >= SchedulerCore.UnackedMax) _ended.Remove(_ended.First().Key);
+        while (_ended.Count - _ofWorkers.Count >= SchedulerCore.UnackedMax) Withdraw(_ended.Keys.First(id => !_ofWorkers.Contains(id)));
+        Report(call, _ended[end.Attempt] = new Ended(end, planner));
+    }
+
+    /// <summary>
+    /// The same for a worker; the planner is none where it brought the attempt along. These take no room from other ends: a worker gets
+    /// new tasks only from planners that can confirm them.
+    /// </summary>
+    public void AddOfWorker(ExecutorCall call, AttemptEnded end, NodeId planner)
+    {
+        _ofWorkers.Add(end.Attempt);
         Report(call, _ended[end.Attempt] = new Ended(end, planner));
     }
 
@@ -42,13 +53,17 @@ internal sealed class EndReports
         return ended is not null;
     }
 
-    /// <summary>The attempt goes on after all.</summary>
-    public void Withdraw(AttemptId attempt) => _ended.Remove(attempt);
+    /// <summary>Reports the end no longer; false where none was kept.</summary>
+    public bool Withdraw(AttemptId attempt)
+    {
+        _ofWorkers.Remove(attempt);
+        return _ended.Remove(attempt);
+    }
 
     /// <summary>An owner has the end.</summary>
     public void OnAck(AttemptId attempt)
     {
-        if (_ended.Remove(attempt)) Remember(attempt);
+        if (Withdraw(attempt)) Remember(attempt);
     }
 
     /// <summary>Time has passed.</summary>
@@ -74,6 +89,7 @@ internal sealed class EndReports
     {
         var to = NextOwner(call.Placement, ended);
         var isRead = ended.End.IsPlain || call.Placement.LevelOf(to) >= WorkerTool.Level;
+        if (!isRead && ended.End.Notes is { } notes) call.Send(call.PlannerOf(notes.Attempt), notes);
         call.Send(to, isRead ? ended.End : new AttemptEnded(ended.End.Attempt, ended.End.Outcome));
         ended.DueTicks = call.Now.After(ResendFirst * Math.Min(1 << Math.Min(ended.Tries, 10), ResendMax / ResendFirst));
         ended.Tries++;

@@ -21,7 +21,7 @@ internal sealed class AttemptCommits(
         if (state.Store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
         AttemptTails.Keep(state, cells, executor, ended);
-        if (ended.Notes is { } last) notes.Keep(cells, executor, last, isFailure: ended.Outcome.Kind != AttemptOutcomeKind.Succeeded);
+        notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
         if (status is not null && status.Generation > attempt.Generation) return true;
         if (status is not null && status.Generation < attempt.Generation) status = null;
@@ -113,7 +113,7 @@ internal sealed class AttemptCommits(
         var attempt = ended.Attempt;
         // A worker that returns too late is told to stop. Why its attempt had ended stays as it is.
         if (cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt)) return;
-        var why = ended.Outcome.Failure is { Code: TaskEnds.WorkerLost } lost
+        var why = ended.Outcome.Failure is { Code: Losses.WorkerLost } lost
             ? lost with { Message = CellPayloads.Clip(lost.Message, TaskEnds.ErrorMessageBytesMax) }
             : new TaskFailure("STOPPED", "The executor stopped.", true);
         if (status is null || status.State.IsTerminal() || status.Attempt != attempt.Attempt) return;

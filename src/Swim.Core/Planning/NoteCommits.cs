@@ -19,31 +19,40 @@ internal sealed class NoteCommits(ReplicaState state)
     {
         if (state.Store.Find(notes.Attempt.Workflow) is not { Definition: { } definition } cells) return;
         if (notes.Attempt.Task >= definition.Tasks.Count) return;
-        var isStored = Keep(cells, executor, notes, isFailure: false);
+        var version = TrySave(cells, notes, Runs(cells, executor, notes)) ? notes.Version : 0;
+        var isStored = TryLog(cells, notes, FailuresOnlyBytes);
         var next = notes.First + (isStored ? notes.Entries.Count : 0);
-        state.Send(executor, new AttemptNotesAck(notes.Attempt, notes.Source, next, notes.Version, !isStored));
+        state.Send(executor, new AttemptNotesAck(notes.Attempt, notes.Source, next, version, !isStored));
     }
 
-    /// <summary>Stores what is new in them; false where there was no room for the log.</summary>
-    public bool Keep(WorkflowCells cells, NodeId executor, AttemptNotes notes, bool isFailure)
+    /// <summary>Stores the notes that come with an end.</summary>
+    public void OnEnded(WorkflowCells cells, NodeId executor, AttemptEnded ended)
     {
-        if (notes.Version > 0 && IsNewer(cells, executor, notes))
-        {
-            var checkpoint = new TaskCheckpoint(notes.Attempt.Attempt, notes.Source, notes.Version, notes.Checkpoint);
-            state.Write(TaskCheckpoint.KeyOf(notes.Attempt), checkpoint.Encode());
-        }
+        if (ended.Notes is not { } notes) return;
+        TrySave(cells, notes, ended.IsFromWorker || Runs(cells, executor, notes));
+        TryLog(cells, notes, ended.Outcome.Kind == AttemptOutcomeKind.Succeeded ? FailuresOnlyBytes : OfWorkflowBytesMax);
+    }
 
-        if (cells.LogBytes >= (isFailure ? OfWorkflowBytesMax : FailuresOnlyBytes)) return false;
+    private static bool Runs(WorkflowCells cells, NodeId executor, AttemptNotes notes) =>
+        cells.StatusOf(notes.Attempt.Task)?.Detail.Executor == executor;
+
+    private bool TryLog(WorkflowCells cells, AttemptNotes notes, int bytesMax)
+    {
+        if (cells.LogBytes >= bytesMax) return false;
         if (notes.Entries.Count > 0) Append(cells, notes);
         return true;
     }
 
-    // Neither an earlier attempt nor the node that a worker has left may set a task back.
-    private static bool IsNewer(WorkflowCells cells, NodeId executor, AttemptNotes notes)
+    // Neither an earlier attempt nor the node that a worker has left may set a task back. False where the claim may yet move to the sender.
+    private bool TrySave(WorkflowCells cells, AttemptNotes notes, bool hasWorker)
     {
-        if (TaskCheckpoint.Of(cells, notes.Attempt) is not { } stored) return true;
-        if (stored.Attempt != notes.Attempt.Attempt) return stored.Attempt < notes.Attempt.Attempt;
-        return stored.Source == notes.Source ? stored.Version < notes.Version : cells.StatusOf(notes.Attempt.Task)?.Detail.Executor == executor;
+        if (notes.Version == 0) return true;
+        var (stored, attempt) = (TaskCheckpoint.Of(cells, notes.Attempt), notes.Attempt.Attempt);
+        if (stored?.Attempt > attempt || (stored?.Source == notes.Source && stored.Version >= notes.Version)) return true;
+        if (stored?.Attempt == attempt && stored.Source != notes.Source && !hasWorker) return false;
+        var checkpoint = new TaskCheckpoint(attempt, notes.Source, notes.Version, notes.Checkpoint);
+        state.Write(TaskCheckpoint.KeyOf(notes.Attempt), checkpoint.Encode());
+        return true;
     }
 
     private void Append(WorkflowCells cells, AttemptNotes notes)

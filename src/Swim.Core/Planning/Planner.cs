@@ -19,19 +19,11 @@ namespace Swim.Core.Planning;
 /// </summary>
 internal sealed class Planner
 {
-    /// <summary>
-    /// An attempt lost on so many different nodes makes its task FAILED with POISONED. A node's orderly end does not count, nor a loss too
-    /// soon after the claim to be the task's doing.
-    /// </summary>
-    public const int LossesMax = 3;
-
     /// <summary>The kind of the timer that is due when tasks of a bucket, its subject, may be tried again.</summary>
     public const int WakeTimer = 2;
 
     // Nobody is found dead so quickly: the executor was taken for dead before, rightly or not, by somebody else than who claimed.
     private const long UnbegunMs = 250;
-    private const string Stopped = "STOPPED";
-    private const string Unbegun = "UNBEGUN";
 
     private readonly ReplicaState _state;
     private readonly TaskEnds _ends;
@@ -225,8 +217,8 @@ internal sealed class Planner
         var hasEnded = !task.Need.IsForWorker && _state.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
         if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.NoteEnded(attempt);
         var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _state.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
-        var (code, message) = _state.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Stopped, "The executor was stopped.")
-            : isUnbegun ? (Unbegun, "The executor was taken for lost before it can have begun.")
+        var (code, message) = _state.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Losses.Stopped, "The executor was stopped.")
+            : isUnbegun ? (Losses.Unbegun, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
         _ends.Lose(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
         AfterEnd(cells, task, status);
@@ -236,29 +228,25 @@ internal sealed class Planner
     private void AfterEnd(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         Claims.Forget(cells.Id, task.Index);
-        var lostOn = cells.EndsOf(task.Index, status.Generation)
-            .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun) })
-            // The message names the worker.
-            .DistinctBy(static end => end.End.Failure is { Code: TaskEnds.WorkerLost } lost ? lost.Message : end.Executor.ToString())
-            .Count();
-        var where = task.Need.IsForWorker ? "workers" : "nodes";
         if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
-        else if (lostOn >= LossesMax) _ends.Fail(cells.Id, task.Index, status, "POISONED", $"The task lost its executor on {lostOn} different {where}.");
+        else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why) _ends.Fail(cells.Id, task.Index, status, "POISONED", why);
         else ClaimNext(cells, task, status);
     }
 
     private void ClaimNext(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        var pause = Losses.PauseOf(cells, task, status.Generation);
         // Votes and workers may be long in coming: meanwhile it is not shown as running.
-        var mayWait = task.Need.IsForWorker || cells.Definition!.Consistency == WorkflowConsistency.Majority;
-        if (mayWait && status.State is TaskState.Claimed or TaskState.Running)
+        if (task.Need.IsForWorker || cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
-            var stamp = _state.Clock.Tick(_state.Now);
-            var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _state.Self, Detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = _state.Now.WallMs } };
-            _state.WriteStatus(cells.Id, task.Index, stamp, waits);
+            var (stamp, dueMs) = (_state.Clock.Tick(_state.Now), _state.Now.WallMs + (long)pause.TotalMilliseconds);
+            var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
+            var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _state.Self, Detail = detail };
+            if (status.State is TaskState.Claimed or TaskState.Running) _state.WriteStatus(cells.Id, task.Index, stamp, waits);
         }
 
-        _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
+        if (pause == TimeSpan.Zero) _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
+        else _state.Outbox.SetTimer(new NodeTimer(WakeTimer, (ulong)cells.Bucket, 0), _state.Now.After(pause));
     }
 
     private void Cancel(WorkflowCells cells, RunState run, TaskDefinition task)

@@ -13,9 +13,6 @@ internal sealed class TaskEnds(ReplicaState state)
     /// <summary>Most bytes of an error's message in a cell; it is cut there.</summary>
     public const int ErrorMessageBytesMax = 4_096;
 
-    /// <summary>The code of an attempt whose worker's lease has ended.</summary>
-    public const string WorkerLost = "WORKER_LOST";
-
     /// <summary>The task ends as CANCELLED.</summary>
     public void Cancel(WorkflowCells cells, int task, TaskStatus? status)
     {

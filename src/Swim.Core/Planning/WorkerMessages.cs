@@ -38,7 +38,7 @@ public sealed record AttemptNotes(
 /// <param name="Attempt">As in the notes.</param>
 /// <param name="Source">As in the notes.</param>
 /// <param name="Next">The number of the first entry that is not stored.</param>
-/// <param name="Version">As in the notes.</param>
+/// <param name="Version">As in the notes; 0 where their checkpoint is to be sent again.</param>
 /// <param name="IsLogFull">True: the workflow has room only for logs of failures. Keep the entries until the attempt ends.</param>
 public sealed record AttemptNotesAck(AttemptId Attempt, ulong Source, long Next, long Version, bool IsLogFull) : PeerMessage
 {

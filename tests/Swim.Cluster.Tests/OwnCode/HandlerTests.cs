@@ -107,10 +107,10 @@ public sealed partial class HandlerTests
     {
         var task = new TaskContext { Attempt = 2 };
         Assert.Equal(0, task.LastCheckpoint<int>());
-        task.Checkpoint(5);
+        task.Checkpoint((5, "page"));
         task.ReportProgress(0.5);
         task.ExtendDeadline(TimeSpan.FromHours(1));
-        Assert.Equal(5, task.LastCheckpoint<int>());
+        Assert.Equal((5, "page"), task.LastCheckpoint<(int, string)>());
     }
 
     private static (int, string?) Of(V1.Task task) => (task.Attempt, task.Error?.Code);

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Node;
@@ -78,6 +79,21 @@ public sealed class StartTests
         Assert.Contains("\"url\": \"/x/jobs\"", await http.GetStringAsync("/x/jobs/openapi.json"));
         Assert.Equal("application/problem+json", (await http.GetAsync("/x/jobs/v1/workflows/7")).Content.Headers.ContentType?.MediaType);
         Assert.Equal(HealthStatus.Healthy, (await app.Web.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["swim"].Status);
+    }
+
+    [Fact]
+    public async Task An_open_watch_does_not_keep_the_application_from_stopping()
+    {
+        await using var app = await TestApp.NodeAsync(
+            static swim => swim.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = 2 * TestApp.Patience),
+            static web => web.MapSwim().AllowAnonymous());
+        using var http = new HttpClient { BaseAddress = new Uri(app.Web.Urls.Single()) };
+        var run = await app.Client.StartAsync(TestApp.One("nobody:serves"));
+        await using var events = await http.GetStreamAsync($"/swim/v1/workflows/{run.Id}/watch");
+
+        await app.Web.StopAsync().WaitAsync(TestApp.Patience);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => events.CopyToAsync(Stream.Null));
     }
 
     private sealed class Needy(IFormatProvider missing)

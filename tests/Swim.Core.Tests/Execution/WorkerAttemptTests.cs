@@ -96,6 +96,49 @@ public sealed class WorkerAttemptTests
     }
 
     [Fact]
+    public void So_is_one_whose_worker_always_returns_under_the_same_id()
+    {
+        _node.SameId = "pod";
+        var attempt = Begin();
+        for (var crashes = 0; crashes < 12; crashes++)
+        {
+            _node.Connect();
+            _node.Pass(10_000);
+        }
+
+        Assert.Equal((10, "POISONED"), (LogOf(attempt).Attempt, LogOf(attempt).Task.Failure!.Code));
+    }
+
+    [Fact]
+    public void Connecting_again_and_again_keeps_no_attempt_alive()
+    {
+        _node.SameId = "w";
+        var attempt = Begin(heartbeatTimeout: TimeSpan.FromSeconds(3));
+        for (var round = 0; round < 60; round++)
+        {
+            _node.Say(_node.Connect(heartbeatTimeout: TimeSpan.FromSeconds(3), token: attempt.Token), new WorkerGone());
+            _node.Pass(200);
+        }
+
+        Assert.Equal("HEARTBEAT_TIMEOUT", LogOf(attempt).Task.Failure!.Code);
+    }
+
+    [Fact]
+    public void Attempts_that_are_stopped_at_once_come_ever_more_slowly()
+    {
+        var first = Begin();
+        _node.Assigned.Enqueue(first);
+        for (var step = 0; step < 600; step++)
+        {
+            if (_node.Assigned.TryDequeue(out var next))
+                _node.Say(next.Connection, new ResultInput(next.Token, AttemptOutcomeKind.Stopped, default, TaskFailure.None));
+            _node.Pass(100);
+        }
+
+        Assert.Equal(12, LogOf(first).Attempt);
+    }
+
+    [Fact]
     public void A_token_with_any_other_character_is_none()
     {
         var (token, prng) = (Begin().Token, new Prng(1));

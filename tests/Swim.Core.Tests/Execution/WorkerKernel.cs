@@ -36,13 +36,17 @@ internal sealed class WorkerKernel
     /// <summary>Records written to the log.</summary>
     public long Records => _kernel.Appended;
 
+    /// <summary>The ID of all workers; null gives each its own.</summary>
+    public string? SameId { get; set; }
+
     private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
 
-    /// <summary>A worker of the task a:b connects.</summary>
-    public void Connect(int slots = 1, string[]? capabilities = null, TimeSpan heartbeatTimeout = default)
+    /// <summary>A worker of the task a:b connects. Gives its connection.</summary>
+    public long Connect(int slots = 1, string[]? capabilities = null, TimeSpan heartbeatTimeout = default, string? token = null)
     {
         var pool = new ServedPool("a", slots, [new HandlerOffer("a:b", 1, TimeSpan.FromHours(1), heartbeatTimeout)]);
-        Say(++_number, new WorkerHello($"w{_number}", [pool], capabilities ?? [], []));
+        Say(++_number, new WorkerHello(SameId ?? $"w{_number}", [pool], capabilities ?? [], token is null ? [] : [token]));
+        return _number;
     }
 
     /// <summary>A workflow of so many tasks a:b, named t0, t1 and so on.</summary>

@@ -9,6 +9,9 @@ namespace Swim.Core.Execution.Workers;
 /// <summary>An attempt that a worker of this node runs, with its time limits.</summary>
 internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeId planner, Now begun)
 {
+    private const int ReturnsMax = 3;
+
+    private int _returns;
     private long _deadlineTicks = begun.Ticks;
     private long _aliveTicks = begun.Ticks;
     private long _stoppedTicks;
@@ -48,7 +51,15 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     }
 
     /// <summary>Its handler gave a sign of life.</summary>
-    public void OnAlive(Now now) => _aliveTicks = now.Ticks;
+    public void OnAlive(Now now) => (_aliveTicks, _returns) = (now.Ticks, 0);
+
+    /// <summary>Its worker has connected: it gets a moment to repeat an extension, unless it does nothing but connect.</summary>
+    public void OnReturned(Now now)
+    {
+        if (++_returns > ReturnsMax) return;
+        var left = token.Timeout.Ticks - (Math.Max(0, now.WallMs - token.StartedUnixMs) * Now.TicksPerMs);
+        (_deadlineTicks, _aliveTicks) = (Math.Max(_deadlineTicks, now.Ticks + Math.Max(left, WorkerTiming.Silence.Ticks)), now.Ticks);
+    }
 
     public void Stop(Now now, AttemptOutcomeKind kind, TaskFailure failure) => (Verdict, _stoppedTicks) = ((kind, failure), now.Ticks);
 

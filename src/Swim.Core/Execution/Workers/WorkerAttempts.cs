@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
-using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
@@ -93,7 +92,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     /// <summary>Gives up all that a worker held.</summary>
     public void Lose(ExecutorCall call, Worker worker)
     {
-        var lost = new TaskFailure(TaskEnds.WorkerLost, $"The worker {worker.Id} was lost.", true);
+        var lost = new TaskFailure(Losses.WorkerLost, $"The worker {worker.Id} was lost.", true);
         foreach (var attempt in worker.Attempts.Values.ToList())
         {
             if (!attempt.HasEnded) End(call, attempt, attempt.Verdict ?? (AttemptOutcomeKind.Stopped, lost), null);
@@ -139,11 +138,10 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         if (attempt is null) ends.Withdraw(token.Attempt);
         else Unseat(attempt);
         attempt ??= new WorkerAttempt(token, slots, NodeId.None, call.Now);
-        var leftMs = Math.Min(0, token.StartedUnixMs - call.Now.WallMs) + (long)token.Timeout.TotalMilliseconds;
-        // A moment at least, in which the worker can repeat an extension.
-        attempt.Extend(call.Now, TimeSpan.FromMilliseconds(Math.Max(leftMs, WorkerTiming.PingPeriod.TotalMilliseconds)));
+        attempt.OnReturned(call.Now);
         Seat(attempt, slots);
         if (attempt.Verdict is { } verdict) call.Outbox.Add(new CancelAtWorker(worker.Connection, text, verdict.Failure.Code));
+        if (!attempt.HasEnded) Judge(call, attempt);
         return true;
     }
 
@@ -154,25 +152,27 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         Reports.OnProgress(call, attempt);
     }
 
-    // A success stands even if it was told to stop: its effect has happened.
+    // A success stands even if it was told to stop: its effect has happened. Only a broken limit is final.
     private void OnResult(ExecutorCall call, WorkerAttempt attempt, ResultInput result)
     {
         var said = (result.Kind, result.Failure);
-        End(call, attempt, result.Kind == AttemptOutcomeKind.Succeeded ? said : attempt.Verdict ?? said, result);
+        var stands = result.Kind == AttemptOutcomeKind.Succeeded && attempt.Verdict is not { Failure.Retryable: false };
+        End(call, attempt, stands ? said : attempt.Verdict ?? said, result);
         if (InjectedBugs.Is(Mutant.ResultReleasedEarly)) OnStored(call, attempt.Id);
     }
 
     private void End(ExecutorCall call, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) how, ResultInput? result)
     {
         attempt.HasEnded = true;
-        var outcome = new AttemptOutcome(how.Kind, result?.Output ?? default, how.Failure, attempt.StartedUnixMs, call.Now.WallMs);
+        var output = how.Kind == AttemptOutcomeKind.Succeeded ? result!.Output : default;
+        var outcome = new AttemptOutcome(how.Kind, output, how.Failure, attempt.StartedUnixMs, call.Now.WallMs);
         var end = new AttemptEnded(attempt.Id, outcome)
         {
             Notes = notes.Take(attempt.Id)?.Rest,
             IsFromWorker = result is not null,
             HandlerAttempts = attempt.Handler.Attempts,
         };
-        ends.Add(call, end, attempt.Planner);
+        ends.AddOfWorker(call, end, attempt.Planner);
         attempt.Slots.Group.Update(attempt.Slots, -1);
         attempt.Slots.Group.Grant(call);
     }

@@ -1,0 +1,41 @@
+using Swim.Core.Cells;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning;
+
+/// <summary>What follows from the attempts of a task that were lost or stopped.</summary>
+internal static class Losses
+{
+    /// <summary>The code of an attempt whose executor was stopped in order.</summary>
+    public const string Stopped = "STOPPED";
+
+    /// <summary>The code of an attempt that was lost too soon after its claim to have begun.</summary>
+    public const string Unbegun = "UNBEGUN";
+
+    /// <summary>The code of an attempt whose worker's lease has ended. Its message names the worker.</summary>
+    public const string WorkerLost = "WORKER_LOST";
+
+    /// <summary>A task that lost so many different nodes or workers is POISONED.</summary>
+    public const int PlacesMax = 3;
+
+    // A worker may have the same ID after each crash.
+    private const int OfWorkersMax = 10;
+
+    /// <summary>Why the task is taken for the cause of its losses; null where it is not.</summary>
+    public static string? WhyPoisoned(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        var places = cells.EndsOf(task.Index, generation)
+            .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun) })
+            .Select(static end => end.End.Failure is { Code: WorkerLost } lost ? lost.Message : end.Executor.ToString()).ToList();
+        var different = places.Distinct().Count();
+        if (!task.Need.IsForWorker) return different >= PlacesMax ? $"The task lost its executor on {different} different nodes." : null;
+        return different >= PlacesMax || places.Count >= OfWorkersMax ? $"The task lost its worker {places.Count} times." : null;
+    }
+
+    /// <summary>How long the next attempt waits. A worker that stops each attempt at once must not keep the planner busy.</summary>
+    public static TimeSpan PauseOf(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        var beyond = task.Need.IsForWorker ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - PlacesMax : 0;
+        return beyond > 0 ? WorkflowDefaults.NoRetry.WaitAfter(beyond, 0) : TimeSpan.Zero;
+    }
+}
