@@ -7,7 +7,9 @@ using Swim.Client.Handlers;
 
 namespace Swim.Client;
 
-/// <summary>Adds handlers to a node or a worker. All that is wrong with them is reported together, and stops the application's start.</summary>
+/// <summary>
+/// Adds handlers to a node or a worker. All that is wrong with them is reported together, and stops the application's start.
+/// </summary>
 public sealed class SwimBuilder
 {
     internal SwimBuilder(IServiceCollection services)
@@ -15,7 +17,8 @@ public sealed class SwimBuilder
         Services = services;
         services.AddOptions<SwimWorkerOptions>();
         services.TryAddSingleton<AttemptLogs>();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<ILoggerProvider, AttemptLogs>(static all => all.GetRequiredService<AttemptLogs>()));
+        services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<ILoggerProvider, AttemptLogs>(static all => all.GetRequiredService<AttemptLogs>()));
         services.TryAddSingleton<HandlerTable>();
         services.TryAddSingleton<AttemptTelemetry>();
         services.TryAddSingleton<AttemptRunner>();
@@ -48,8 +51,11 @@ public sealed class SwimBuilder
         return this;
     }
 
-    /// <summary>Uses a source-generated context for the types that it has, with the settings of <see cref="SwimWorkerOptions.Json"/>.</summary>
-    public SwimBuilder AddJsonContext(JsonSerializerContext context) => Configure(options => options.Json.TypeInfoResolverChain.Add(context));
+    /// <summary>
+    /// Uses a source-generated context for the types that it has, with the settings of <see cref="SwimWorkerOptions.Json"/>.
+    /// </summary>
+    public SwimBuilder AddJsonContext(JsonSerializerContext context) =>
+        Configure(options => options.Json.TypeInfoResolverChain.Add(context));
 
     /// <summary>Sets slots, capabilities and the like.</summary>
     public SwimBuilder Configure(Action<SwimWorkerOptions> configure)

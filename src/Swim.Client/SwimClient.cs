@@ -144,7 +144,8 @@ public sealed class SwimClient : IDisposable
     /// <summary>Which workers serve which tasks: of one <paramref name="pool"/>, or of all.</summary>
     /// <exception cref="SwimException">No server answered.</exception>
     public Task<ListWorkersResponse> WorkersAsync(string pool = "", CancellationToken cancel = default) => _caller.CallAsync(
-        (invoker, call) => new Workers.WorkersClient(invoker).ListWorkersAsync(new ListWorkersRequest { Pool = pool }, call), TimeSpan.Zero, cancel);
+        (invoker, call) =>
+            new Workers.WorkersClient(invoker).ListWorkersAsync(new ListWorkersRequest { Pool = pool }, call), TimeSpan.Zero, cancel);
 
     /// <summary>All that is wrong with a document, by the rules of the answering node; nothing is stored. A wrong document is an answer, not an exception.</summary>
     /// <exception cref="SwimException">No server answered.</exception>

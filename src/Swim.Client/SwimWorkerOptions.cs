@@ -21,8 +21,8 @@ public sealed class SwimWorkerOptions
     public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// For inputs, outputs and checkpoints. Default: those of the web, with fields, enums by name, and a constructor parameter is required unless it is
-    /// nullable or has a default.
+    /// For inputs, outputs and checkpoints. Default: those of the web, with fields, enums by name, and a constructor parameter is required
+    /// unless it is nullable or has a default.
     /// </summary>
     public JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
     {

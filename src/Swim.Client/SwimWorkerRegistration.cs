@@ -47,7 +47,8 @@ public static class SwimWorkerRegistration
         if (!string.IsNullOrWhiteSpace(text)) options.Servers = Parse(text.Trim().Trim('"', '\''), $"The connection string '{Name}'");
     }
 
-    private static IReadOnlyList<ServerAddress> Parse(string text, string source) => ServerAddress.TryParseList(text, out var all, out var faulty)
+    private static IReadOnlyList<ServerAddress> Parse(string text, string source) =>
+        ServerAddress.TryParseList(text, out var all, out var faulty)
         ? all
         : throw new OptionsValidationException(
             Name, typeof(SwimClientOptions), [$"{source} has '{faulty}', which is not an address: write HOST or HOST:PORT."]);

@@ -47,7 +47,9 @@ public sealed class TaskContext
 
     internal AttemptOutbox? Outbox { get; init; }
 
-    /// <summary>The latest checkpoint of this attempt or an earlier one, wherever that ran; the type's default where there is none.</summary>
+    /// <summary>
+    /// The latest checkpoint of this attempt or an earlier one, wherever that ran; the type's default where there is none.
+    /// </summary>
     public T? LastCheckpoint<T>() =>
         CheckpointJson is { Length: > 0 } json ? JsonSerializer.Deserialize<T>(json, Json) : default;
 

@@ -1,6 +1,8 @@
 namespace Swim.Client;
 
-/// <summary>Fails an attempt with an error code of your own. Any other exception fails it too, with the name of its type as code.</summary>
+/// <summary>
+/// Fails an attempt with an error code of your own. Any other exception fails it too, with the name of its type as code.
+/// </summary>
 /// <param name="code">For programs, such as <c>CARD_DECLINED</c>; cut after 64 characters.</param>
 /// <param name="message">For people; cut after 4 KiB.</param>
 /// <param name="innerException">The cause, for the log.</param>

@@ -95,7 +95,8 @@ public sealed class NodeHost : IAsyncDisposable
     /// Starts a node. Throws <see cref="ArgumentException"/> with every fault of the options, <see cref="DiskException"/> when the
     /// directory cannot be used, <see cref="IOException"/> when a port is taken.
     /// </summary>
-    public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) => StartAsync(options, null, cancellation);
+    public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) =>
+        StartAsync(options, null, cancellation);
 
     /// <summary>The same for a node that writes to the log of its application.</summary>
     internal static async Task<NodeHost> StartAsync(NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation)
@@ -189,7 +190,8 @@ public sealed class NodeHost : IAsyncDisposable
             if (report.DamagedBuckets > 0 && !options.AcceptsDamage) throw new DamagedStateException(_options.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
             _state.OnRecovered(report.LastPosition);
             ReadAside(options);
-            Tell(report, hasOthers ? "This node restores them from the other owners" : "This node knows no other node, and continues without them");
+            Tell(report,
+                hasOthers ? "This node restores them from the other owners" : "This node knows no other node, and continues without them");
             return log;
         }
         catch (CorruptLogException damage) when (damage.CanGoOn)

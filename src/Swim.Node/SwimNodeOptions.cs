@@ -20,7 +20,9 @@ public sealed class SwimNodeOptions
     /// <summary>Shown to people. Default host name and gRPC port.</summary>
     public string? Name { get; set; }
 
-    /// <summary>The address to listen on. Default <c>127.0.0.1</c>; instances on several machines need another, such as <c>0.0.0.0</c>.</summary>
+    /// <summary>
+    /// The address to listen on. Default <c>127.0.0.1</c>; instances on several machines need another, such as <c>0.0.0.0</c>.
+    /// </summary>
     public string? Bind { get; set; }
 
     /// <summary>The name or address at which the others reach this node. Default: found by itself.</summary>

@@ -16,8 +16,8 @@ public static class SwimNodeRegistration
     private const string Description = "/openapi.json";
 
     /// <summary>
-    /// Runs a node, and the handlers that are added to the result. Also adds a <see cref="SwimClient"/> that uses this node, and the health
-    /// check <c>swim</c>. Calls add up. If the node fails or leaves its cluster, the application stops.
+    /// Runs a node, and the handlers that are added to the result. Also adds a <see cref="SwimClient"/> that uses this node, and the
+    /// health check <c>swim</c>. Calls add up. If the node fails or leaves its cluster, the application stops.
     /// </summary>
     /// <exception cref="InvalidOperationException">The application is a worker already.</exception>
     public static SwimBuilder AddSwimNode(this IServiceCollection services, Action<SwimNodeOptions>? configure = null)
@@ -27,7 +27,8 @@ public static class SwimNodeRegistration
         if (!SwimWorkerRegistration.TryAddLink<LocalLink>(services)) return new SwimBuilder(services);
         services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
         services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<EmbeddedNode>(SwimWorkerRegistration.Name);
-        services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<EmbeddedNode>(static (client, node) => client.Servers = node.Servers());
+        services.AddSwimClient().AddOptions<SwimClientOptions>()
+            .Configure<EmbeddedNode>(static (client, node) => client.Servers = node.Servers());
         return new SwimBuilder(services);
     }
 
@@ -38,12 +39,14 @@ public static class SwimNodeRegistration
     /// <exception cref="InvalidOperationException">The application is no node.</exception>
     public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim")
     {
-        var node = endpoints.ServiceProvider.GetService<EmbeddedNode>() ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
+        var node = endpoints.ServiceProvider.GetService<EmbeddedNode>()
+            ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
         var (group, routes) = (endpoints.MapGroup(prefix), new WorkflowRoutes(node.Parts).All());
         foreach (var route in routes) group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), Hosted(HttpApi.Guarded(route)));
         group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Parts)));
         group.MapGet(Description, Hosted(
-            context => ProtoJson.WriteAsync(context, ProtoJson.ContentType, OpenApi.Write(routes, HttpApi.BaseOf(context.Request, Description)))));
+            context => ProtoJson.WriteAsync(
+                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpApi.BaseOf(context.Request, Description)))));
         return group.WithMetadata(new AccessCheck());
     }
 

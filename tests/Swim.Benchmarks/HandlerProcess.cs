@@ -31,7 +31,8 @@ internal sealed class HandlerProcess : IDisposable
         var all = new List<HandlerProcess>();
         try
         {
-            while (all.Count < nodes) all.Add(new("handler", $"{all.FirstOrDefault()?.Server}", Path.Combine(directory, Path.GetRandomFileName())));
+            while (all.Count < nodes)
+                all.Add(new("handler", $"{all.FirstOrDefault()?.Server}", Path.Combine(directory, Path.GetRandomFileName())));
             all.Add(new HandlerProcess("worker", $"{all[^1].Server}", ""));
             using var client = new SwimClient(new SwimClientOptions { Servers = [all[0].Server] });
             using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));

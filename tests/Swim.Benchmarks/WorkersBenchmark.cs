@@ -23,7 +23,8 @@ internal static class WorkersBenchmark
         node.Ask(node.Submission());
         node.Pass(1_000);
         node.End(node.Assigned.Dequeue());
-        var times = new Distribution([.. Enumerable.Range(0, Tasks).Select(task => Assign(node, task % 2 == 0 ? "[]" : $"\"c{task / 2 % kinds}\""))]);
+        var times = new Distribution(
+            [.. Enumerable.Range(0, Tasks).Select(task => Assign(node, task % 2 == 0 ? "[]" : $"\"c{task / 2 % kinds}\""))]);
         return
         [
             new($"match/w{workers}/p50_ms", times.At(0.5), "ms", Better.Lower, 1),
@@ -46,8 +47,10 @@ internal static class WorkersBenchmark
     private static async Task<Measure[]> ProgressAsync(SwimClient client)
     {
         await FollowAsync(client);
-        var times = new Distribution((await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => FollowAsync(client)))).SelectMany(static some => some));
-        return [new("progress/p50_ms", times.At(0.5), "ms", Better.Lower, 100), new("progress/p99_ms", times.At(0.99), "ms", Better.Lower, 100)];
+        var times = new Distribution(
+            (await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => FollowAsync(client)))).SelectMany(static some => some));
+        return [new("progress/p50_ms", times.At(0.5), "ms", Better.Lower, 100),
+            new("progress/p99_ms", times.At(0.99), "ms", Better.Lower, 100)];
     }
 
     private static async Task<List<TimeSpan>> FollowAsync(SwimClient client)

@@ -15,14 +15,21 @@ internal static class LogsCommand
         var command = new Command("logs", "Shows the log and the output of an attempt of a task.");
         var id = new WorkflowIdArgument(command);
         var task = new Argument<string>("TASK") { Description = "The task's ID in the document." };
-        var attempt = new Option<int>("--attempt") { Description = "From 1. Default: the latest.", HelpName = "N", CustomParser = WholeNumber.Read };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Continues until the task has ended, or the attempt that is named." };
+        var attempt =
+            new Option<int>("--attempt") { Description = "From 1. Default: the latest.", HelpName = "N", CustomParser = WholeNumber.Read };
+        var follow =
+            new Option<bool>("--follow", "-f") { Description = "Continues until the task has ended, or the attempt that is named." };
         command.Add(task);
         command.Add(attempt);
         command.Add(follow);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(follow), async (run, limit) =>
         {
-            var request = new GetLogsRequest { Namespace = id.Namespace(parsed), TaskId = parsed.GetValue(task), Attempt = parsed.GetValue(attempt) };
+            var request = new GetLogsRequest
+            {
+                Namespace = id.Namespace(parsed),
+                TaskId = parsed.GetValue(task),
+                Attempt = parsed.GetValue(attempt)
+            };
             request.WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
             await (parsed.GetValue(follow) ? FollowAsync(run, request, limit) : ShowAsync(run, request, limit)).ConfigureAwait(false);
             return ExitCode.Ok;
@@ -35,7 +42,8 @@ internal static class LogsCommand
         var logs = await run.AskAsync(run.Client.LogsAsync(request, cancel)).ConfigureAwait(false);
         if (IsMissing(logs)) throw NoSuchAttempt(logs);
         run.Print(logs, Write);
-        if (!logs.Ended && !run.IsJson) run.Terminal.Out.WriteLine(logs.Attempt == 0 ? "not started yet" : $"attempt {logs.Attempt} is running");
+        if (!logs.Ended && !run.IsJson)
+            run.Terminal.Out.WriteLine(logs.Attempt == 0 ? "not started yet" : $"attempt {logs.Attempt} is running");
     }
 
     private static async Task FollowAsync(CommandRun run, GetLogsRequest request, CancellationToken cancel)

@@ -18,7 +18,8 @@ internal static class NewCommand
         {
             var directory = parsed.GetRequiredValue(folder);
             Write(directory);
-            terminal.Out.WriteLine(isJson ? new JsonObject { ["directory"] = directory }.ToJsonString() : NextSteps(Printable.Line(directory)));
+            terminal.Out.WriteLine(
+                isJson ? new JsonObject { ["directory"] = directory }.ToJsonString() : NextSteps(Printable.Line(directory)));
             return ExitCode.Ok;
         }));
         return new Command("new", "Writes a small project to start from.") { worker };

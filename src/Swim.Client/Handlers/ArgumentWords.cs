@@ -8,9 +8,10 @@ internal static class ArgumentWords
 {
     public static string Of(string argumentsJson, JsonTypeInfo input, Exception fault)
     {
-        var what = fault is JsonException { Path: { Length: > 1 } path } ? $"the argument '{path.TrimStart('$', '.')}' does not fit {input.Type.Name}"
+        var type = input.Type.Name;
+        var what = fault is JsonException { Path: { Length: > 1 } path } ? $"the argument '{path.TrimStart('$', '.')}' does not fit {type}"
             : Missing(argumentsJson, input) is { } name ? $"the argument '{name}' is missing"
-            : $"the arguments do not fit {input.Type.Name}";
+            : $"the arguments do not fit {type}";
         var takes = input.Properties.Select(static property => $"{property.Name} ({NameOf(property.PropertyType)})");
         return input.Properties.Count == 0 ? $"{what}." : $"{what}. It takes {string.Join(", ", takes)}.";
     }
@@ -20,7 +21,8 @@ internal static class ArgumentWords
     private static string? Missing(string argumentsJson, JsonTypeInfo input)
     {
         using var arguments = JsonDocument.Parse(argumentsJson);
-        var given = arguments.RootElement.EnumerateObject().Select(static member => member.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var given = arguments.RootElement.EnumerateObject().Select(static member => member.Name)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return input.Properties.FirstOrDefault(property => property.IsRequired && !given.Contains(property.Name))?.Name;
     }
 }

@@ -96,7 +96,8 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     private IEnumerable<WorkerMessage> TakeLog()
     {
-        if (_dropped > 0) yield return new WorkerMessage { Log = new AttemptLog { Level = "warn", Text = $"{_dropped} entries were dropped." } };
+        if (_dropped > 0)
+            yield return new WorkerMessage { Log = new AttemptLog { Level = "warn", Text = $"{_dropped} entries were dropped." } };
         while (_log.TryDequeue(out var entry)) yield return new WorkerMessage { Log = entry };
         (_logLength, _dropped) = (0, 0);
     }

@@ -6,7 +6,9 @@ using Swim.V1;
 
 namespace Swim.Client.Handlers;
 
-/// <summary>Runs one attempt: its scope, its log, its input and output. Whatever happens, it gives the message that ends the attempt.</summary>
+/// <summary>
+/// Runs one attempt: its scope, its log, its input and output. Whatever happens, it gives the message that ends the attempt.
+/// </summary>
 internal sealed class AttemptRunner(
     HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry)
 {

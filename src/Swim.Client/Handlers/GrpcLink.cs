@@ -14,7 +14,8 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
 
     public bool IsRemote => true;
 
-    public async Task<string> ConnectAsync(IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
+    public async Task<string> ConnectAsync(
+        IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
     {
         var server = _pool.Current;
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -30,13 +31,15 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
 
     public void Dispose() => _pool.Dispose();
 
-    private static async Task WriteAsync(IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationToken over)
+    private static async Task WriteAsync(
+        IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationToken over)
     {
         await foreach (var message in outgoing.WithCancellation(over).ConfigureAwait(false))
             await stream.WriteAsync(message, over).ConfigureAwait(false);
     }
 
-    private static async Task<string> ReadAsync(IAsyncStreamReader<NodeMessage> stream, Action<NodeMessage> onMessage, ServerAddress server)
+    private static async Task<string> ReadAsync(
+        IAsyncStreamReader<NodeMessage> stream, Action<NodeMessage> onMessage, ServerAddress server)
     {
         try
         {

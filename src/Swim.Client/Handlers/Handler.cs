@@ -11,7 +11,9 @@ namespace Swim.Client.Handlers;
 internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo method, Func<IServiceProvider, object?> target)
 {
     private readonly Type[] _parameters = [.. method.GetParameters().Select(static parameter => parameter.ParameterType)];
-    private readonly MethodInfo? _asTask = IsOf(method.ReturnType, typeof(ValueTask), typeof(ValueTask<>)) ? method.ReturnType.GetMethod("AsTask") : null;
+    private readonly MethodInfo? _asTask = IsOf(method.ReturnType, typeof(ValueTask), typeof(ValueTask<>))
+        ? method.ReturnType.GetMethod("AsTask")
+        : null;
 
     public SwimTaskAttribute Settings => task;
 
@@ -42,12 +44,14 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private static Task<object?> OnOwnThreadAsync(Func<object?> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private static bool IsOf(Type type, Type plain, Type generic) => type.IsGenericType ? type.GetGenericTypeDefinition() == generic : type == plain;
+    private static bool IsOf(Type type, Type plain, Type generic) =>
+        type.IsGenericType ? type.GetGenericTypeDefinition() == generic : type == plain;
 
     private object? Invoke(object? input, TaskContext context)
     {
         var arguments = Array.ConvertAll(
-            _parameters, type => type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : input);
+            _parameters, type =>
+                type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : input);
         return method.Invoke(target(context.Services), BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 }
@@ -61,5 +65,6 @@ internal sealed record HandlerClass(Type Type)
     public IEnumerable<Handler> Handlers() =>
         from method in Type.GetMethods(Any)
         from task in method.GetCustomAttributes<SwimTaskAttribute>()
-        select new Handler(task, $"{Type.Name}.{method.Name}", method, services => method.IsStatic ? null : services.GetRequiredService(Type));
+        select new Handler(
+            task, $"{Type.Name}.{method.Name}", method, services => method.IsStatic ? null : services.GetRequiredService(Type));
 }

@@ -18,7 +18,8 @@ internal static class HandlerRules
 
     /// <summary>The milliseconds of a timeout: 0 where none is given, null where it is wrong.</summary>
     public static long? MillisecondsOf(string? text) => string.IsNullOrWhiteSpace(text) ? 0
-        : DurationReader.TryRead(text, out var time) && time.TotalMilliseconds >= 1 && time <= TimeoutMax ? (long)time.TotalMilliseconds : null;
+        : DurationReader.TryRead(text, out var time) && time.TotalMilliseconds >= 1 && time <= TimeoutMax ? (long)time.TotalMilliseconds
+        : null;
 
     private static IEnumerable<string?> OfSettings(SwimTaskAttribute task)
     {
@@ -49,11 +50,14 @@ internal static class HandlerRules
     }
 
     private static string? OfOutput(Type? type, JsonSerializerOptions json) =>
-        type is not null && Unsupported(() => json.GetTypeInfo(type)) is { } why ? $"its output {type.Name} cannot be written as JSON: {why}" : null;
+        type is not null && Unsupported(() => json.GetTypeInfo(type)) is { } why
+            ? $"its output {type.Name} cannot be written as JSON: {why}"
+            : null;
 
     private static string? OfInput(Type type, JsonSerializerOptions json)
     {
-        if (Unsupported(() => ReadEmpty(json.GetTypeInfo(type))) is { } why) return $"its input {type.Name} cannot be read from JSON: {why}";
+        if (Unsupported(() => ReadEmpty(json.GetTypeInfo(type))) is { } why)
+            return $"its input {type.Name} cannot be read from JSON: {why}";
         var plain = Nullable.GetUnderlyingType(type) ?? type;
         var isValue = Type.GetTypeCode(plain) != TypeCode.Object || (plain.IsValueType && plain.Namespace == nameof(System));
         return isValue || json.GetTypeInfo(type).Kind == JsonTypeInfoKind.Enumerable
@@ -62,7 +66,8 @@ internal static class HandlerRules
     }
 
     // Only reading shows whether a type has a constructor that can be used.
-    private static object? ReadEmpty(JsonTypeInfo contract) => contract.PolymorphismOptions is null ? JsonSerializer.Deserialize("{}", contract) : null;
+    private static object? ReadEmpty(JsonTypeInfo contract) =>
+        contract.PolymorphismOptions is null ? JsonSerializer.Deserialize("{}", contract) : null;
 
     private static string? Unsupported(Func<object?> use)
     {
@@ -75,7 +80,9 @@ internal static class HandlerRules
         {
             // Anything else is about the empty sample, not about the type.
             var isOfSerializer = fault.TargetSite?.Module == typeof(JsonSerializer).Module;
-            return isOfSerializer && fault is NotSupportedException or InvalidOperationException or ArgumentException ? fault.Message : null;
+            return isOfSerializer && fault is NotSupportedException or InvalidOperationException or ArgumentException
+                ? fault.Message
+                : null;
         }
     }
 }

@@ -30,7 +30,8 @@ internal sealed class WorkerService(HandlerTable handlers, WorkerState state, IN
     {
         // A node has checked them before it joined.
         if (link.IsRemote) await handlers.CheckAsync().ConfigureAwait(false);
-        if (handlers.Count == 0 && link.IsRemote) throw new InvalidOperationException("The worker has no handlers. Call AddTasks or AddTask.");
+        if (handlers.Count == 0 && link.IsRemote)
+            throw new InvalidOperationException("The worker has no handlers. Call AddTasks or AddTask.");
         if (handlers.Count == 0) return;
         WorkerLog.Serving(state.Log, state.Id, handlers.Names);
         await base.StartAsync(CancellationToken.None).ConfigureAwait(false);

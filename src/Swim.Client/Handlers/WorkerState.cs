@@ -71,7 +71,9 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
     }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(
-        _ping is { } ping ? HealthCheckResult.Healthy($"Connected to node {ping.Node}.") : HealthCheckResult.Unhealthy("No node answers."));
+        _ping is { } ping
+            ? HealthCheckResult.Healthy($"Connected to node {ping.Node}.")
+            : HealthCheckResult.Unhealthy("No node answers."));
 
     private void OnPing(WorkerPing ping)
     {

@@ -78,8 +78,10 @@ internal static class CommandCodec
         {
             (1, 8) => Submit(ref reader, @namespace, id),
             (1, 9) => Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader) },
-            (1, 10) => Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader), Trace = reader.ReadText(SubmitCommand.TraceBytesMax) },
-            (8, 7) => new LogsCommand(@namespace, id, reader.ReadText(), (int)reader.ReadCount(int.MaxValue), reader.ReadCount(long.MaxValue)),
+            (1, 10) =>
+                Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader), Trace = reader.ReadText(SubmitCommand.TraceBytesMax) },
+            (8, 7) =>
+                new LogsCommand(@namespace, id, reader.ReadText(), (int)reader.ReadCount(int.MaxValue), reader.ReadCount(long.MaxValue)),
             (7, 5) => new RaiseLevelCommand(Level(ref reader)),
             (2, 7) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadString() ?? "" },
             (2, 8) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadText(), Page = reader.ReadPair() },
@@ -132,7 +134,9 @@ internal static class CommandCodec
     private static AckLevel Ack(ref MessagePackReader reader)
     {
         var ack = (AckLevel)reader.ReadByte();
-        return ack <= AckLevel.All ? ack : throw new MessagePackSerializationException("This version does not know the acknowledgement level.");
+        return ack <= AckLevel.All
+            ? ack
+            : throw new MessagePackSerializationException("This version does not know the acknowledgement level.");
     }
 
     private static TimeSpan Wait(ref MessagePackReader reader)

@@ -147,7 +147,8 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         relay.IsRefused = false;
         relay.Asked = relay.Owners[relay.Next++];
         relay.AskedTicks = state.Now.Ticks;
-        state.Send(relay.Asked.Value, new Forward(request, NeededLevel.ReadableAt(state.Placement.LevelOf(relay.Asked.Value), relay.Command)));
+        state.Send(
+            relay.Asked.Value, new Forward(request, NeededLevel.ReadableAt(state.Placement.LevelOf(relay.Asked.Value), relay.Command)));
     }
 
     // While its disk is full others act for this node, and it is the last that is asked.
@@ -304,9 +305,11 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     private WorkflowCells? Known(string @namespace, WorkflowId id) =>
         state.Store.Find(id) is { Definition: not null } cells && cells.Submission!.Namespace == @namespace ? cells : null;
 
-    internal static Refused NotOwner => new(RefusalReason.Unavailable, "NOT_OWNER", "The owners of this data have just changed. Try again.");
+    internal static Refused NotOwner =>
+        new(RefusalReason.Unavailable, "NOT_OWNER", "The owners of this data have just changed. Try again.");
 
-    private static Refused NotYet => new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
+    private static Refused NotYet =>
+        new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
 
     private static Refused Busy =>
         new(RefusalReason.ResourceExhausted, "BUSY", "Too many requests are waiting on this node. Try again later, or use another node.");

@@ -30,7 +30,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
             if (state.Store.Find(command.Id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
             return duties.IsComplete(Buckets.BucketOf(command.Id.Place))
                 ? new Refused(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {command.Id} in this namespace. Check the ID and the namespace.")
-                : new Refused(RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
+                : new Refused(
+                    RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
         }
 
         var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(run[task.Index]) : task.Id == command.Task).ToList();

@@ -6,8 +6,8 @@ using Swim.Core.Runs;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// When to look at a workflow for those who follow it, and what the last look wrote. Each look costs a little for every task, so those who follow
-/// a large one are told of its changes less often.
+/// When to look at a workflow for those who follow it, and what the last look wrote. Each look costs a little for every task, so those who
+/// follow a large one are told of its changes less often.
 /// </summary>
 internal sealed class FollowerLooks(ReplicaState state)
 {

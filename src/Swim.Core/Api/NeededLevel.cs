@@ -25,15 +25,16 @@ internal static class NeededLevel
     };
 
     /// <summary>The command as an owner of that level reads it: without what only saves work.</summary>
-    public static Command ReadableAt(int level, Command command) => level == 0 && command is GetCommand get ? get with { Page = null } : command;
+    public static Command ReadableAt(int level, Command command) =>
+        level == 0 && command is GetCommand get ? get with { Page = null } : command;
 
     /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>
     public static Refused? WhyNot(ReplicaState state, int level)
     {
         if (level == 0 || state.Placement.Lowest is not { } lowest || lowest.Meta.Level >= level) return null;
         return new Refused(RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD",
-            $"This needs language level {level}, but member {lowest.Meta.Name} ({lowest.Id}, {EnumName.Of(lowest.State)}) understands only "
-            + $"{lowest.Meta.Level}. Upgrade it, or remove it with 'swim remove' if it does not come back.");
+            $"This needs language level {level}, but member {lowest.Meta.Name} ({lowest.Id}, {EnumName.Of(lowest.State)}) understands "
+            + $"only {lowest.Meta.Level}. Upgrade it, or remove it with 'swim remove' if it does not come back.");
     }
 
     /// <summary>Why an owner does not store it now; null where it does.</summary>
@@ -41,6 +42,7 @@ internal static class NeededLevel
     {
         if (Of(submit) is var level && WhyNot(state, level) is { } refusal) return refusal;
         return level <= state.Level.Value ? null : new Refused(
-            RefusalReason.Unavailable, "LEVEL_NOT_YET_HERE", $"This node has not heard yet that the cluster uses language level {level}. Try again.");
+            RefusalReason.Unavailable, "LEVEL_NOT_YET_HERE",
+            $"This node has not heard yet that the cluster uses language level {level}. Try again.");
     }
 }

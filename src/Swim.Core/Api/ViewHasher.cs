@@ -6,8 +6,8 @@ using Swim.Core.Contract;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Gives the <see cref="ViewFingerprint.Fingerprint"/> of one view of a workflow after the other. What a task shows is written once: views of a
-/// followed workflow have the same <see cref="TaskView"/> in common where nothing changed.
+/// Gives the <see cref="ViewFingerprint.Fingerprint"/> of one view of a workflow after the other. What a task shows is written once: views
+/// of a followed workflow have the same <see cref="TaskView"/> in common where nothing changed.
 /// </summary>
 public sealed class ViewHasher
 {

@@ -29,7 +29,8 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
 
     // A bucket with workflows that this node cannot read is listed by an owner that can.
     private bool Serves(int bucket) => state.Placement.Acts(bucket) && !bootstrapping.IsUnderWay(bucket) && state.MayTell(bucket)
-        && (state.Level.Value <= state.Settings.Level || state.Store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
+        && (state.Level.Value <= state.Settings.Level
+            || state.Store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
         run.Namespace == list.Namespace

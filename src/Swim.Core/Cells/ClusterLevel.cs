@@ -19,7 +19,8 @@ internal sealed class ClusterLevel
     {
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return false;
         _version = bucket.Version;
-        var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised).Select(static cell => (int)cell.Key.Subkey.A);
+        var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
+            .Select(static cell => (int)cell.Key.Subkey.A);
         var highest = levels.DefaultIfEmpty(0).Max();
         if (highest <= Value) return false;
         Value = highest;

@@ -31,7 +31,8 @@ internal static class ForgettingCodec
         for (var left = reader.ReadArrayHeader(); left > 0; left--)
         {
             var fields = reader.ReadArrayHeader();
-            if (fields is not (4 or 5)) throw new MessagePackSerializationException("This version does not know this form of deletion records.");
+            if (fields is not (4 or 5))
+                throw new MessagePackSerializationException("This version does not know this form of deletion records.");
             var forgetting = new Forgetting(Buckets.Read(ref reader), new HlcTimestamp(reader.ReadUInt64()), ReadIds(ref reader), ReadIds(ref reader));
             forgettings.Add(fields == 4 ? forgetting : forgetting with { Retired = ReadRetired(ref reader) });
         }

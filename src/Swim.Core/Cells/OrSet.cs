@@ -7,8 +7,8 @@ namespace Swim.Core.Cells;
 /// results of two attempts are two elements. A removal takes one observed tag, and never a concurrent add of the same value.
 /// </summary>
 /// <remarks>
-/// A replica removes a tag once it has observed <see cref="ResultValue.PerTaskMax"/> that rank before it. Unlike in the paper, a removal is
-/// neither sent nor remembered: whoever observes the same adds makes it too, also when the removed add arrives again.
+/// A replica removes a tag once it has observed <see cref="ResultValue.PerTaskMax"/> that rank before it. Unlike in the paper, a removal
+/// is neither sent nor remembered: whoever observes the same adds makes it too, also when the removed add arrives again.
 /// </remarks>
 internal readonly struct OrSet(CellList cells, int task)
 {

@@ -9,7 +9,9 @@ namespace Swim.Core.Cells;
 /// </summary>
 internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken)
 {
-    /// <summary>Canonical bytes kept at most, beside those of the latest document. What is read from them takes some ten times as much.</summary>
+    /// <summary>
+    /// Canonical bytes kept at most, beside those of the latest document. What is read from them takes some ten times as much.
+    /// </summary>
     public const int BytesMax = 4 * 1024 * 1024;
 
     /// <summary>The language level that this node understands: definitions above it are held and not read.</summary>
@@ -25,12 +27,15 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken)
         var hash = StableHash.Of(canonical.Span);
         if (!_known.TryGetValue(hash, out var known)) return Read(hash, canonical);
         // Documents that differ can have one hash.
-        return known.Canonical.Span.SequenceEqual(canonical.Span) ? known.Definition : WorkflowReader.FromCanonical(canonical.Span, level).Definition;
+        return known.Canonical.Span.SequenceEqual(canonical.Span)
+            ? known.Definition
+            : WorkflowReader.FromCanonical(canonical.Span, level).Definition;
     }
 
     private WorkflowDefinition? Read(ulong hash, ReadOnlyMemory<byte> canonical)
     {
-        while (_bytes > 0 && _bytes + canonical.Length > BytesMax && _known.Remove(_order.Dequeue(), out var oldest)) _bytes -= oldest.Canonical.Length;
+        while (_bytes > 0 && _bytes + canonical.Length > BytesMax && _known.Remove(_order.Dequeue(), out var oldest))
+            _bytes -= oldest.Canonical.Length;
         var definition = WorkflowReader.FromCanonical(canonical.Span, level).Definition;
         _known[hash] = new Known(canonical, definition);
         _order.Enqueue(hash);

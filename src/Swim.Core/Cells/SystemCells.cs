@@ -23,7 +23,9 @@ internal static class SystemCells
     /// <summary>Where the removal of a node at an epoch stands: two removals never contend for a cell.</summary>
     public static CellKey KeyOfRemoval(NodeId node, ulong epoch) => new(Id, CellKind.MemberRemoved, new Subkey(node.Value, epoch));
 
-    /// <summary>Where it stands that the cluster uses a language level. No cell takes the place of another, so the level never falls.</summary>
+    /// <summary>
+    /// Where it stands that the cluster uses a language level. No cell takes the place of another, so the level never falls.
+    /// </summary>
     public static CellKey KeyOfLevel(int level) => new(Id, CellKind.LevelRaised, new Subkey((ulong)level));
 
     /// <summary>Bytes of a removal: <c>[by, at]</c>; the rest is the key.</summary>

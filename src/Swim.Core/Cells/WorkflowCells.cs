@@ -49,7 +49,8 @@ public sealed class WorkflowCells
 
     /// <summary>True once all of the submission arrived.</summary>
     public bool IsComplete =>
-        Submission is { } submission && IsWhole(submission.Definition) && IsWhole(submission.Input) && (Level == 0 || (Plan is { } plan && IsWhole(plan)));
+        Submission is { } submission && IsWhole(submission.Definition) && IsWhole(submission.Input)
+            && (Level == 0 || (Plan is { } plan && IsWhole(plan)));
 
     /// <summary>True for what this node holds for others, complete or not, since it cannot read it.</summary>
     public bool IsAboveThisNode => Level > _definitions.Level;

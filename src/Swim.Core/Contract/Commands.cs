@@ -34,10 +34,14 @@ public abstract record Command;
 public sealed record SubmitCommand(
     WorkflowId Id, string Namespace, string Key, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Input, AckLevel Ack) : Command
 {
-    /// <summary>What the definition was compiled to, in canonical bytes; empty where that is itself. Only above language level 0.</summary>
+    /// <summary>
+    /// What the definition was compiled to, in canonical bytes; empty where that is itself. Only above language level 0.
+    /// </summary>
     public ReadOnlyMemory<byte> Plan { get; init; }
 
-    /// <summary>The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Only above language level 0.</summary>
+    /// <summary>
+    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Only above language level 0.
+    /// </summary>
     public string Trace { get; init; } = "";
 
     /// <summary>Bytes of <see cref="Trace"/>.</summary>

@@ -33,7 +33,8 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
 
     public void Log(Now now, string level, string text)
     {
-        var entry = new LogEntry(now.WallMs, CellPayloads.Clip(level, LogEntry.LevelBytesMax), CellPayloads.Clip(text, LogEntry.TextBytesMax));
+        var entry =
+            new LogEntry(now.WallMs, CellPayloads.Clip(level, LogEntry.LevelBytesMax), CellPayloads.Clip(text, LogEntry.TextBytesMax));
         _entries.Enqueue(entry);
         _bytes += entry.Bytes;
         while (_bytes - _entries.Peek().Bytes >= LogEntry.OfAttemptBytes) DropFirst();

@@ -87,14 +87,27 @@ public static class PeerCodec
             case Forward m: Head(ref writer, 7, 2); writer.Write(m.Request); CommandCodec.Write(ref writer, m.Command); break;
             case ForwardAnswer m: Head(ref writer, 8, 2); writer.Write(m.Request); ReplyCodec.Write(ref writer, m.Reply, withAttempts: m.Request >= Forward.FirstThatReadsAttempts); break;
             case WorkerCatalog m: Head(ref writer, 41, 3); WorkerCodec.Write(ref writer, m); break;
-            case WorkerCatalogAck m: Head(ref writer, 42, 3); writer.Write(m.Epoch); writer.Write(m.CatalogEpoch); writer.Write(m.Version); break;
+            case WorkerCatalogAck m:
+                Head(ref writer, 42, 3);
+                writer.Write(m.Epoch);
+                writer.Write(m.CatalogEpoch);
+                writer.Write(m.Version);
+                break;
             case CreditDemand { Group: not 0 } m: WriteOfGroup(ref writer, m.Group, m with { Group = 0 }); break;
             case CreditGrant { Group: not 0 } m: WriteOfGroup(ref writer, m.Group, m with { Group = 0 }); break;
             case Dispatch { ForWorker: { } terms } m: Head(ref writer, 44, 14); WorkerCodec.Write(ref writer, m, terms); break;
             case AttemptsHeld m: Head(ref writer, 45, 2); writer.Write(m.ExecutorEpoch); writer.WriteList(m.Attempts, WorkerCodec.WriteHeld); break;
             case AttemptNotes m: Head(ref writer, 46, 2); m.Attempt.Write(ref writer); WorkerCodec.Write(ref writer, m); break;
             case AttemptNotesAck m: Head(ref writer, 47, 5); WorkerCodec.Write(ref writer, m); break;
-            case AttemptEnded { IsPlain: false } m: Head(ref writer, 48, 5); WriteEnd(ref writer, m); WorkerCodec.WriteRest(ref writer, m); break;
+            case AttemptEnded
+            {
+                IsPlain:
+                false
+            } m:
+                Head(ref writer, 48, 5);
+                WriteEnd(ref writer, m);
+                WorkerCodec.WriteRest(ref writer, m);
+                break;
             case CreditDemand m: Head(ref writer, 9, 6); writer.Write(m.PlannerEpoch); writer.Write(m.ExecutorEpoch); writer.Write(m.Demand); writer.Write(m.Reserve); writer.Write(m.Used); writer.Write(m.Returned); break;
             case CreditGrant m: Head(ref writer, 10, 4); writer.Write(m.ExecutorEpoch); writer.Write(m.PlannerEpoch); writer.Write(m.Granted); writer.Write(m.Recall); break;
             case Dispatch m: Head(ref writer, 11, m.LeaseUntilUnixMs == 0 ? 8 : 9); m.Attempt.Write(ref writer); writer.Write(m.PlannerEpoch); writer.Write(m.ExecutorEpoch); writer.Write(m.CreditsUsed); writer.Write(m.Tool); writer.Write(m.Arguments.Span); writer.Write(m.Timeout.Ticks); writer.Write(m.TaskName); if (m.LeaseUntilUnixMs != 0) writer.Write(m.LeaseUntilUnixMs); break;
@@ -316,7 +329,11 @@ public static class PeerCodec
         if (fields == 7) return outcome;
         var retryAfterMs = reader.ReadInt64();
         Expect(retryAfterMs > 0);
-        return outcome with { Failure = outcome.Failure with { RetryAfter = TimeSpan.FromMilliseconds(Math.Min(retryAfterMs, int.MaxValue)) } };
+        return outcome with
+        {
+            Failure =
+            outcome.Failure with { RetryAfter = TimeSpan.FromMilliseconds(Math.Min(retryAfterMs, int.MaxValue)) }
+        };
     }
 
     private static TimeSpan ReadDuration(ref MessagePackReader reader)

@@ -123,7 +123,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     }
 
     /// <summary>The program of an attempt started here has written to that stream.</summary>
-    public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text) => scheduler.OnTaskOutput(now, attempt, stream, text, _outbox);
+    public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text) =>
+        scheduler.OnTaskOutput(now, attempt, stream, text, _outbox);
 
     /// <summary>A worker said something on the connection with that number. It is answered by <see cref="WorkerOutput"/>s.</summary>
     public void OnWorker(Now now, long connection, WorkerInput input)

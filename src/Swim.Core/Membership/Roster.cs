@@ -98,7 +98,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (WhyNot(known, view, now) is { } reason) Reject(reason, outbox);
         else if (!TryMetaOf(view, known, out var meta)) Reject(RejectReason.BadMeta, outbox);
         // Of one that joined beyond a split others tell.
-        else if (source == RecordSource.Subject && meta.Level < Level && view.Standing.State != MemberState.Left && known is null or { State: MemberState.Left })
+        else if (source == RecordSource.Subject && meta.Level < Level && view.Standing.State != MemberState.Left
+            && known is null or { State: MemberState.Left })
             Reject(RejectReason.OtherVersion, outbox);
         else Accept(Bar(Filter(known, RecordOf(view, meta), source, now)), source, now, outbox, view.Reporters.Span);
         return relation;

@@ -153,7 +153,9 @@ public sealed class Placement
     /// <summary>Who plans a workflow of the bucket and of that language level: the first acting owner that can read it, or none.</summary>
     public NodeId PlannerOf(int bucket, int level) => Array.Find(ActingOwners(bucket), owner => level == 0 || LevelOf(owner) >= level);
 
-    /// <summary>The member with the lowest language level, down or not: what needs more is not taken. Null while nobody is known.</summary>
+    /// <summary>
+    /// The member with the lowest language level, down or not: what needs more is not taken. Null while nobody is known.
+    /// </summary>
     public MemberRecord? Lowest =>
         _members.Members.Values.Where(static member => member.State != MemberState.Left).MinBy(static member => member.Meta.Level);
 
@@ -169,7 +171,8 @@ public sealed class Placement
         var (capability, level) = (ToolCatalog.CapabilityFor(tool), ToolCatalog.Find(tool)?.Level ?? 0);
         return Can(node) && (!IsFlapping(node) || !_members.Members.Keys.Any(other => !IsFlapping(other) && Can(other)));
 
-        bool Can(NodeId member) => CanRun(member) && Understands(member) && (capability is null || _members.Members[member].Meta.Has(capability));
+        bool Can(NodeId member) =>
+            CanRun(member) && Understands(member) && (capability is null || _members.Members[member].Meta.Has(capability));
 
         bool Understands(NodeId member) => level == 0 || LevelOf(member) >= level || InjectedBugs.Is(Mutant.ExecutorLevelIgnored);
     }
@@ -187,5 +190,6 @@ public sealed class Placement
     public bool CanRun(NodeId node) => TakesTasks(node) && SlotsOf(node) > 0;
 
     /// <summary>True when the member is up, not suspected, and not draining.</summary>
-    public bool TakesTasks(NodeId node) => Find(node) is { Meta.IsDraining: false } member && (member.State == MemberState.Alive || node == Self);
+    public bool TakesTasks(NodeId node) =>
+        Find(node) is { Meta.IsDraining: false } member && (member.State == MemberState.Alive || node == Self);
 }

@@ -88,7 +88,12 @@ internal sealed class AttemptCommits(
     {
         var (attempt, outcome) = report;
         if (status is not null && (status.State.IsTerminal() || status.Attempt > attempt.Attempt || cells.HasEnded(task.Index, attempt.Generation, attempt.Attempt))) return;
-        var failure = outcome.Failure with { Message = CellPayloads.Clip(outcome.Failure.Message, TaskEnds.ErrorMessageBytesMax), RetryAfter = default };
+        var failure = outcome.Failure with
+        {
+            Message = CellPayloads.Clip(outcome.Failure.Message,
+            TaskEnds.ErrorMessageBytesMax),
+            RetryAfter = default
+        };
         var end = new AttemptEndValue(false, failure);
         var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
         var stamp = state.Clock.Tick(state.Now);
@@ -112,7 +117,8 @@ internal sealed class AttemptCommits(
     {
         var attempt = ended.Attempt;
         // A worker that returns too late is told to stop. Why its attempt had ended stays as it is.
-        if (cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt)) return;
+        if (cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt))
+            return;
         var why = ended.Outcome.Failure is { Code: Losses.WorkerLost } lost
             ? lost with { Message = CellPayloads.Clip(lost.Message, TaskEnds.ErrorMessageBytesMax) }
             : new TaskFailure("STOPPED", "The executor stopped.", true);

@@ -15,10 +15,13 @@ internal sealed class Duties(ReplicaState state, Readiness readiness, InitialSyn
         return state.Level.Value == 0 || state.Store.Find(workflow) is not { } cells || state.Plans(cells);
     }
 
-    /// <summary>True where it commits the ends of attempts. An executor that sees another ring reports to an owner in its next try.</summary>
+    /// <summary>
+    /// True where it commits the ends of attempts. An executor that sees another ring reports to an owner in its next try.
+    /// </summary>
     public bool Commits(WorkflowId workflow) => state.Placement.Acts(Buckets.BucketOf(workflow.Place)) && IsComplete(Buckets.BucketOf(workflow.Place));
 
     /// <summary>True where nothing that others hold of the bucket is missing here.</summary>
     public bool IsComplete(int bucket) =>
-        readiness.IsReady && (!bootstrapping.IsUnderWay(bucket) || InjectedBugs.Is(Mutant.NewOwnerPlansAtOnce) || InjectedBugs.Is(Mutant.PlansBeforeExchange));
+        readiness.IsReady && (!bootstrapping.IsUnderWay(bucket) || InjectedBugs.Is(Mutant.NewOwnerPlansAtOnce)
+            || InjectedBugs.Is(Mutant.PlansBeforeExchange));
 }

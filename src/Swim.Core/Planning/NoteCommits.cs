@@ -43,7 +43,8 @@ internal sealed class NoteCommits(ReplicaState state)
         return true;
     }
 
-    // Neither an earlier attempt nor the node that a worker has left may set a task back. False where the claim may yet move to the sender.
+    // Neither an earlier attempt nor the node that a worker has left may set a task back. False where the claim may yet move to the
+    // sender.
     private bool TrySave(WorkflowCells cells, AttemptNotes notes, bool hasWorker)
     {
         if (notes.Version == 0) return true;
@@ -58,7 +59,9 @@ internal sealed class NoteCommits(ReplicaState state)
     private void Append(WorkflowCells cells, AttemptNotes notes)
     {
         var stored = LogPage.CellsOf(cells, notes.Attempt).OrderByDescending(static cell => cell.Timestamp).ToList();
-        var (page, place) = stored is [var newest, ..] ? (LogPage.Of(newest), (int)newest.Key.Subkey.C) : (new LogPage(0, notes.Source, 0, []), 0);
+        var (page, place) = stored is [var newest, ..]
+            ? (LogPage.Of(newest), (int)newest.Key.Subkey.C)
+            : (new LogPage(0, notes.Source, 0, []), 0);
         var expected = stored.Select(LogPage.Of).FirstOrDefault(one => one.Source == notes.Source)?.SourceNext ?? 0;
         if (InjectedBugs.Is(Mutant.LogStoredAgain)) expected = 0;
         var left = new Queue<LogEntry>(notes.Entries.Where((_, index) => notes.First + index >= expected));

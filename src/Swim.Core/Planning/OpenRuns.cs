@@ -24,7 +24,8 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
         if (!state.PlansSomeOf(bucket)) return retrying;
         foreach (var id in runs.OpenOf(bucket))
         {
-            if (state.Store.Find(id) is not { } workflow || !DerivedRun.Of(workflow).IsOpen || workflow.Run is not { } run || !state.Plans(workflow) || run.CountOf(TaskState.RetryWait) == 0) continue;
+            if (state.Store.Find(id) is not { } workflow || !DerivedRun.Of(workflow).IsOpen
+                || workflow.Run is not { } run || !state.Plans(workflow) || run.CountOf(TaskState.RetryWait) == 0) continue;
             run.TouchRetrying();
             retrying.Add(id);
         }
@@ -41,7 +42,8 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
         var mine = new List<WorkflowId>();
         foreach (var id in open)
         {
-            if (!state.PlansSomeOf(Buckets.BucketOf(id.Place)) || state.Store.Find(id) is not { } workflow || !state.Plans(workflow)) continue;
+            if (!state.PlansSomeOf(Buckets.BucketOf(id.Place)) || state.Store.Find(id) is not { } workflow || !state.Plans(workflow))
+                continue;
             if (!workflow.IsOpen && !ReplacedResults.IsDue(workflow)) continue;
             workflow.Run!.TouchAll();
             mine.Add(id);

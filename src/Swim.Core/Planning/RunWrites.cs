@@ -48,7 +48,8 @@ internal static class RunWrites
     /// Writes a result, whose parts come before it; gives the dot that names it. The status that does so is written next, with the same stamp, so
     /// that results order as their statuses do.
     /// </summary>
-    public static Dot WriteResult(this ReplicaState state, WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
+    public static Dot WriteResult(
+        this ReplicaState state, WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
     {
         WriteParts(state, workflow, json);
         var payload = RunPayloads.Encode(result);

@@ -7,7 +7,9 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>The fields of the messages about workers, logs and checkpoints. Reading throws what <see cref="Malformed.Covers"/> names.</summary>
+/// <summary>
+/// The fields of the messages about workers, logs and checkpoints. Reading throws what <see cref="Malformed.Covers"/> names.
+/// </summary>
 internal static class WorkerCodec
 {
     public static void Write(ref MessagePackWriter writer, Dispatch dispatch, WorkerTerms terms)

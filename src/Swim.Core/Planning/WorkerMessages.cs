@@ -28,7 +28,8 @@ public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt
 /// <param name="Version">Of the checkpoint; 0 where there is none.</param>
 /// <param name="Checkpoint">JSON.</param>
 public sealed record AttemptNotes(
-    AttemptId Attempt, ulong Source, long First, IReadOnlyList<LogEntry> Entries, long Version, ReadOnlyMemory<byte> Checkpoint) : PeerMessage
+    AttemptId Attempt, ulong Source, long First, IReadOnlyList<LogEntry> Entries, long Version,
+    ReadOnlyMemory<byte> Checkpoint) : PeerMessage
 {
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;

@@ -28,7 +28,8 @@ public sealed class PoolDirectory
 
     /// <summary>Without the catalogs of lives that are over.</summary>
     internal PoolDirectory Within(Placement placement) => new(Catalogs.RemoveRange(
-        Catalogs.Where(entry => placement.EpochOf(entry.Key) > entry.Value.Epoch || placement.HasLeft(entry.Key)).Select(entry => entry.Key)));
+        Catalogs.Where(entry => placement.EpochOf(entry.Key) > entry.Value.Epoch || placement.HasLeft(entry.Key))
+            .Select(entry => entry.Key)));
 
     /// <summary>True when, in that life of the node, only handlers in its own process meet the need.</summary>
     internal bool IsInProcess(NodeId node, ulong epoch, TaskNeed need) =>

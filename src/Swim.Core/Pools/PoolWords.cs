@@ -23,7 +23,9 @@ public static class PoolWords
 
         var ofTool = ofPool.FindAll(group => group.Has(need.Tool));
         if (ofTool.Count == 0) return Unknown(need, ofPool.SelectMany(static group => group.Tools));
-        return ofTool.Exists(group => group.Meets(need)) ? $"All workers of {need.Tool} are stopping or do not answer." : Lacking(need, ofTool);
+        return ofTool.Exists(group => group.Meets(need))
+            ? $"All workers of {need.Tool} are stopping or do not answer."
+            : Lacking(need, ofTool);
     }
 
     /// <summary>That a pool has <paramref name="tools"/>, and not the one that is needed.</summary>

@@ -55,7 +55,8 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
     internal static WorkerGroup Read(ref MessagePackReader reader)
     {
         reader.ExpectFields(8);
-        return new WorkerGroup(reader.ReadCount(), reader.ReadText(), [.. reader.ReadTexts()], [.. reader.ReadTexts()], reader.ReadBoolean())
+        return new WorkerGroup(
+            reader.ReadCount(), reader.ReadText(), [.. reader.ReadTexts()], [.. reader.ReadTexts()], reader.ReadBoolean())
         {
             Workers = (int)reader.ReadCount(int.MaxValue),
             Slots = (int)reader.ReadCount(int.MaxValue),

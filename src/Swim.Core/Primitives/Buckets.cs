@@ -31,7 +31,9 @@ public static class Buckets
     /// <summary>Where a bucket stands on the ring: the lowest hash that belongs to it. The system bucket stands where the first one does.</summary>
     internal static ulong PositionOf(int bucket) => (ulong)(bucket % Count) << (64 - Bits);
 
-    /// <summary>Reads the number of a bucket. Throws <see cref="MessagePackSerializationException"/> where there is no such bucket.</summary>
+    /// <summary>
+    /// Reads the number of a bucket. Throws <see cref="MessagePackSerializationException"/> where there is no such bucket.
+    /// </summary>
     internal static int Read(ref MessagePackReader reader) => reader.ReadInt32() is >= 0 and < CountOfAll and var bucket
         ? bucket
         : throw new MessagePackSerializationException("No bucket has this number.");

@@ -2,7 +2,9 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
-/// <summary>The tasks whose given results are to be compared with the winners, since one or the other may have changed. All of them at first.</summary>
+/// <summary>
+/// The tasks whose given results are to be compared with the winners, since one or the other may have changed. All of them at first.
+/// </summary>
 internal sealed class Comparisons
 {
     private readonly WorkflowDefinition _definition;

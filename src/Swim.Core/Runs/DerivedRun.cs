@@ -6,8 +6,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// What follows from the cells of one workflow: where its tasks stand, its merge report, and what lists show of it. Made when somebody asks, kept
-/// beside the cells, and changed with them.
+/// What follows from the cells of one workflow: where its tasks stand, its merge report, and what lists show of it. Made when somebody
+/// asks, kept beside the cells, and changed with them.
 /// </summary>
 internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : ICellFollower
 {

@@ -20,13 +20,17 @@ internal static class MergeReports
         return new MergeReport(tasks, consumers, null, latestMs, tasks.Count, consumers.Count).Cut(MergeReport.ShownMax);
     }
 
-    /// <summary>True where the report of before is that of a workflow in which nothing ran twice, and the cell under that key changes nothing of that.</summary>
-    public static bool StaysEmpty(MergeReport? before, WorkflowCells cells, in CellKey key) => ReferenceEquals(before, None) && key.Kind switch
-    {
-        CellKind.Duplicate or CellKind.Displaced or CellKind.AttemptEnd => false,
-        CellKind.Result => cells.ResultsOf((int)key.Subkey.A).Take(2).Count() < 2,
-        _ => true,
-    };
+    /// <summary>
+    /// True where the report of before is that of a workflow in which nothing ran twice, and the cell under that key changes nothing of
+    /// that.
+    /// </summary>
+    public static bool StaysEmpty(MergeReport? before, WorkflowCells cells, in CellKey key) =>
+        ReferenceEquals(before, None) && key.Kind switch
+        {
+            CellKind.Duplicate or CellKind.Displaced or CellKind.AttemptEnd => false,
+            CellKind.Result => cells.ResultsOf((int)key.Subkey.A).Take(2).Count() < 2,
+            _ => true,
+        };
 
     // Without two results of a task, a failure that somebody reported and an end that did not stay, nothing was run twice and nobody was given what lost.
     private static bool IsPlain(WorkflowCells cells)
@@ -74,7 +78,8 @@ internal static class MergeReports
             if (!runs.TryGetValue(place, out var of)) runs[place] = of = [];
             // So is one whose worker reported it through two nodes.
             var mayRepeat = definition.Tasks[place.Item1].Need.IsForWorker && found.Run.Told.IsSuccess;
-            if (!mayRepeat || !of.Exists(run => run.Token == found.Run.Token && run.Told.ResultHash == found.Run.Told.ResultHash)) of.Add(found.Run);
+            if (!mayRepeat || !of.Exists(run => run.Token == found.Run.Token && run.Told.ResultHash == found.Run.Told.ResultHash))
+                of.Add(found.Run);
         }
     }
 

@@ -12,7 +12,8 @@ namespace Swim.Core.Runs;
 /// <param name="Ended">How many of them have ended.</param>
 /// <param name="Failed">How many of them failed.</param>
 /// <param name="FinishedMs">When the last one ended; 0 while one has not.</param>
-internal sealed record RunSummary(string Namespace, string Name, WorkflowState Outcome, WorkflowState Open, int Tasks, int Ended, int Failed, long FinishedMs)
+internal sealed record RunSummary(
+    string Namespace, string Name, WorkflowState Outcome, WorkflowState Open, int Tasks, int Ended, int Failed, long FinishedMs)
 {
     /// <summary>The summary of a run as it stands now.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(

@@ -7,8 +7,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// The runs of all workflows held: the newest first for lists, and those that have something to plan. Follows the cells, so that nobody has to go
-/// through all that is held. What is derived of a run that has ended is dropped soon after.
+/// The runs of all workflows held: the newest first for lists, and those that have something to plan. Follows the cells, so that nobody
+/// has to go through all that is held. What is derived of a run that has ended is dropped soon after.
 /// </summary>
 internal sealed class RunTable
 {
@@ -32,7 +32,9 @@ internal sealed class RunTable
         Count++;
     }
 
-    /// <summary>Those that may have something to plan, ascending: a task has not ended, or results that changed are to be answered.</summary>
+    /// <summary>
+    /// Those that may have something to plan, ascending: a task has not ended, or results that changed are to be answered.
+    /// </summary>
     public IEnumerable<WorkflowId> Open
     {
         get
@@ -47,7 +49,9 @@ internal sealed class RunTable
     {
         Look();
         var first = (ulong)bucket << (64 - Buckets.Bits);
-        return _open.Count == 0 ? [] : _open.GetViewBetween(new WorkflowId(first, 0), new WorkflowId(first | (ulong.MaxValue >> Buckets.Bits), ulong.MaxValue));
+        return _open.Count == 0
+            ? []
+            : _open.GetViewBetween(new WorkflowId(first, 0), new WorkflowId(first | (ulong.MaxValue >> Buckets.Bits), ulong.MaxValue));
     }
 
     /// <summary>The runs behind a place in the order of lists.</summary>

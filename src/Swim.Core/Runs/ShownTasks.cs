@@ -3,8 +3,8 @@ using Swim.Core.Contract;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// The tasks of a run as its followers saw them last: only what changed since is shown anew. Of use while everything fits into one view: then
-/// no task depends on how much room the others leave.
+/// The tasks of a run as its followers saw them last: only what changed since is shown anew. Of use while everything fits into one view:
+/// then no task depends on how much room the others leave.
 /// </summary>
 internal sealed class ShownTasks(int count)
 {
@@ -13,7 +13,8 @@ internal sealed class ShownTasks(int count)
     private ViewRoom _all;
 
     /// <summary>True while all that is known fits into one view.</summary>
-    public bool Fits => _all.Outputs <= ViewRoom.Full.Outputs && _all.Messages <= ViewRoom.Full.Messages && _all.Attempts <= ViewRoom.Full.Attempts;
+    public bool Fits =>
+        _all.Outputs <= ViewRoom.Full.Outputs && _all.Messages <= ViewRoom.Full.Messages && _all.Attempts <= ViewRoom.Full.Attempts;
 
     /// <summary>How the task was shown; null where that is out of date.</summary>
     public TaskView? this[int task] => _views[task];

@@ -12,8 +12,10 @@ internal record struct ViewRoom(long Outputs, long Messages, long Attempts)
     public static readonly ViewRoom Full = new(WorkflowViews.OutputsBytesMax, WorkflowViews.MessagesLengthMax, AttemptView.InViewBytesMax);
 
     /// <summary>Both together.</summary>
-    public static ViewRoom operator +(ViewRoom left, ViewRoom right) => new(left.Outputs + right.Outputs, left.Messages + right.Messages, left.Attempts + right.Attempts);
+    public static ViewRoom operator +(ViewRoom left, ViewRoom right) =>
+        new(left.Outputs + right.Outputs, left.Messages + right.Messages, left.Attempts + right.Attempts);
 
     /// <summary>What is left without the other.</summary>
-    public static ViewRoom operator -(ViewRoom left, ViewRoom right) => new(left.Outputs - right.Outputs, left.Messages - right.Messages, left.Attempts - right.Attempts);
+    public static ViewRoom operator -(ViewRoom left, ViewRoom right) =>
+        new(left.Outputs - right.Outputs, left.Messages - right.Messages, left.Attempts - right.Attempts);
 }

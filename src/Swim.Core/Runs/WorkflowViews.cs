@@ -56,7 +56,8 @@ internal static class WorkflowViews
         var definition = run.Definition;
         var outcome = run.Outcome;
         var finished = !outcome.IsTerminal() ? 0
-            : tasks.Count == definition.Tasks.Count ? tasks.Max(static task => task.FinishedUnixMs) : DerivedRun.Of(cells).Summary!.FinishedMs;
+            : tasks.Count == definition.Tasks.Count ? tasks.Max(static task => task.FinishedUnixMs)
+                : DerivedRun.Of(cells).Summary!.FinishedMs;
         return new WorkflowView(
             cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, OutputOf(cells, definition, outcome), definition.Layers,
             cells.Created.PhysicalMs, finished, durable, cells.SupersededBy)
@@ -90,7 +91,8 @@ internal static class WorkflowViews
         var state = run[task.Index];
         var status = state == TaskState.Skipped ? null : cells.StatusOf(task.Index);
         var failure = FailureOf(run, task, status);
-        if (failure?.Message.Length > BeginningLength && (left.Messages -= failure.Message.Length) < 0) failure = failure with { Message = BeginningOf(failure.Message) };
+        if (failure?.Message.Length > BeginningLength && (left.Messages -= failure.Message.Length) < 0)
+            failure = failure with { Message = BeginningOf(failure.Message) };
         var detail = status?.Detail ?? TaskStatusDetail.Empty;
         var ended = status is not null && status.State.IsTerminal();
         var room = (int)left.Attempts;

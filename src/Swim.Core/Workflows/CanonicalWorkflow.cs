@@ -62,7 +62,9 @@ public static class CanonicalWorkflow
         return rest.StartsWith("\"consistency\":\"majority\""u8);
     }
 
-    /// <summary>The <see cref="LanguageLevel"/> that a node must understand to run these canonical bytes; the first of them are enough.</summary>
+    /// <summary>
+    /// The <see cref="LanguageLevel"/> that a node must understand to run these canonical bytes; the first of them are enough.
+    /// </summary>
     public static int LevelOf(ReadOnlySpan<byte> canonical) => Split(canonical, out _);
 
     /// <summary>

@@ -25,7 +25,9 @@ public sealed record ReaderOptions
     /// </summary>
     public bool IsStored { get; init; }
 
-    /// <summary>The highest level that is read. Only tests and the simulator have another than <see cref="LanguageLevel.Spoken"/>.</summary>
+    /// <summary>
+    /// The highest level that is read. Only tests and the simulator have another than <see cref="LanguageLevel.Spoken"/>.
+    /// </summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;
 
     /// <summary>What <c>$INPUT</c> will stand for, so that a path it does not have is found at once; null where that is not known.</summary>

@@ -35,7 +35,8 @@ public static class WorkflowReader
     }
 
     private static DocumentError Above(int level, int needed) =>
-        new(DocumentErrorCode.Unimplemented, $"The workflow needs language level {needed}, but this node understands only {level}.", 0, 0, "$");
+        new(DocumentErrorCode.Unimplemented, $"The workflow needs language level {needed}, but this node understands only {level}.",
+            0, 0, "$");
 
     private static WorkflowDefinition? ReadWorkflow(ReadingContext context, PlacedNode place)
     {
@@ -138,7 +139,8 @@ public static class WorkflowReader
 
     private static void CheckNeeds(ReadingContext context, List<TaskDraft> drafts)
     {
-        if (context.Level == 0 || drafts.DistinctBy(static draft => draft.Need).ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
+        if (context.Level == 0
+            || drafts.DistinctBy(static draft => draft.Need).ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
         context.Report(DocumentErrorCode.ResourceExhausted, over.Place,
             $"A workflow can use {WorkflowLimits.NeedsMax} different tools and sets of capabilities. Put what differs into arguments.");
     }

@@ -8,7 +8,9 @@ using Microsoft.Extensions.Options;
 
 namespace Swim.Node.Embedding;
 
-/// <summary>Stops the start of an application that serves the API without having decided who may use it. Also marks those endpoints.</summary>
+/// <summary>
+/// Stops the start of an application that serves the API without having decided who may use it. Also marks those endpoints.
+/// </summary>
 internal sealed class AccessCheck : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
@@ -19,7 +21,7 @@ internal sealed class AccessCheck : IStartupFilter
         if (services.GetService<EndpointDataSource>()?.Endpoints.Any(IsUndecided) == true)
         {
             throw new InvalidOperationException(
-                "MapSwim would let anybody submit and cancel workflows. Add .RequireAuthorization(), or .AllowAnonymous() if you want that.");
+                "MapSwim would let anybody submit and cancel workflows. Add .RequireAuthorization(), or .AllowAnonymous() to allow it.");
         }
     };
 

@@ -32,7 +32,8 @@ internal sealed class EmbeddedNode(
 
     private NodeOptions Options => field ??= EmbeddedSettings.Read(options.Value, configuration);
 
-    private NodeHost? Running => _starting is { IsCompletedSuccessfully: true, Result: { Completion.IsCompleted: false } node } ? node : null;
+    private NodeHost? Running =>
+        _starting is { IsCompletedSuccessfully: true, Result: { Completion.IsCompleted: false } node } ? node : null;
 
     /// <summary>For the application's client: this node, then its seeds. A free port is known only once the node has started.</summary>
     public IReadOnlyList<ServerAddress> Servers()
@@ -40,7 +41,8 @@ internal sealed class EmbeddedNode(
         var bind = IPAddress.Parse(Options.Bind);
         var host = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
         var port = Options.GrpcPort != 0 ? Options.GrpcPort : StartOnceAsync().GetAwaiter().GetResult().GrpcPort;
-        return [.. Options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(new(host.ToString(), port)).Distinct()];
+        return [.. Options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))
+            .Prepend(new(host.ToString(), port)).Distinct()];
     }
 
     // A node whose handlers are wrong should not become a member.
@@ -70,7 +72,9 @@ internal sealed class EmbeddedNode(
     }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(
-        Running is { Parts.IsReady: true } ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy("Not ready. 'swim status' shows why."));
+        Running is { Parts.IsReady: true }
+            ? HealthCheckResult.Healthy()
+            : HealthCheckResult.Unhealthy("Not ready. 'swim status' shows why."));
 
     // Not after an internal error or a failed disk: nothing more may be written then.
     public async ValueTask DisposeAsync()
@@ -106,7 +110,8 @@ internal sealed class EmbeddedNode(
     {
         var state = node.Parts.State;
         state.SetDraining(true, node.Parts.Membership.AnnounceDraining);
-        while (Stopwatch.GetElapsedTime(_stoppingSince) < worker.Value.DrainTimeout && (await state.LookAsync().ConfigureAwait(false)).SlotsBusy > 0)
+        while (Stopwatch.GetElapsedTime(_stoppingSince) < worker.Value.DrainTimeout
+            && (await state.LookAsync().ConfigureAwait(false)).SlotsBusy > 0)
             await Task.Delay(LookPeriod, cancel).ConfigureAwait(false);
         if (node.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(false);
     }

@@ -26,14 +26,17 @@ internal static class EmbeddedSettings
 
         options = code.Node?.Invoke(options) ?? options;
         faults.AddRange(options.Validate());
-        return faults.Count == 0 ? options : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults);
+        return faults.Count == 0
+            ? options
+            : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults);
     }
 
     private static string KeyOf(NodeSetting setting) =>
         string.Concat(setting.Name.Split('-').Select(CultureInfo.InvariantCulture.TextInfo.ToTitleCase));
 
     // The first that has a text counts.
-    private static IEnumerable<(string Source, string? Text)> Sources(NodeSetting setting, SwimNodeOptions code, IConfiguration configuration)
+    private static IEnumerable<(string Source, string? Text)> Sources(
+        NodeSetting setting, SwimNodeOptions code, IConfiguration configuration)
     {
         yield return (KeyOf(setting), InCode(setting, code));
         yield return InSection(configuration.GetSection($"{Section}:{KeyOf(setting)}"));

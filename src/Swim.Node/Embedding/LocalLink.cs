@@ -9,7 +9,8 @@ internal sealed class LocalLink(EmbeddedNode node) : INodeLink
 {
     public bool IsRemote => false;
 
-    public async Task<string> ConnectAsync(IAsyncEnumerable<V1.WorkerMessage> outgoing, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
+    public async Task<string> ConnectAsync(
+        IAsyncEnumerable<V1.WorkerMessage> outgoing, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
     {
         try
         {

@@ -46,5 +46,7 @@ internal static class LogMapping
     private static OutputTail TailOf(JsonNode? result) => new(BytesOf(result, "stdout"), BytesOf(result, "stderr"));
 
     private static byte[] BytesOf(JsonNode? result, string name) =>
-        (string?)result?[name] is { } text ? Encoding.UTF8.GetBytes(text) : Convert.FromBase64String((string?)result?[name + "_base64"] ?? "");
+        (string?)result?[name] is { } text
+            ? Encoding.UTF8.GetBytes(text)
+            : Convert.FromBase64String((string?)result?[name + "_base64"] ?? "");
 }

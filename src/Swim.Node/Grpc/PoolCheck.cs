@@ -36,7 +36,8 @@ internal sealed class PoolCheck(NodeParts parts)
         var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
         var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
         return doubted.Where(need => Lacks(pools[need.Pool], need))
-            .ToDictionary(static need => need.Tool, need => PoolWords.Unknown(need, pools[need.Pool].SelectMany(static group => group.Tasks)));
+            .ToDictionary(
+            static need => need.Tool, need => PoolWords.Unknown(need, pools[need.Pool].SelectMany(static group => group.Tasks)));
     }
 
     private static bool Lacks(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>
@@ -50,7 +51,8 @@ internal sealed class PoolCheck(NodeParts parts)
         var client = new V1.Workers.WorkersClient(parts.Channels.To(member.Meta.GrpcAddress));
         try
         {
-            using var call = client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + AskPatience, cancel);
+            using var call =
+                client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + AskPatience, cancel);
             return (await call.ConfigureAwait(false)).Groups;
         }
         catch (RpcException)

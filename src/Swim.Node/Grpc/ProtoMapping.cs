@@ -33,7 +33,8 @@ internal static class ProtoMapping
             Merges = MergeMapping.ToProto(view.Merges),
         };
         for (var at = 0; at < view.Tasks.Count; at++)
-            workflow.Tasks.Add(at < seen?.Tasks.Count && ReferenceEquals(view.Tasks[at], seen.Tasks[at]) ? told!.Tasks[at] : ToProto(view.Tasks[at]));
+            workflow.Tasks.Add(
+                at < seen?.Tasks.Count && ReferenceEquals(view.Tasks[at], seen.Tasks[at]) ? told!.Tasks[at] : ToProto(view.Tasks[at]));
         return workflow;
     }
 

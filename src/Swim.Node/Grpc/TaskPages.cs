@@ -24,7 +24,8 @@ internal static class TaskPages
     private const int FrameBytes = 6;
 
     /// <summary>The tasks that an owner is asked for, for that page.</summary>
-    public static (int From, int Count) RangeOf(int most, string token) => (PlaceOf(token).Task, most is 0 or > TasksMax ? TasksMax : most);
+    public static (int From, int Count) RangeOf(int most, string token) =>
+        (PlaceOf(token).Task, most is 0 or > TasksMax ? TasksMax : most);
 
     /// <summary>The page that begins at <paramref name="token"/>, with at most <paramref name="most"/> tasks; 0: as many as fit.</summary>
     public static Workflow PageOf(Workflow workflow, int most, string token, (int From, int Total)? part = null)

@@ -19,7 +19,8 @@ internal static class WorkerMapping
     private const int TextLengthMax = LogEntry.TextBytesMax + 1;
 
     public static WorkerHello FromProto(V1.WorkerHello hello) =>
-        new(hello.WorkerId, [.. hello.Pools.Take(HelloRules.PoolsMax + 1).Select(FromProto)], hello.Capabilities, [.. hello.Tokens.Select(TokenOf)]);
+        new(hello.WorkerId, [.. hello.Pools.Take(HelloRules.PoolsMax + 1).Select(FromProto)],
+            hello.Capabilities, [.. hello.Tokens.Select(TokenOf)]);
 
     /// <summary>Null for what a later version may add.</summary>
     public static WorkerInput? FromProto(V1.WorkerMessage message)
@@ -43,7 +44,8 @@ internal static class WorkerMapping
 
     public static V1.NodeMessage ToProto(WorkerOutput output, string node) => output switch
     {
-        PingWorker ping => new() { Ping = new() { LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds, Node = node, Drained = ping.IsDrained } },
+        PingWorker ping =>
+            new() { Ping = new() { LeaseMs = (long)WorkerTiming.Lease.TotalMilliseconds, Node = node, Drained = ping.IsDrained } },
         AssignToWorker assign => new() { Token = assign.Token, Assignment = ToProto(assign) },
         CancelAtWorker cancel => new() { Token = cancel.Token, Cancel = cancel.Reason },
         ReleaseWorker release => new() { Token = release.Token, Release = true },
@@ -87,14 +89,18 @@ internal static class WorkerMapping
     }
 
     // A long name is not repeated for each task.
-    private static ServedPool FromProto(V1.WorkerPool pool) => new(pool.Name, pool.Slots, [.. pool.Tasks.Take(HelloRules.HandlersMax + 1).Select(
-        task => new HandlerOffer($"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs)))]);
+    private static ServedPool FromProto(V1.WorkerPool pool) =>
+        new(pool.Name, pool.Slots, [.. pool.Tasks.Take(HelloRules.HandlersMax + 1).Select(
+        task => new HandlerOffer(
+            $"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs)))]);
 
     private static ResultInput EndOf(string token, ToolOutcome outcome) => new(
         token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson, outcome.Failure ?? TaskFailure.None);
 
     private static ToolOutcome OutcomeOf(V1.AttemptFailure failure) => ToolOutcome.Failed(
-        failure.Code.Length == 0 ? "TASK_FAILED" : failure.Code, failure.Message, !failure.Permanent, TimeOf(Math.Max(0, failure.RetryAfterMs)));
+        failure.Code.Length == 0
+            ? "TASK_FAILED"
+            : failure.Code, failure.Message, !failure.Permanent, TimeOf(Math.Max(0, failure.RetryAfterMs)));
 
     private static ToolOutcome OutcomeOf(string json) =>
         JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json.Length == 0 ? "null" : json)).TryGet(out var root, out var error)
@@ -112,10 +118,12 @@ internal static class WorkerMapping
         BreachInput Breach(string code, string message) => new(token, new TaskFailure(code, message, Retryable: false));
     }
 
-    private static int MillionthsOf(double fraction) => double.IsNaN(fraction) ? 0 : (int)Math.Round(Math.Clamp(fraction, 0, 1) * TaskProgress.Whole);
+    private static int MillionthsOf(double fraction) =>
+        double.IsNaN(fraction) ? 0 : (int)Math.Round(Math.Clamp(fraction, 0, 1) * TaskProgress.Whole);
 
     // What is out of range stays so.
-    private static TimeSpan TimeOf(long ms) => TimeSpan.FromMilliseconds(Math.Clamp(ms, -1, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds + 1));
+    private static TimeSpan TimeOf(long ms) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(ms, -1, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds + 1));
 
     private static string TokenOf(string token) => token.Length <= TokenLengthMax ? token : "";
 

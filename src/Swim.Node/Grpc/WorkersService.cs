@@ -34,7 +34,8 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
 
     /// <summary>Serves one connection. Throws <see cref="RpcException"/> unless the worker itself has ended it.</summary>
     public async Task ServeAsync(
-        IAsyncEnumerable<V1.WorkerMessage> incoming, Func<V1.NodeMessage, CancellationToken, Task> write, bool isInProcess, CancellationToken cancel)
+        IAsyncEnumerable<V1.WorkerMessage> incoming, Func<V1.NodeMessage, CancellationToken, Task> write,
+        bool isInProcess, CancellationToken cancel)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel, parts.Stopping);
         var messages = incoming.GetAsyncEnumerator(over.Token);

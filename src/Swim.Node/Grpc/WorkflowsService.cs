@@ -32,7 +32,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var consistency = ReadConsistency(request.Consistency);
         var input = ReadInput(request.InputJson);
         var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
-        var reading = await ReadAsync(request.Document, request.Format, new ReaderOptions { Input = input }, context).ConfigureAwait(false);
+        var reading =
+            await ReadAsync(request.Document, request.Format, new ReaderOptions { Input = input }, context).ConfigureAwait(false);
         if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
         var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
         if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
@@ -61,7 +62,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
         Check("task_id", request.TaskId);
         var command = new GetCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId), wait) { Task = request.TaskId };
-        if (request.PageSize > 0 || request.PageToken.Length > 0) command = command with { Page = TaskPages.RangeOf(request.PageSize, request.PageToken) };
+        if (request.PageSize > 0 || request.PageToken.Length > 0)
+            command = command with { Page = TaskPages.RangeOf(request.PageSize, request.PageToken) };
         var shown = await AskAsync<Shown>(command, wait + Patience, context).ConfigureAwait(false);
         var view = shown.View;
         if (request.TaskId.Length > 0 && view.Tasks.Count == 0) throw ApiErrors.Of(StatusCode.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{request.TaskId}'. 'swim get' shows its tasks.");

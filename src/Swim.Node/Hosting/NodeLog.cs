@@ -66,7 +66,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1005, LogLevel.Information, "The disk has space again")]
     public partial void DiskHasSpace();
 
-    [LoggerMessage(1006, LogLevel.Warning, "Listening on {Address} without TLS or authentication: everyone who can reach it can use the cluster")]
+    [LoggerMessage(
+        1006, LogLevel.Warning, "Listening on {Address} without TLS or authentication: everyone who can reach it can use the cluster")]
     public partial void Insecure(string address);
 
     [LoggerMessage(1007, LogLevel.Error, "{Buckets} buckets of the checkpoint are damaged. {Next}. The damaged file is kept")]
@@ -112,7 +113,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1027, LogLevel.Information, "{Name} ({Member}) answers over UDP again")]
     private partial void UdpWorks(string name, NodeId member);
 
-    [LoggerMessage(1029, LogLevel.Warning, "The member list cannot be saved: the disk is full. Free some space; until then, a restart finds the old list")]
+    [LoggerMessage(1029, LogLevel.Warning,
+        "The member list cannot be saved: the disk is full. Free some space; until then, a restart finds the old list")]
     public partial void MembersNotSaved();
 
     [LoggerMessage(1030, LogLevel.Warning, "{Members} members are known, {Dead} of them dead; at {Most} new members are rejected. Take out those that will not return with 'swim remove'")]
@@ -124,16 +126,19 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1008, LogLevel.Warning, "No space for a checkpoint: the log keeps growing. Free some space")]
     public partial void CheckpointGivenUp();
 
-    [LoggerMessage(1133, LogLevel.Warning, "Expired workflows cannot be deleted: a member has been unreachable for {LagSeconds} s. Start it, or run 'swim remove'")]
+    [LoggerMessage(1133, LogLevel.Warning,
+        "Expired workflows cannot be deleted: a member has been unreachable for {LagSeconds} s. Start it, or run 'swim remove'")]
     public partial void FloorLags(long lagSeconds);
 
     [LoggerMessage(1134, LogLevel.Warning, "Bucket {Bucket} has {Writers} writer IDs; from 64 on, some owners reject new workflows there. Nodes restart often while a member is down: find out why")]
     public partial void ManyWriters(int writers, int bucket);
 
-    [LoggerMessage(1020, LogLevel.Critical, "This node was removed from the cluster (epoch {Epoch}). It rejoins empty; its old data is kept in aside-* files")]
+    [LoggerMessage(1020, LogLevel.Critical,
+        "This node was removed from the cluster (epoch {Epoch}). It rejoins empty; its old data is kept in aside-* files")]
     public partial void Removed(ulong epoch);
 
-    [LoggerMessage(1021, LogLevel.Error, "{Workflows} workflows have data ({Cells} cells) that only this node's aside-* files hold. Keep the data directory")]
+    [LoggerMessage(1021, LogLevel.Error,
+        "{Workflows} workflows have data ({Cells} cells) that only this node's aside-* files hold. Keep the data directory")]
     public partial void UnreplicatedData(int cells, int workflows);
 
     [LoggerMessage(1022, LogLevel.Error, "{Logs} quarantined logs (aside-* files) cannot be read. They are kept")]

@@ -18,11 +18,13 @@ internal static class NoticeText
         MemberForgotten m => Text($"{m.Name} ({m.Id}) was removed, up to epoch {m.Epoch}"),
         MemberFlaps m => $"{m.Name} ({m.Id}) is flapping: no new tasks until 5 minutes after it was last dead",
         MemberSteady m => $"{m.Name} ({m.Id}) gets new tasks again",
-        AccusationRefuted m => Text($"Another node reported this node as {m.Told.ToString().ToLowerInvariant()}; refuted with incarnation {m.Incarnation}"),
+        AccusationRefuted m =>
+            Text($"Another node reported this node as {m.Told.ToString().ToLowerInvariant()}; refuted with incarnation {m.Incarnation}"),
         EpochAdopted m => Text($"This node continues with epoch {m.Epoch}: the others already know the one before"),
         IdentityConflict m => $"Two nodes have the ID {m.Id}: {m.Address} and {m.OtherAddress}. Give one of them a new data directory",
         VoteWithheld m => $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DoubtOf(m.Reason)}",
-        HearsNobody m => Text($"This node is isolated: it has received nothing for {m.For.TotalMilliseconds:0} ms. It reports no member as suspect for now"),
+        HearsNobody m => Text(
+            $"This node is isolated: it has received nothing for {m.For.TotalMilliseconds:0} ms. It reports no member as suspect for now"),
         LoopWasLate m => Text($"This node was delayed by {m.By.TotalMilliseconds:0} ms: it is overloaded, or was suspended"),
         ClocksJumped m => Text($"The clock of this machine was changed by {m.By.TotalMilliseconds:0} ms"),
         InputRejected m => Text($"Rejected membership input: {m.Reason}, {m.Count} so far"),

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// The places of one port, for connections that speak. No single address takes all of them. Where none is left, the connection that has been without a call for the
-/// longest time ends and gives its place away; clients connect again when they need to.
+/// The places of one port, for connections that speak. No single address takes all of them. Where none is left, the connection that has
+/// been without a call for the longest time ends and gives its place away; clients connect again when they need to.
 /// </summary>
 internal sealed class PlaceShares
 {

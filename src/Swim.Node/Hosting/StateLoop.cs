@@ -202,7 +202,8 @@ internal sealed class StateLoop : IDisposable
     {
         _metrics.Tasks.Answered(null, TimeSpan.Zero);
         return new Refused(RefusalReason.ResourceExhausted, "BUSY", string.Create(
-            CultureInfo.InvariantCulture, $"This node is overloaded with submissions. Try again in {Math.Ceiling(comeBack.TotalSeconds)} s, or use another node."))
+            CultureInfo.InvariantCulture,
+            $"This node is overloaded with submissions. Try again in {Math.Ceiling(comeBack.TotalSeconds)} s, or use another node."))
         { RetryAfter = comeBack };
     }
 

@@ -14,8 +14,8 @@ using Swim.Node.Workers.Http;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Runs one workflow on three cores in memory, without disk or network. The runtime compiles meanwhile what could not be compiled ahead, so
-/// the first real workflow does not wait for that.
+/// Runs one workflow on three cores in memory, without disk or network. The runtime compiles meanwhile what could not be compiled ahead,
+/// so the first real workflow does not wait for that.
 /// </summary>
 internal sealed class WarmUp
 {
@@ -31,7 +31,8 @@ internal sealed class WarmUp
     private static readonly Lazy<Task<V1.Workflow?>> Once = new(static () => Task.Run(new WarmUp().RunAsync));
 
     private readonly Dictionary<NodeId, StateKernel> _kernels = new NodeId[] { new(1), new(2), new(3) }.ToDictionary(
-        static id => id, static id => new StateKernel(id, new ReplicaCore(new ReplicaSettings(id, 1), new Prng(id.Value)), new SchedulerCore(4)));
+        static id =>
+            id, static id => new StateKernel(id, new ReplicaCore(new ReplicaSettings(id, 1), new Prng(id.Value)), new SchedulerCore(4)));
 
     private readonly PriorityQueue<(NodeId Node, NodeTimer Timer), long> _timers = new();
     private long _ticks;
@@ -53,7 +54,8 @@ internal sealed class WarmUp
     private async Task<V1.Workflow?> RunAsync()
     {
         var meta = new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = LanguageLevel.Spoken };
-        var members = _kernels.Keys.ToImmutableSortedDictionary(static id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, meta));
+        var members =
+            _kernels.Keys.ToImmutableSortedDictionary(static id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, meta));
         foreach (var kernel in _kernels.Values)
         {
             kernel.Start(Now);

@@ -43,7 +43,8 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1130, LogLevel.Debug, "Workflow {Workflow} ({State}) is deleted after its retention period")]
     public partial void Collected(WorkflowId workflow, WorkflowState state);
 
-    [LoggerMessage(1131, LogLevel.Warning, "Rejected workflow {Workflow} from {From}: it was probably deleted here already. Check that node's backup and clock")]
+    [LoggerMessage(1131, LogLevel.Warning,
+        "Rejected workflow {Workflow} from {From}: it was probably deleted here already. Check that node's backup and clock")]
     public partial void BelowFloor(WorkflowId workflow, NodeId from);
 
     [LoggerMessage(1132, LogLevel.Error, "Workflow {Workflow} is quarantined: every other owner rejects it. Its data stays on this node's disk")]

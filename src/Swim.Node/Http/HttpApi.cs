@@ -38,7 +38,8 @@ internal sealed class HttpApi
     }
 
     /// <summary>What stands before <paramref name="route"/> in the request's path: nothing on the node's own port.</summary>
-    public static string BaseOf(HttpRequest request, string route) => (request.PathBase + request.Path).ToString().TrimEnd('/')[..^route.Length];
+    public static string BaseOf(HttpRequest request, string route) =>
+        (request.PathBase + request.Path).ToString().TrimEnd('/')[..^route.Length];
 
     public static string[] MethodsOf(HttpRoute route) => route.Method == HttpMethods.Get ? [HttpMethods.Get, HttpMethods.Head] : [route.Method];
 

@@ -15,7 +15,8 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
     protected override DateTime DeadlineCore => DateTime.MaxValue;
 
     protected override Metadata RequestHeadersCore =>
-        new() { { "traceparent", context.Request.Headers.TraceParent.ToString() }, { "tracestate", context.Request.Headers.TraceState.ToString() } };
+        new() { { "traceparent", context.Request.Headers.TraceParent.ToString() },
+            { "tracestate", context.Request.Headers.TraceState.ToString() } };
 
     protected override CancellationToken CancellationTokenCore => cancellation;
 

@@ -24,7 +24,8 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         Validate(),
         Get<ExplainWorkflowRequest>(One + "/explain", "ExplainWorkflow", "Explains why tasks do not run, as the workflow's planner knows it.", ExplainWorkflowResponse.Descriptor, [400, 404, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).ExplainWorkflow(request, call).ConfigureAwait(false)),
-        Get<GetLogsRequest>(One + "/logs", "GetLogs", "Returns the log of one attempt of a task.", GetLogsResponse.Descriptor, [400, 404, 429, 503, 504],
+        Get<GetLogsRequest>(
+            One + "/logs", "GetLogs", "Returns the log of one attempt of a task.", GetLogsResponse.Descriptor, [400, 404, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).GetLogs(request, call).ConfigureAwait(false)),
         Get<ListWorkersRequest>("/v1/workers", "ListWorkers", "Lists which workers serve which tasks.", ListWorkersResponse.Descriptor, [],
             static async (node, request, call) => await new WorkersService(node).ListWorkers(request, call).ConfigureAwait(false)),
@@ -34,7 +35,8 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
             static async (node, request, call) => await new ClusterService(node).GetStatus(request, call).ConfigureAwait(false)),
         Get<GetMembersRequest>("/v1/cluster/members", "GetMembers", "Lists the members that the answering node knows, including dead ones.", GetMembersResponse.Descriptor, [],
             static async (node, request, call) => await new ClusterService(node).GetMembers(request, call).ConfigureAwait(false)),
-        Get<GetReachRequest>("/v1/cluster/reach", "GetReach", "Shows how each member answered the last probe: UDP, UDP through another member, or gRPC.", GetReachResponse.Descriptor, [429],
+        Get<GetReachRequest>("/v1/cluster/reach", "GetReach",
+            "Shows how each member answered the last probe: UDP, UDP through another member, or gRPC.", GetReachResponse.Descriptor, [429],
             static async (node, request, call) => await new ClusterService(node).GetReach(request, call).ConfigureAwait(false)),
         Get<GetRttRequest>("/v1/cluster/rtt", "GetRtt", "Returns round-trip times between members, estimated and measured.", GetRttResponse.Descriptor, [400, 404, 429],
             static async (node, request, call) => await new ClusterService(node).GetRtt(request, call).ConfigureAwait(false)),
@@ -95,27 +97,29 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         },
     };
 
-    private HttpRoute Cancel() => new(HttpMethods.Post, One + "/cancel", "CancelWorkflow", "Cancels a workflow. A finished workflow does not change.")
-    {
-        Request = CancelWorkflowRequest.Descriptor,
-        Response = CancelWorkflowResponse.Descriptor,
-        Refusals = [400, 404, 429, 503, 504],
-        Handle = async context =>
+    private HttpRoute Cancel() =>
+        new(HttpMethods.Post, One + "/cancel", "CancelWorkflow", "Cancels a workflow. A finished workflow does not change.")
         {
-            RequestBody.RefuseAny(context.Request);
-            var request = new CancelWorkflowRequest();
-            FieldsOf(context, request);
-            var answer = await new WorkflowsService(await NodeAsync(context).ConfigureAwait(false)).CancelWorkflow(request, CallOf(context)).ConfigureAwait(false);
-            await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
-        },
-    };
+            Request = CancelWorkflowRequest.Descriptor,
+            Response = CancelWorkflowResponse.Descriptor,
+            Refusals = [400, 404, 429, 503, 504],
+            Handle = async context =>
+            {
+                RequestBody.RefuseAny(context.Request);
+                var request = new CancelWorkflowRequest();
+                FieldsOf(context, request);
+                var answer = await new WorkflowsService(await NodeAsync(context).ConfigureAwait(false)).CancelWorkflow(request, CallOf(context)).ConfigureAwait(false);
+                await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
+            },
+        };
 
     private HttpRoute Watch() => new(HttpMethods.Get, One + "/watch", "WatchWorkflow", "Streams the changes of a workflow as server-sent events until it has ended.")
     {
         Request = WatchWorkflowRequest.Descriptor,
         Response = WatchWorkflowResponse.Descriptor,
         ContentType = EventStream.ContentType,
-        Headers = [(WatchAnswer.LastEventId, "ID of the last event received; the stream continues after it. Overrides resume_token in the query.")],
+        Headers = [(WatchAnswer.LastEventId,
+            "ID of the last event received; the stream continues after it. Overrides resume_token in the query.")],
         Successes = [(StatusCodes.Status200OK, "Events 'snapshot' and 'delta', with the schema's JSON as data and the resume token as ID; or 'problem', with an HttpProblem as data, when the stream cannot continue."), (StatusCodes.Status204NoContent, "The workflow has ended, and nothing has changed since the last event.")],
         Refusals = [400, 404, 429, 503, 504],
         Handle = async context =>

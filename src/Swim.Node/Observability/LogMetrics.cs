@@ -24,7 +24,8 @@ internal sealed class LogMetrics
         _flush = meter.CreateHistogram<double>("swim_log_flush_seconds", description: "Time to write and sync a batch of records.");
         _sync = meter.CreateHistogram<double>("swim_disk_sync_seconds", description: "Time of the disk to sync a file.");
         _checkpoints = meter.CreateCounter<long>("swim_checkpoints_total", description: "Checkpoints that ended, by result.");
-        _damaged = meter.CreateCounter<long>("swim_damaged_buckets_total", description: "Damaged buckets found in the checkpoint at start.");
+        _damaged =
+            meter.CreateCounter<long>("swim_damaged_buckets_total", description: "Damaged buckets found in the checkpoint at start.");
         _damagedPlaces = meter.CreateCounter<long>("swim_log_damage_total", description: "Damaged places found in the log at start.");
         meter.CreateObservableGauge("swim_disk_full", () => _isFull ? 1 : 0, description: "1 while the disk is full.");
     }

@@ -18,7 +18,8 @@ internal sealed class MembershipGauges
         meter.CreateObservableCounter("swim_membership_rejects_total", Rejects, "{reject}", "Rejected membership input, by reason.");
         meter.CreateObservableGauge("swim_health_score", () => OfLook(static look => look.HealthScore), "1", "How unreliable this node considers itself: 0 (healthy) to 8.");
         meter.CreateObservableGauge("swim_udp_loss_ratio", () => OfLook(static look => look.LossPerMille / 1_000.0), "1", "Share of membership packets that are lost, estimated from this node's probes.");
-        meter.CreateObservableGauge("swim_suspicions_running", () => OfLook(static look => look.Suspicions), "{suspicion}", "Members that this node suspects, before their timeout.");
+        meter.CreateObservableGauge("swim_suspicions_running", () => OfLook(static look => look.Suspicions),
+            "{suspicion}", "Members that this node suspects, before their timeout.");
         meter.CreateObservableGauge("swim_membership_news", () => OfLook(static look => look.News), "{member}", "Members with updates still to be sent.");
         meter.CreateObservableGauge("swim_coordinate_error_ratio", () => OfLook(static look => look.Coordinate.Error), "1", "Relative error of the round-trip times estimated from this node's coordinate.");
         meter.CreateObservableCounter("swim_view_mismatches_total", () => OfLook(static look => look.ViewMismatches), "{answer}", "Answers of members whose member list differed from this node's.");

@@ -26,19 +26,24 @@ internal sealed class NodeGauges
         meter.CreateObservableGauge("swim_clock_off_seconds", () => _look is { } look ? [new Measurement<double>(look.ClockOffMs / 1_000.0)] : Enumerable.Empty<Measurement<double>>(), description: "Clock skew while it is too large: positive if this node's clock is ahead, negative if behind; otherwise 0.");
         OfState(meter, "swim_clock_refused_by", static look => look.ClockRefusedBy, "Members that rejected this node's timestamps in the last minute.");
         OfState(meter, "swim_slots_busy", static look => look.SlotsBusy, "Tasks running here.");
-        OfState(meter, "swim_worker_attempts", static look => look.WorkerAttempts, "Tasks running in the handlers and workers of this node.");
+        OfState(
+            meter, "swim_worker_attempts", static look => look.WorkerAttempts, "Tasks running in the handlers and workers of this node.");
         OfState(meter, "swim_draining", static look => look.IsDraining ? 1 : 0, "1 while the node accepts no new tasks.");
         OfState(meter, "swim_tasks_waiting", static look => look.TasksWaiting, "Tasks planned here that wait for a free slot.");
         OfState(meter, "swim_workflows", static look => look.Workflows, "Workflows stored here.");
         OfState(meter, "swim_workflows_running", static look => look.WorkflowsRunning, "Workflows stored here that have not ended.");
         OfState(meter, "swim_cells", static look => look.Cells, "Cells stored here.");
-        OfState(meter, "swim_lost_cells", static look => look.LostCells, "Unreplicated cells: only the aside-* files of this node have them.");
+        OfState(
+            meter, "swim_lost_cells", static look => look.LostCells, "Unreplicated cells: only the aside-* files of this node have them.");
         OfState(meter, "swim_tombstones", static look => look.Tombstones, "Tombstones (records of deleted workflows) stored here.");
-        OfState(meter, "swim_floor_lag_seconds", static look => (long)look.FloorLag.TotalSeconds, "Age of the low-water mark: the time since every member was last in contact, at least the grace period.");
-        OfState(meter, "swim_writers_most", static look => look.WritersMost, "Highest number of writer IDs in a bucket; at 64 no more are added.");
+        OfState(meter, "swim_floor_lag_seconds", static look => (long)look.FloorLag.TotalSeconds,
+            "Age of the low-water mark: the time since every member was last in contact, at least the grace period.");
+        OfState(meter, "swim_writers_most", static look => look.WritersMost,
+            "Highest number of writer IDs in a bucket; at 64 no more are added.");
         meter.CreateObservableCounter("swim_writers_retired_total", () => OfLook(static look => look.WritersRetired), description: "Unused writer IDs deleted here.");
         meter.CreateObservableCounter("swim_workflows_collected_total", () => OfLook(static look => look.WorkflowsCollected), description: "Workflows planned here that were deleted after their retention period.");
-        meter.CreateObservableCounter("swim_workflows_below_floor_total", () => OfLook(static look => look.WorkflowsBelowFloor), description: "Times that a workflow from another node was rejected because it was probably deleted here already.");
+        meter.CreateObservableCounter("swim_workflows_below_floor_total", () => OfLook(static look => look.WorkflowsBelowFloor),
+            description: "Times that a workflow from another node was rejected because it was probably deleted here already.");
         meter.CreateObservableCounter("swim_workflows_set_aside_total", () => OfLook(static look => look.WorkflowsSetAside), description: "Workflows quarantined on this node's disk because every other owner rejects them.");
         OfState(meter, "swim_handoff_buckets", static look => look.HandoffBuckets, "Buckets stored here that must be moved to their owners.");
         OfState(meter, "swim_handoff_waiting", static look => look.HandoffWaiting, "Transfers of buckets that wait for an owner that is down.");
@@ -46,7 +51,8 @@ internal sealed class NodeGauges
         OfState(meter, "swim_ring_fingerprint", static look => (long)(look.RingFingerprint >> 16), "Upper 48 bits of the ring's fingerprint; equal on nodes that agree on all owners.");
         OfState(meter, "swim_ring_others", static look => look.OnOtherRings, "Members that are up and last reported a different ring.");
         meter.CreateObservableCounter("swim_rings_alone_total", () => OfLook(static look => look.RingsAlone), description: "Times that this node changed its ring although the others had not agreed to it within 10 s.");
-        OfState(meter, "swim_members_flapping", static look => look.Flapping, "Flapping members: they get no new tasks until 5 minutes after they were last dead.");
+        OfState(meter, "swim_members_flapping", static look => look.Flapping,
+            "Flapping members: they get no new tasks until 5 minutes after they were last dead.");
         OfState(meter, "swim_bootstrapping_buckets", static look => look.InitialSync, "Buckets whose initial sync is not complete.");
         meter.CreateObservableCounter("swim_buckets_handed_over_total", () => OfLook(static look => look.BucketsHandedOver), description: "Buckets moved to their owners and deleted here.");
         OfState(meter, "swim_log_bytes", static look => look.LogBytes, "Size of the log.");

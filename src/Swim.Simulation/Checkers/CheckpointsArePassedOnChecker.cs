@@ -25,7 +25,8 @@ internal sealed class CheckpointsArePassedOnChecker : IChecker, IObserver
     public void OnAssigned(SimAttempt attempt)
     {
         var task = (attempt.Id.Workflow, attempt.Id.Task);
-        if (_latest.GetValueOrDefault(task) is { Steps: >= StepsEnough } before && attempt.Assignment.Dispatch.ForWorker!.Checkpoint.IsEmpty)
+        if (_latest.GetValueOrDefault(task) is { Steps: >= StepsEnough } before
+            && attempt.Assignment.Dispatch.ForWorker!.Checkpoint.IsEmpty)
             _violation ??= $"{attempt.Id} got no checkpoint, after attempt {before.Id.Attempt} had saved {before.Steps}";
         _latest[task] = attempt;
     }

@@ -46,6 +46,7 @@ internal sealed class FreeSlotsAreUsedChecker : IChecker, IWatcher, IObserver
         var isFree = executor.Scheduler is { } scheduler && scheduler.Running < scheduler.Slots;
         if (!isFree || waiting == 0) _sinceTicks.Remove(pair);
         else if (!_sinceTicks.TryAdd(pair, ticks) && new TimeSpan(ticks - _sinceTicks[pair]) is var free && free > FreeMax)
-            _violation = $"n{executor.Index} has a free slot for {free} until {new TimeSpan(ticks)}, and {waiting} tasks wait at n{planner.Index}";
+            _violation =
+                $"n{executor.Index} has a free slot for {free} until {new TimeSpan(ticks)}, and {waiting} tasks wait at n{planner.Index}";
     }
 }

@@ -24,7 +24,8 @@ internal sealed class LogEntriesStandOnceChecker(Simulator simulator) : IChecker
         var command = new LogsCommand("", attempt.Id.Workflow, attempt.Assignment.Dispatch.TaskName, attempt.Id.Attempt, 0);
         foreach (var node in simulator.UpNodes)
         {
-            if (node.Replica!.Find(command.Id) is not { Definition: not null } cells || LogViews.Of(cells, command) is not LogsShown log) continue;
+            if (node.Replica!.Find(command.Id) is not { Definition: not null } cells || LogViews.Of(cells, command) is not LogsShown log)
+                continue;
             if (log.Entries.CountBy(static entry => entry.Text).FirstOrDefault(static same => same.Value > 1).Key is { } text)
                 _violation ??= $"n{node.Index} has '{text}' twice in the log of {attempt.Id}";
         }

@@ -21,6 +21,7 @@ internal sealed class RunsWhatItUnderstandsChecker(Simulator cluster) : IChecker
     public void OnTaskStarted(int node, StartTask task)
     {
         var (needed, understood) = (ToolCatalog.Find(task.Tool)?.Level ?? 0, cluster.Nodes[node].Level);
-        if (needed > understood) _violation ??= $"n{node} understands language level {understood} and was given {task.Tool}, which is of {needed}";
+        if (needed > understood)
+            _violation ??= $"n{node} understands language level {understood} and was given {task.Tool}, which is of {needed}";
     }
 }

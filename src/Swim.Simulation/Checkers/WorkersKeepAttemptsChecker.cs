@@ -1,6 +1,8 @@
 namespace Swim.Simulation.Checkers;
 
-/// <summary>No attempt counts as lost while its worker runs it. For scenarios in which a worker always finds a node within its lease.</summary>
+/// <summary>
+/// No attempt counts as lost while its worker runs it. For scenarios in which a worker always finds a node within its lease.
+/// </summary>
 internal sealed class WorkersKeepAttemptsChecker : IChecker, IWatcher
 {
     private string? _violation;

@@ -45,7 +45,8 @@ internal static class MutantHunt
     // In the others there are no workers.
     private static readonly Mutant[] OfWorkers =
     [
-        Mutant.WorkerLostWithNode, Mutant.ClaimStaysBehind, Mutant.FormerNodeBelieved, Mutant.WorkerLeaseEndless, Mutant.ResultReleasedEarly,
+        Mutant.WorkerLostWithNode, Mutant.ClaimStaysBehind, Mutant.FormerNodeBelieved,
+        Mutant.WorkerLeaseEndless, Mutant.ResultReleasedEarly,
         Mutant.CheckpointNotPassedOn, Mutant.LogStoredAgain,
     ];
 

@@ -32,7 +32,8 @@ internal sealed record NodeSetup(
         var prng = new Prng(StableHash.Of(runSeed, (ulong)index, seed: 1));
         var id = new NodeId(prng.NextUInt64() | 1);
         var zone = nodes < 6 ? "" : $"zone-{index % 3}";
-        var meta = new MemberMeta($"n{index}", HostOf(index), GrpcPort, 7401, 7402, zone, 2 + prng.Next(7)) { Level = LanguageLevel.Spoken };
+        var meta =
+            new MemberMeta($"n{index}", HostOf(index), GrpcPort, 7401, 7402, zone, 2 + prng.Next(7)) { Level = LanguageLevel.Spoken };
         var seeds = Enumerable.Range(0, Math.Min(SeedNodes, nodes)).Where(seed => seed != index || nodes == 1)
             .Select(seed => $"{HostOf(seed)}:{GrpcPort}").ToArray();
         var syncMax = prng.Chance(100) ? TimeSpan.FromMilliseconds(20) : TimeSpan.FromMilliseconds(2);

@@ -18,7 +18,8 @@ public sealed class NoticeCounts
     public long Of<T>() where T : Notice => _counts.GetValueOrDefault(typeof(T).Name);
 
     /// <summary>For how many milliseconds tasks waited for a slot: so many of a thousand waited no longer.</summary>
-    public long SlotWaitMs(int perMille) => _slotWaitsMs.Count == 0 ? 0 : _slotWaitsMs.Order().ElementAt((_slotWaitsMs.Count - 1) * perMille / 1_000);
+    public long SlotWaitMs(int perMille) =>
+        _slotWaitsMs.Count == 0 ? 0 : _slotWaitsMs.Order().ElementAt((_slotWaitsMs.Count - 1) * perMille / 1_000);
 
     internal void Count(int node, Notice notice)
     {

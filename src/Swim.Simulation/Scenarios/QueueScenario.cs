@@ -4,7 +4,9 @@ using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Scenarios;
 
-/// <summary>Nothing goes wrong, and there is work for a tenth to twice of all slots: free slots and waiting tasks find each other.</summary>
+/// <summary>
+/// Nothing goes wrong, and there is work for a tenth to twice of all slots: free slots and waiting tasks find each other.
+/// </summary>
 internal static class QueueScenario
 {
     private const int SlotsPerNode = 5;

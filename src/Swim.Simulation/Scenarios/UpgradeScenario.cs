@@ -43,7 +43,8 @@ internal static class UpgradeScenario
     }
 
     private static void Upgrade(FaultPlan faults, int node, TimeSpan at, TimeSpan takes) => faults.Add(
-        (at, new CrashFault(node, LosesPower: false)), (at, new UpgradeFault(node, LanguageLevel.Trial)), (at + takes, new RestartFault(node)));
+        (at, new CrashFault(node, LosesPower: false)), (at, new UpgradeFault(node, LanguageLevel.Trial)),
+        (at + takes, new RestartFault(node)));
 
     private static ScenarioPlan PlanOf(FaultPlan faults, WorkloadPlan work, TimeSpan healAt) => new()
     {

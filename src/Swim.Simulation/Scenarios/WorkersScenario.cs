@@ -15,7 +15,8 @@ internal static class WorkersScenario
     public static Scenario Mixed { get; } = new("workers", "workers run the tasks, under every fault of nodes and of workers", PlanMixed);
 
     /// <summary>One fault at a time, so that a worker that lives always finds another node in time.</summary>
-    public static Scenario Moves { get; } = new("worker-moves", "workers lose their nodes during long tasks, and continue at others", PlanMoves);
+    public static Scenario Moves { get; } =
+        new("worker-moves", "workers lose their nodes during long tasks, and continue at others", PlanMoves);
 
     // Two faults of workers: with a third, a task could be POISONED and have no right output.
     private static ScenarioPlan PlanMixed(Prng prng, int nodes) => new()

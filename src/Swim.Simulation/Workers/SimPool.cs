@@ -21,7 +21,9 @@ internal static class SimPool
         return new WorkerHello(id, [new ServedPool("sim", 4 + index, [.. handlers])], index % 2 == 0 ? [Capability] : [], [.. tokens]);
     }
 
-    /// <summary>The same run with this pool's tools. Tasks that must time out stay with the nodes: a worker's late success would stand.</summary>
+    /// <summary>
+    /// The same run with this pool's tools. Tasks that must time out stay with the nodes: a worker's late success would stand.
+    /// </summary>
     public static ExpectedRun Of(ExpectedRun run)
     {
         var document = JsonNode.Parse(run.Definition)!;
@@ -37,5 +39,6 @@ internal static class SimPool
     }
 
     public static ToolOutcome Run(Dispatch dispatch) =>
-        BuiltinTools.Run(dispatch.Tool.Replace("sim:", "builtin:", StringComparison.Ordinal), JsonNode.Parse(dispatch.Arguments.Span)!.AsObject());
+        BuiltinTools.Run(
+            dispatch.Tool.Replace("sim:", "builtin:", StringComparison.Ordinal), JsonNode.Parse(dispatch.Arguments.Span)!.AsObject());
 }

@@ -58,14 +58,16 @@ internal sealed class SimWorker
         After(Tick, OnTick);
         if (_stream is { IsReset: true } || _cluster.Elapsed >= _givesUpAt) Disconnect();
         if (_cluster.Elapsed - _heard >= WorkerTiming.Lease) StopAll();
-        foreach (var attempt in Running.Where(attempt => attempt.LeaseUntilUnixMs is > 0 and var ms && ms <= _cluster.TrueMs)) End(attempt, null);
+        foreach (var attempt in Running.Where(attempt => attempt.LeaseUntilUnixMs is > 0 and var ms && ms <= _cluster.TrueMs))
+            End(attempt, null);
         if (_stream is null && _cluster.Elapsed >= _awayUntil) Connect();
     }
 
     private void Connect()
     {
         if (_cluster.Nodes[++_node % _cluster.Nodes.Count] is not { IsUp: true } node) return;
-        _stream = new WorkerStream(_cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
+        _stream = new WorkerStream(
+            _cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
         _givesUpAt = _cluster.Elapsed + Silence;
         _stream.Send(SimPool.Hello(_index, Id, _attempts.Keys));
         foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) _stream.Send(attempt.End!);
@@ -85,7 +87,9 @@ internal sealed class SimWorker
             case PingWorker: _stream!.Send(new WorkerHeartbeat()); break;
             case AssignToWorker assignment: Begin(assignment); break;
             case CancelAtWorker said when _attempts.TryGetValue(said.Token, out var attempt): End(attempt, null); break;
-            case RenewAtWorker said when _attempts.TryGetValue(said.Token, out var attempt): attempt.LeaseUntilUnixMs = said.UntilUnixMs; break;
+            case RenewAtWorker said when _attempts.TryGetValue(said.Token, out var attempt):
+                attempt.LeaseUntilUnixMs = said.UntilUnixMs;
+                break;
             case ReleaseWorker said when _attempts.Remove(said.Token, out var attempt):
                 _cluster.World.Observers.OnReleased(attempt);
                 End(attempt, null);
@@ -126,8 +130,11 @@ internal sealed class SimWorker
     private void End(SimAttempt attempt, ToolOutcome? outcome)
     {
         if (attempt.End is not null) return;
-        var kind = outcome is null ? AttemptOutcomeKind.Stopped : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed;
-        attempt.End = new ResultInput(attempt.Assignment.Token, kind, outcome?.OutputJson ?? default, outcome?.Failure ?? TaskFailure.None);
+        var kind = outcome is null ? AttemptOutcomeKind.Stopped
+            : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded
+            : AttemptOutcomeKind.Failed;
+        attempt.End =
+            new ResultInput(attempt.Assignment.Token, kind, outcome?.OutputJson ?? default, outcome?.Failure ?? TaskFailure.None);
         _cluster.World.Observers.OnFinished(attempt);
         _stream?.Send(attempt.End);
     }

@@ -39,5 +39,6 @@ internal sealed class WorkerStream
         IsCut = true;
     }
 
-    private void Pass(ProcessLife? to, Action arrive) => _timeline.After(_delay, new SimEvent(EventKind.Worker, _node.Index, to, default, arrive));
+    private void Pass(ProcessLife? to, Action arrive) =>
+        _timeline.After(_delay, new SimEvent(EventKind.Worker, _node.Index, to, default, arrive));
 }

@@ -44,7 +44,8 @@ public sealed class LogCommandTests : IDisposable
         Assert.False(json.RootElement.GetProperty("ok").GetBoolean());
         Assert.Equal(3, json.RootElement.GetProperty("checkpoint").GetProperty("parts")[0].GetProperty("damaged_buckets")[0].GetInt32());
         Assert.False(json.RootElement.GetProperty("faults")[0].GetProperty("refuses_start").GetBoolean());
-        Assert.Contains("these buckets are damaged: 3. The node restores the data from other nodes at the next start", (await CliRun.OfAsync(["log", "verify", Dir])).Out, StringComparison.Ordinal);
+        Assert.Contains("these buckets are damaged: 3. The node restores the data from other nodes at the next start",
+            (await CliRun.OfAsync(["log", "verify", Dir])).Out, StringComparison.Ordinal);
         Assert.Equal(0, (await CliRun.OfAsync(["log", "inspect", Dir])).ExitCode);
     }
 

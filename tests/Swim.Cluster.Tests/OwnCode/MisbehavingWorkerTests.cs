@@ -47,7 +47,8 @@ public sealed class MisbehavingWorkerTests : IAsyncLifetime
         var token = (await NextAsync(holder)).Token;
         using var other = await ConnectAsync("other", "bad", "nonsense", token);
         await other.RequestStream.WriteAsync(new WorkerMessage { Token = token, OutputJson = "666" });
-        foreach (var released in new[] { "nonsense", token, token }) Assert.Equal(new() { Token = released, Release = true }, await NextAsync(other));
+        foreach (var released in new[] { "nonsense", token, token })
+            Assert.Equal(new() { Token = released, Release = true }, await NextAsync(other));
         await holder.RequestStream.WriteAsync(new WorkerMessage { Token = token, OutputJson = "1" });
         Assert.True((await NextAsync(holder)).Release);
 
@@ -67,7 +68,8 @@ public sealed class MisbehavingWorkerTests : IAsyncLifetime
         using var call = await ConnectAsync("w");
         var run = await _good.Client.StartAsync(TestApp.One("bad:task"));
 
-        await call.RequestStream.WriteAsync(new() { Token = (await NextAsync(call)).Token, OutputJson = quote + new string('x', length) + quote });
+        await call.RequestStream.WriteAsync(
+            new() { Token = (await NextAsync(call)).Token, OutputJson = quote + new string('x', length) + quote });
 
         Assert.Equal(code, (await TestApp.EndOfAsync(run)).Error.Code);
     }
@@ -128,11 +130,13 @@ public sealed class MisbehavingWorkerTests : IAsyncLifetime
         Assert.Equal(("1", 1), (task.OutputJson, task.Attempt));
     }
 
-    private async Task<AsyncDuplexStreamingCall<WorkerMessage, NodeMessage>> ConnectAsync(string id, string pool = "bad", params string[] tokens)
+    private async Task<AsyncDuplexStreamingCall<WorkerMessage, NodeMessage>> ConnectAsync(
+        string id, string pool = "bad", params string[] tokens)
     {
         var call = new Workers.WorkersClient(_channel).Connect(deadline: DateTime.UtcNow + TestApp.Patience);
         var served = new WorkerPool { Name = pool, Slots = 4, Tasks = { new WorkerTask { Name = "task" } } };
-        await call.RequestStream.WriteAsync(new WorkerMessage { Hello = new() { WorkerId = id, Pools = { served }, Tokens = { tokens } } });
+        await call.RequestStream.WriteAsync(
+            new WorkerMessage { Hello = new() { WorkerId = id, Pools = { served }, Tokens = { tokens } } });
         return call;
     }
 }

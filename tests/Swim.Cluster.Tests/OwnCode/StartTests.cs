@@ -38,14 +38,16 @@ public sealed class StartTests
         var refusal = await Assert.ThrowsAsync<OptionsValidationException>(
             () => TestApp.NodeAsync(static _ => { }, null, "Swim:Node:Seedz=a", "SWIM_RETENTION=long", "Swim:Node:Seeds:0=a:b"));
 
-        Assert.All(["Did you mean 'Seeds'?", "SWIM_RETENTION 'long'", "Swim:Node:Seeds 'a:b'"], text => Assert.Contains(text, refusal.Message));
+        Assert.All(
+            ["Did you mean 'Seeds'?", "SWIM_RETENTION 'long'", "Swim:Node:Seeds 'a:b'"], text => Assert.Contains(text, refusal.Message));
         Assert.Throws<InvalidOperationException>(static () => new ServiceCollection().AddSwimNode().Services.AddSwimWorker());
     }
 
     [Fact]
     public async Task The_api_is_not_served_without_a_decision_on_access()
     {
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => TestApp.NodeAsync(static _ => { }, static web => web.MapSwim()));
+        var refusal =
+            await Assert.ThrowsAsync<InvalidOperationException>(() => TestApp.NodeAsync(static _ => { }, static web => web.MapSwim()));
 
         Assert.Contains("RequireAuthorization", refusal.Message);
     }
@@ -78,7 +80,8 @@ public sealed class StartTests
         Assert.Contains("<td>&lt;b&gt;</td>", await http.GetStringAsync("/x/jobs"));
         Assert.Contains("\"url\": \"/x/jobs\"", await http.GetStringAsync("/x/jobs/openapi.json"));
         Assert.Equal("application/problem+json", (await http.GetAsync("/x/jobs/v1/workflows/7")).Content.Headers.ContentType?.MediaType);
-        Assert.Equal(HealthStatus.Healthy, (await app.Web.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["swim"].Status);
+        Assert.Equal(HealthStatus.Healthy,
+            (await app.Web.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["swim"].Status);
     }
 
     [Fact]

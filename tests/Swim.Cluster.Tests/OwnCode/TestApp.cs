@@ -4,7 +4,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
 using Swim.Node;
-using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Cluster.Tests.OwnCode;
 
@@ -30,7 +29,8 @@ internal sealed class TestApp : IAsyncDisposable
 
     public static async Task<V1.Task> EndOfAsync(WorkflowHandle run) => (await run.EndAsync().WaitAsync(Patience)).Tasks[0];
 
-    public async Task<V1.Task> RunAsync(string tool, string fields = "arguments: {}") => await EndOfAsync(await Client.StartAsync(One(tool, fields)));
+    public async Task<V1.Task> RunAsync(string tool, string fields = "arguments: {}") =>
+        await EndOfAsync(await Client.StartAsync(One(tool, fields)));
 
     public async ValueTask DisposeAsync()
     {

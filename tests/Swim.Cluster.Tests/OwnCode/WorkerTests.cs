@@ -75,11 +75,13 @@ public sealed class WorkerTests
     {
         await using var cluster = await TestCluster.StartAsync(2);
         using var client = cluster.Client(0);
-        var submitted = await client.SubmitAsync(new SubmitWorkflowRequest { Document = TestApp.One("billing:charge", "capabilities: [gpu]") });
+        var submitted =
+            await client.SubmitAsync(new SubmitWorkflowRequest { Document = TestApp.One("billing:charge", "capabilities: [gpu]") });
         Assert.Equal(["No worker serves the pool 'billing'."], submitted.Warnings);
         await UntilExplainedAsync("No worker serves the pool 'billing'");
 
-        await using var older = await TestApp.WorkerAsync(static swim => swim.AddTask("billing:charge", static () => 1), cluster.Address(0));
+        await using var older =
+            await TestApp.WorkerAsync(static swim => swim.AddTask("billing:charge", static () => 1), cluster.Address(0));
         await UntilExplainedAsync("has the capability 'gpu'");
         var refusal = await Assert.ThrowsAsync<SwimException>(() => client.StartAsync(TestApp.One("billing:charge2")));
         Assert.Contains("Did you mean 'billing:charge'?", refusal.Message);
@@ -88,7 +90,8 @@ public sealed class WorkerTests
             .AddTask("billing:charge", static () => 2).AddTask("billing:charge2", static () => 3), cluster.Address(1));
         Assert.Equal("2", (await TestApp.EndOfAsync(client.Workflow(submitted.WorkflowId))).OutputJson);
         Assert.Equal("3", (await older.RunAsync("billing:charge2")).OutputJson);
-        Assert.Equal(["n0 1", "n1 2"], (await client.WorkersAsync("billing")).Groups.Select(static group => $"{group.NodeName} {group.Tasks.Count}"));
+        Assert.Equal(["n0 1", "n1 2"],
+            (await client.WorkersAsync("billing")).Groups.Select(static group => $"{group.NodeName} {group.Tasks.Count}"));
 
         Task UntilExplainedAsync(string text) => TestCluster.UntilAsync(
             text, async () => (await client.ExplainAsync(submitted.WorkflowId)).Tasks[0].Text.Contains(text, StringComparison.Ordinal));
@@ -100,7 +103,8 @@ public sealed class WorkerTests
         await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { AllowShell = true });
         using var client = cluster.Client(0);
         var brief = await client.StartAsync(TestApp.One("shell:exec", "arguments: { argv: [echo, größe] }"));
-        var lasting = await client.StartAsync(TestApp.One("shell:exec", "arguments: { argv: [sh, -c, 'printf \"a\\nb\" >&2; sleep 300'] }"));
+        var lasting =
+            await client.StartAsync(TestApp.One("shell:exec", "arguments: { argv: [sh, -c, 'printf \"a\\nb\" >&2; sleep 300'] }"));
 
         await TestCluster.UntilAsync("the first line is there", async () => await LogOfAsync(lasting) == "stderr a");
         await lasting.CancelAsync();
@@ -109,7 +113,8 @@ public sealed class WorkerTests
         Assert.Equal(("stdout größe", "stderr a, stderr b"), (await LogOfAsync(brief), await LogOfAsync(lasting)));
 
         async Task<string> LogOfAsync(WorkflowHandle run) => string.Join(
-            ", ", (await client.LogsAsync(new() { WorkflowId = run.Id, TaskId = "t" })).Entries.Select(static entry => $"{entry.Level} {entry.Text}"));
+            ", ", (await client.LogsAsync(new() { WorkflowId = run.Id, TaskId = "t" }))
+                .Entries.Select(static entry => $"{entry.Level} {entry.Text}"));
     }
 
     private static void AddImport(SwimBuilder swim) => swim.Configure(static options => options.DrainTimeout = TimeSpan.Zero)

@@ -33,8 +33,10 @@ public sealed class FollowedViewTests
                 if (replica.Find(submit.Id) is not { Run: { } run } cells) continue;
                 var (followed, whole) = (WorkflowViews.OfFollowed(cells, run, AckLevel.K), WorkflowViews.Of(cells, run, AckLevel.K));
                 Assert.Equal(whole.Fingerprint(), hashers.Of(followed));
-                Assert.Equal(whole.Tasks.Select(static task => task.Attempts.Count), followed.Tasks.Select(static task => task.Attempts.Count));
-                if (before.TryGetValue(node, out var last)) shared += followed.Tasks.Zip(last.Tasks).Count(static pair => ReferenceEquals(pair.First, pair.Second));
+                Assert.Equal(
+                    whole.Tasks.Select(static task => task.Attempts.Count), followed.Tasks.Select(static task => task.Attempts.Count));
+                if (before.TryGetValue(node, out var last))
+                    shared += followed.Tasks.Zip(last.Tasks).Count(static pair => ReferenceEquals(pair.First, pair.Second));
                 (before[node], steps) = (followed, steps + 1);
             }
         }

@@ -20,16 +20,20 @@ internal static class CellSamples
         definition = new DefinitionValue("default", "", AckLevel.All, large, small) { Voters = [new NodeId(7), Node] };
         yield return Of(CellKind.Definition, default, CellPayloads.Encode(definition));
         yield return Of(CellKind.Phase, default, CellPayloads.Encode(WorkflowPhase.Cancelling));
-        yield return Of(CellKind.Tombstone, default, CellPayloads.Encode(new TombstoneValue(new HlcTimestamp(900), WorkflowState.Partial)));
-        yield return Of(CellKind.MemberRemoved, new Subkey(7, 3), SystemCells.Encode(new Removal(new NodeId(7), 3, Node, 1_700_000_000_000)));
+        yield return Of(
+            CellKind.Tombstone, default, CellPayloads.Encode(new TombstoneValue(new HlcTimestamp(900), WorkflowState.Partial)));
+        yield return Of(
+            CellKind.MemberRemoved, new Subkey(7, 3), SystemCells.Encode(new Removal(new NodeId(7), 3, Node, 1_700_000_000_000)));
         yield return Status(TaskState.Claimed, TaskStatusDetail.Empty with { Executor = Node, ExecutorEpoch = 3 });
         var ran = TaskStatusDetail.Empty with { Executor = Node };
         yield return Status(TaskState.Succeeded, ran with { Result = new Dot(5, 4), StartedUnixMs = 1_700_000_000_000 });
-        yield return Status(TaskState.RetryWait, ran with { Failure = new TaskFailure("CODE", "why", true), RetryAtUnixMs = 1_700_000_000_500 });
+        yield return Status(
+            TaskState.RetryWait, ran with { Failure = new TaskFailure("CODE", "why", true), RetryAtUnixMs = 1_700_000_000_500 });
         yield return Status(TaskState.Cancelled, TaskStatusDetail.Empty);
         var end = new AttemptEndValue(true, new TaskFailure("LOST", "The executor was lost.", true));
         yield return Of(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(3, 1, 2, Node), CellPayloads.Encode(end));
-        yield return Of(CellKind.Result, CellPayloads.ResultKey(3, new Dot(5, 6)), RunPayloads.Encode(new ResultValue(1, 2, Node, 77, small)));
+        yield return Of(
+            CellKind.Result, CellPayloads.ResultKey(3, new Dot(5, 6)), RunPayloads.Encode(new ResultValue(1, 2, Node, 77, small)));
         var inputs = new InputsValue(Node, [new TaskInput(0, new Dot(5, 1), 9), new TaskInput(2, new Dot(5, 2), 8)]);
         yield return Of(CellKind.Inputs, RunPayloads.InputsKey(3, 1, 2, 77, Node), RunPayloads.Encode(inputs));
         yield return Of(CellKind.Duplicate, CellPayloads.AttemptEndKey(3, 1, 2, Node), RunPayloads.Encode(new DuplicateValue(77, 9)));
@@ -37,7 +41,8 @@ internal static class CellSamples
     }
 
     private static Cell Status(TaskState state, TaskStatusDetail detail) =>
-        Of(CellKind.Status, new Subkey(3), CellPayloads.Encode(new Swim.Core.Crdt.TaskStatus(1, state, 2, new HlcTimestamp(1_000), Node, detail)));
+        Of(CellKind.Status, new Subkey(3),
+            CellPayloads.Encode(new Swim.Core.Crdt.TaskStatus(1, state, 2, new HlcTimestamp(1_000), Node, detail)));
 
     private static Cell Of(CellKind kind, Subkey subkey, byte[] payload) =>
         new(new CellKey(Workflow, kind, subkey), new HlcTimestamp(1_000), Node, new Dot(5, 6), payload);

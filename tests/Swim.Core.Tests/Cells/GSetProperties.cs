@@ -11,7 +11,8 @@ public sealed class GSetProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLatt
     public bool It_has_each_element_that_was_added_once(History history)
     {
         var adds = history.Steps.Select(Write).ToList();
-        return CellLattice.Merged(adds).Cells.Select(static cell => cell.Key).SequenceEqual(adds.Select(add => add.Key).Distinct().Order());
+        return CellLattice.Merged(adds).Cells.Select(static cell => cell.Key)
+            .SequenceEqual(adds.Select(add => add.Key).Distinct().Order());
     }
 
     private static Cell Write(Step step, int index) => CellLattice.CellOf(

@@ -57,7 +57,8 @@ public sealed class LaterFieldsTests
         var cell = new Cell(key, HlcTimestamp.From(1_699_999_999_000, 0), end.Node, new Dot(77, 1), end.Payload);
         pair.Push(0, [cell], 1);
         Assert.True(pair.RunUntilEqual());
-        for (var side = 0; side < 2; side++) Assert.True(pair[side].Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.SameAs(cell));
+        for (var side = 0; side < 2; side++)
+            Assert.True(pair[side].Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.SameAs(cell));
     }
 
     [Fact]

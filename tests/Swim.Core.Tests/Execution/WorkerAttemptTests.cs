@@ -27,7 +27,8 @@ public sealed class WorkerAttemptTests
     {
         var attempt = Begin();
         var before = _node.Records;
-        for (var step = 1; step <= 200; step++) SayAndPass(attempt, new CheckpointInput(attempt.Token, Encoding.UTF8.GetBytes($"{step}")), 100);
+        for (var step = 1; step <= 200; step++)
+            SayAndPass(attempt, new CheckpointInput(attempt.Token, Encoding.UTF8.GetBytes($"{step}")), 100);
         Assert.InRange(_node.Records - before, 4, 5);
 
         _node.Connect();
@@ -63,7 +64,8 @@ public sealed class WorkerAttemptTests
         var log = LogOf(attempt);
         Assert.Equal(5_000, log.Next);
         Assert.InRange(log.Entries.Sum(static entry => entry.Bytes), 64 * 1024, 72 * 1024);
-        Assert.Equal(Enumerable.Range(0, 5_000).TakeLast(log.Entries.Count).Select(line => $"{line,100}"), log.Entries.Select(entry => entry.Text));
+        Assert.Equal(
+            Enumerable.Range(0, 5_000).TakeLast(log.Entries.Count).Select(line => $"{line,100}"), log.Entries.Select(entry => entry.Text));
     }
 
     [Fact]

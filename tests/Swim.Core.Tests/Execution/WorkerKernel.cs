@@ -11,7 +11,9 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Execution;
 
-/// <summary>One node on virtual time, whose disk takes no time, with workers that answer pings and do nothing else by themselves.</summary>
+/// <summary>
+/// One node on virtual time, whose disk takes no time, with workers that answer pings and do nothing else by themselves.
+/// </summary>
 internal sealed class WorkerKernel
 {
     private static readonly NodeId Self = new(1);
@@ -55,7 +57,8 @@ internal sealed class WorkerKernel
         var list = Enumerable.Range(0, tasks).Select(at => $$"""{"id":"t{{at}}","tool":"a:b","capabilities":{{capabilities}}}""");
         var read = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes($$"""{"tasks":[{{string.Join(',', list)}}]}"""));
         var definition = CanonicalWorkflow.Write(read.Definition!);
-        return new SubmitCommand(WorkflowId.FromKey("default", $"{++_number}", definition, []), "default", "", definition, default, AckLevel.K);
+        return new SubmitCommand(
+            WorkflowId.FromKey("default", $"{++_number}", definition, []), "default", "", definition, default, AckLevel.K);
     }
 
     /// <summary>The answer, if it came at once.</summary>

@@ -360,6 +360,8 @@ internal sealed class KernelCluster
         var began = Now.WallMs;
         After(node, outcome.Delay.Ticks, kernel => kernel.OnTaskFinished(Now, task.Attempt, new AttemptOutcome(
             outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.IsSuccess ? outcome.OutputJson : Written(task.Attempt).Encode(),
-            outcome.Failure is { } failure ? failure with { RetryAfter = TimeSpan.FromMilliseconds(RetryAfterMs) } : TaskFailure.None, began, Now.WallMs)));
+            outcome.Failure is { } failure
+                ? failure with { RetryAfter = TimeSpan.FromMilliseconds(RetryAfterMs) }
+                : TaskFailure.None, began, Now.WallMs)));
     }
 }

@@ -64,7 +64,8 @@ public sealed class LanguageLevelTests
             {"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":3000,"value":7}},
              {"id":"b","tool":"builtin:trial","arguments":{"value":"$OUTPUT[a]"}}]}
             """;
-        var submissions = Enumerable.Range(0, 12).Select(static number => KernelCluster.Submission(Slow, $"k{number}", level: LanguageLevel.Trial)).ToList();
+        var submissions = Enumerable.Range(0, 12)
+            .Select(static number => KernelCluster.Submission(Slow, $"k{number}", level: LanguageLevel.Trial)).ToList();
         Assert.All(submissions, submission => Assert.IsType<Submitted>(cluster.Ask(1, submission)));
         cluster.Join(4);
         cluster.RunFor(10_000);
@@ -84,7 +85,8 @@ public sealed class LanguageLevelTests
         var written = Encoding.UTF8.GetBytes($$"""{"$level":{{LanguageLevel.Trial}},"tasks":[{"id":"a","sugar":7}]}""");
         var id = WorkflowId.FromKey("default", "k", written, []);
         var other = WorkflowId.FromKey("default", "other", Submission.Definition.Span, []);
-        Assert.IsType<Submitted>(cluster.Ask(1, new SubmitCommand(id, "default", "k", written, default, AckLevel.All) { Plan = Submission.Definition }));
+        Assert.IsType<Submitted>(
+            cluster.Ask(1, new SubmitCommand(id, "default", "k", written, default, AckLevel.All) { Plan = Submission.Definition }));
         Assert.Equal("7", OutputOf(cluster, 3, id));
         Assert.IsType<Submitted>(cluster.Ask(1, Submission with { Key = "other", Id = other, Ack = AckLevel.All }));
         foreach (var replica in cluster.Replicas.Values)
@@ -114,13 +116,15 @@ public sealed class LanguageLevelTests
     public void The_level_of_a_document_is_found_at_its_start(string canonical, int level)
     {
         Assert.Equal(level, CanonicalWorkflow.LevelOf(Encoding.UTF8.GetBytes(canonical)));
-        Assert.Equal(canonical.Contains("majority", StringComparison.Ordinal), CanonicalWorkflow.IsMajority(Encoding.UTF8.GetBytes(canonical)));
+        Assert.Equal(
+            canonical.Contains("majority", StringComparison.Ordinal), CanonicalWorkflow.IsMajority(Encoding.UTF8.GetBytes(canonical)));
     }
 
     [Fact]
     public void A_document_says_its_level_only_where_it_needs_one()
     {
-        Assert.StartsWith($$"""{"$level":{{LanguageLevel.Trial}},"name":"next",""", Encoding.UTF8.GetString(Submission.Definition.Span), StringComparison.Ordinal);
+        Assert.StartsWith($$"""{"$level":{{LanguageLevel.Trial}},"name":"next",""",
+            Encoding.UTF8.GetString(Submission.Definition.Span), StringComparison.Ordinal);
         var plain = Document.Replace("trial", "echo", StringComparison.Ordinal);
         Assert.Equal(KernelCluster.Submission(plain).Id, KernelCluster.Submission(plain, level: LanguageLevel.Trial).Id);
     }
@@ -136,7 +140,8 @@ public sealed class LanguageLevelTests
 
     private static Blob PlanOf(WorkflowCells cells) => CellPayloads.Plan(cells.Find(CellKind.Plan, default)!);
 
-    private static int LevelInLogOf(KernelCluster cluster, int node) => cluster.Recovered(node).Held.SelectMany(static bucket => bucket.Cells)
+    private static int LevelInLogOf(KernelCluster cluster, int node) =>
+        cluster.Recovered(node).Held.SelectMany(static bucket => bucket.Cells)
         .Where(static cell => cell.Key.Kind == CellKind.LevelRaised).Max(static cell => (int)cell.Key.Subkey.A);
 
     private static string OutputOf(KernelCluster cluster, int node, WorkflowId? id = null, string task = "a")

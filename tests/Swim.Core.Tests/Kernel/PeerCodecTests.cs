@@ -37,8 +37,10 @@ public sealed class PeerCodecTests
     [Fact]
     public void A_wait_of_less_than_a_millisecond_is_none()
     {
-        var outcome = new AttemptOutcome(AttemptOutcomeKind.Failed, default, new TaskFailure("HTTP_STATUS", "429", true, TimeSpan.FromTicks(1)), 10, 20);
-        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(new AttemptEnded(default(AttemptId) with { Attempt = 1 }, outcome)), out var read));
+        var outcome = new AttemptOutcome(
+            AttemptOutcomeKind.Failed, default, new TaskFailure("HTTP_STATUS", "429", true, TimeSpan.FromTicks(1)), 10, 20);
+        Assert.True(
+            PeerCodec.TryDecode(PeerCodec.Encode(new AttemptEnded(default(AttemptId) with { Attempt = 1 }, outcome)), out var read));
         Assert.Equal(TimeSpan.Zero, ((AttemptEnded)read!).Outcome.Failure.RetryAfter);
     }
 

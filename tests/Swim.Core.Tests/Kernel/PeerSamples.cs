@@ -100,17 +100,22 @@ internal static class PeerSamples
     {
         var (json, progress) = ("{}"u8.ToArray(), new TaskProgress(5, "half"));
         var notes = new AttemptNotes(Attempt, 7, 3, [new LogEntry(9, "info", "größe")], 2, json);
-        yield return new WorkerCatalog(1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"] }]);
+        yield return new WorkerCatalog(
+            1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"] }]);
         yield return new WorkerCatalogAck(3, 1, 2);
         yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Group = 7 };
         yield return new CreditGrant(1, 2, 3, true) { Group = 7 };
-        yield return new Dispatch(Attempt, 1, 2, 3, "a:b", json, default) { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };
+        yield return new Dispatch(
+            Attempt, 1, 2, 3, "a:b", json, default)
+        { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };
         yield return new AttemptsHeld(2, [new HeldAttempt(Attempt, null), new HeldAttempt(Attempt, progress)]);
         yield return notes;
         yield return new Forward(1, new GetCommand("default", Workflow, default) { Page = (5, 2) });
         yield return new ForwardAnswer(1, new Shown(View()) { Page = (5, 9) });
         yield return new AttemptNotesAck(Attempt, 7, 4, 2, true);
-        yield return new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, json, TaskFailure.None, 1, 2)) { Notes = notes, IsFromWorker = true };
+        yield return new AttemptEnded(
+            Attempt, new(AttemptOutcomeKind.Succeeded, json, TaskFailure.None, 1, 2))
+        { Notes = notes, IsFromWorker = true };
         yield return new Forward(1, new LogsCommand("default", Workflow, "t", 1, 5));
         yield return new Forward(1, new SubmitCommand(Workflow, "default", "", json, json, AckLevel.K) { Trace = "trace" });
         yield return new ForwardAnswer(1, new LogsShown(View().Tasks[0] with { Progress = progress }, 1, notes.Entries, 4));

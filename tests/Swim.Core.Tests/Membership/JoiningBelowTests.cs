@@ -3,7 +3,9 @@ using Xunit;
 
 namespace Swim.Core.Tests.Membership;
 
-/// <summary>A node that could not read what is stored does not join: it hears that it shares no version, as the first release logs.</summary>
+/// <summary>
+/// A node that could not read what is stored does not join: it hears that it shares no version, as the first release logs.
+/// </summary>
 public sealed class JoiningBelowTests
 {
     private readonly VirtualCluster _cluster = new(1) { Level = 1 };

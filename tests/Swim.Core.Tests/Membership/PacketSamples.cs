@@ -27,6 +27,7 @@ internal static class PacketSamples
         var ack = first with { Kind = SwimMessageKind.Ack, Ring = 0, Coordinate = new byte[] { 1, 2, 3 } };
         yield return codec.Encode(ack, [RecordCodec.EncodeShort(Other, [])]);
         foreach (byte round in new byte[] { 1, 2 })
-            yield return new PushPullCodec(77, 10).Encode(new PushPullHead(Own.Id, 5, round, 11) { Groups = new byte[] { 1 } }, Own, [Other]);
+            yield return new PushPullCodec(77, 10)
+                .Encode(new PushPullHead(Own.Id, 5, round, 11) { Groups = new byte[] { 1 } }, Own, [Other]);
     }
 }

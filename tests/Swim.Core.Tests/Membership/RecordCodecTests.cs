@@ -32,7 +32,8 @@ public sealed class RecordCodecTests
     {
         Assert.Equal(readable, RecordCodec.TryDecodeMeta(Written(fields), out var read));
         if (readable) Assert.Equal((fields >= 8 ? "gpu" : "", fields >= 9, fields >= 11 ? 7UL : 0, fields >= 12 ? "a=1,b=" : "", fields >= 13 ? 3 : 1), (read.Capabilities, read.IsDraining, read.StateSince, read.Tags, read.Weight));
-        if (readable) Assert.Equal((fields >= 14 ? new PacketVersions(2, 3) : new PacketVersions(1, 1), fields >= 15 ? 4 : 0), (read.Versions, read.Level));
+        if (readable) Assert.Equal(
+            (fields >= 14 ? new PacketVersions(2, 3) : new PacketVersions(1, 1), fields >= 15 ? 4 : 0), (read.Versions, read.Level));
     }
 
     [Fact]

@@ -28,7 +28,8 @@ public sealed class RunTableTests
     [Fact]
     public void Workflows_of_one_document_share_one_definition()
     {
-        var (first, second, other) = (Submit(Document, "1"), Submit(Document, "2"), Submit(Document.Replace("no", "No", StringComparison.Ordinal), "3"));
+        var (first, second, other) =
+            (Submit(Document, "1"), Submit(Document, "2"), Submit(Document.Replace("no", "No", StringComparison.Ordinal), "3"));
         Assert.NotNull(first.Definition);
         Assert.Same(first.Definition, second.Definition);
         Assert.NotSame(first.Definition, other.Definition);
@@ -65,7 +66,8 @@ public sealed class RunTableTests
         Fail(cells);
         Pass(3);
         Assert.False(DerivedRun.Of(cells).IsAwake);
-        Assert.Equal(("d", WorkflowState.Failed, 1), (DerivedRun.Of(cells).Summary!.Name, DerivedRun.Of(cells).Summary!.Outcome, DerivedRun.Of(cells).Summary!.Failed));
+        Assert.Equal(("d", WorkflowState.Failed, 1),
+            (DerivedRun.Of(cells).Summary!.Name, DerivedRun.Of(cells).Summary!.Outcome, DerivedRun.Of(cells).Summary!.Failed));
         Assert.False(DerivedRun.Of(cells).IsAwake);
         Assert.Equal(WorkflowState.Failed, cells.Run!.Outcome);
         Assert.NotSame(before, cells.Run);

@@ -18,7 +18,8 @@ public sealed class LayersTests
 
     [Fact]
     public void Every_folder_has_its_place_in_the_order() =>
-        Assert.Equal(Order.Order(StringComparer.Ordinal), Repository.Files(Core, ".cs").Select(FolderOf).Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal(
+            Order.Order(StringComparer.Ordinal), Repository.Files(Core, ".cs").Select(FolderOf).Distinct().Order(StringComparer.Ordinal));
 
     [Fact]
     public void No_folder_uses_a_later_one()
@@ -26,7 +27,8 @@ public sealed class LayersTests
         var core = Compile();
         var uses = core.SyntaxTrees.SelectMany(tree => Uses(tree, core.GetSemanticModel(tree))).Distinct().ToList();
         Assert.True(uses.Count > 1_000, "the uses are found");
-        Assert.Equal([], uses.Where(static use => PlaceOf(use.File) < PlaceOf(use.Used)).Select(static use => $"{use.File} uses {use.Used}"));
+        Assert.Equal(
+            [], uses.Where(static use => PlaceOf(use.File) < PlaceOf(use.Used)).Select(static use => $"{use.File} uses {use.Used}"));
     }
 
     private static CSharpCompilation Compile() => CSharpCompilation.Create(

@@ -28,7 +28,8 @@ public sealed class WorkerTaskTests
     [InlineData("[]", "")]
     public void Capabilities_are_a_set(string written, string read)
     {
-        var stored = CanonicalWorkflow.Write(ReadingSupport.ReadWell($$"""{"tasks":[{"id":"t","tool":"a:b","capabilities":{{written}}}]}"""));
+        var stored =
+            CanonicalWorkflow.Write(ReadingSupport.ReadWell($$"""{"tasks":[{"id":"t","tool":"a:b","capabilities":{{written}}}]}"""));
 
         Assert.Equal(new TaskNeed("a:b", read), WorkflowReader.FromCanonical(stored).Definition!.Tasks[0].Need);
     }

@@ -37,7 +37,8 @@ internal sealed record AttemptToken(AttemptId Attempt, string Tool, long Started
         {
             var reader = new MessagePackReader(Base64Url.DecodeFromChars(text).AsMemory(sizeof(ulong)));
             var token = new AttemptToken(
-                AttemptId.Read(ref reader), reader.ReadText(), reader.ReadCount(), new TimeSpan(reader.ReadCount(WorkflowLimits.TimeoutMax.Ticks)));
+                AttemptId.Read(ref reader), reader.ReadText(), reader.ReadCount(),
+                new TimeSpan(reader.ReadCount(WorkflowLimits.TimeoutMax.Ticks)));
             return token.Encode() == text ? token : null;
         }
         catch (Exception fault) when (Malformed.Covers(fault) || fault is FormatException)

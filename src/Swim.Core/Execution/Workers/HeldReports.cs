@@ -16,7 +16,8 @@ internal sealed class HeldReports
     public static void Send(ExecutorCall call, IEnumerable<WorkerAttempt> attempts)
     {
         var running = attempts.Where(static attempt => !attempt.HasEnded && attempt.Worker.IsHeard);
-        foreach (var ofPlanner in running.GroupBy(attempt => call.PlannerOf(attempt.Id), attempt => new HeldAttempt(attempt.Id, attempt.Progress)))
+        foreach (var ofPlanner in running.GroupBy(
+            attempt => call.PlannerOf(attempt.Id), attempt => new HeldAttempt(attempt.Id, attempt.Progress)))
         {
             foreach (var batch in ofPlanner.Chunk(BatchMax)) call.Send(ofPlanner.Key, new AttemptsHeld(call.Placement.Epoch, batch));
         }

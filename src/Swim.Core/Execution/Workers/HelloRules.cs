@@ -47,7 +47,8 @@ public static class HelloRules
     {
         var name = DocumentPath.Shorten(handler.Tool);
         if (!WorkerTool.Is(handler.Tool)) yield return $"'{name}' cannot be a task: name it without its pool, with {WorkerTool.NameRule}.";
-        if (handler.Attempts is < 0 or > WorkflowLimits.AttemptsMax) yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
+        if (handler.Attempts is < 0 or > WorkflowLimits.AttemptsMax)
+            yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
         if (!IsTimeout(handler.Timeout) || !IsTimeout(handler.HeartbeatTimeout))
             yield return $"The timeouts of {name} must be from 0 to {DurationText.Of(WorkflowLimits.TimeoutMax)}.";
     }

@@ -70,7 +70,8 @@ internal sealed class SlotGroups
 
     private static string[] Sorted(IEnumerable<string> names) => [.. names.Distinct().Order(StringComparer.Ordinal)];
 
-    private static string KeyOf(WorkerGroup kind) => $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}";
+    private static string KeyOf(WorkerGroup kind) =>
+        $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}";
 
     private SlotGroup? Open(WorkerGroup kind)
     {

@@ -27,7 +27,8 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     {
         var timeout = dispatch.Timeout > TimeSpan.Zero ? dispatch.Timeout : slots.Handlers[dispatch.Tool].Timeout;
         if (timeout == TimeSpan.Zero) timeout = WorkflowDefaults.Timeout;
-        var attempt = new WorkerAttempt(new AttemptToken(dispatch.Attempt, dispatch.Tool, call.Now.WallMs, timeout), slots, planner, call.Now);
+        var attempt =
+            new WorkerAttempt(new AttemptToken(dispatch.Attempt, dispatch.Tool, call.Now.WallMs, timeout), slots, planner, call.Now);
         attempt.Extend(call.Now, timeout);
         attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
         Seat(attempt, slots);

@@ -21,7 +21,8 @@ public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOff
 /// <param name="Pools">What it serves.</param>
 /// <param name="Capabilities">What it has besides.</param>
 /// <param name="Tokens">The attempts that it was given and not released from.</param>
-public sealed record WorkerHello(string Id, IReadOnlyList<ServedPool> Pools, IReadOnlyList<string> Capabilities, IReadOnlyList<string> Tokens)
+public sealed record WorkerHello(
+    string Id, IReadOnlyList<ServedPool> Pools, IReadOnlyList<string> Capabilities, IReadOnlyList<string> Tokens)
     : WorkerInput
 {
     /// <summary>True for the handlers in the node's own process.</summary>
@@ -56,4 +57,5 @@ public sealed record ExtendInput(string Token, TimeSpan Time) : AttemptInput(Tok
 public sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInput(Token);
 
 /// <summary>It has ended.</summary>
-public sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure) : AttemptInput(Token);
+public sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure)
+    : AttemptInput(Token);

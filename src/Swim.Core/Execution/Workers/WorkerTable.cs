@@ -15,7 +15,8 @@ internal sealed class WorkerTable
     private static readonly Refused Full = new(RefusalReason.ResourceExhausted, "TOO_MANY_WORKERS",
         $"This node has its limit of {WorkersMax} workers, or of {SlotGroups.CountMax} kinds of them. Use another node.");
 
-    private static readonly Refused Draining = new(RefusalReason.Unavailable, "DRAINING", "This node takes no new tasks. Use another node.");
+    private static readonly Refused Draining =
+        new(RefusalReason.Unavailable, "DRAINING", "This node takes no new tasks. Use another node.");
 
     private static readonly Refused Replaced =
         new(RefusalReason.AlreadyExists, "WORKER_REPLACED", "A worker with the same ID has connected. Give each worker its own ID.");
@@ -26,7 +27,8 @@ internal sealed class WorkerTable
     private readonly SortedDictionary<long, Worker> _workers = [];
     private readonly Dictionary<string, Worker> _byId = [];
 
-    public WorkerTable(EndReports ends, NoteBook notes) => (Attempts, Catalog) = (new WorkerAttempts(ends, notes), new CatalogSender(Groups));
+    public WorkerTable(EndReports ends, NoteBook notes) =>
+        (Attempts, Catalog) = (new WorkerAttempts(ends, notes), new CatalogSender(Groups));
 
     public SlotGroups Groups { get; } = new();
 

@@ -68,7 +68,8 @@ internal sealed class ClaimBook(ReplicaState state, PoolOffers pools)
 
     // Whatever became of its node, a worker has its lease to show up at another.
     private bool IsAwaitedElsewhere(ClaimWatch claim) =>
-        claim.MayMove && claim.Unanswered * state.Settings.DispatchResend < WorkerTiming.Lease && !InjectedBugs.Is(Mutant.WorkerLostWithNode);
+        claim.MayMove && claim.Unanswered * state.Settings.DispatchResend < WorkerTiming.Lease
+            && !InjectedBugs.Is(Mutant.WorkerLostWithNode);
 
     // Without a new lease it has stopped by itself.
     private TimeSpan PatienceWith(ClaimWatch claim) => claim is { Ballot: not null, MayRunAgain: true } ? state.Settings.Lease : state.Settings.AnswerPatience;

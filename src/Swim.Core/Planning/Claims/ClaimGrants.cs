@@ -21,8 +21,8 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
     private ReadyTask? _turn;
 
     /// <summary>
-    /// Takes the first waiting task for which there is a slot in hand out of the queue: it is its turn until the next call. Null when there
-    /// is none.
+    /// Takes the first waiting task for which there is a slot in hand out of the queue: it is its turn until the next call. Null when
+    /// there is none.
     /// </summary>
     public ReadyTask? NextTurn() => _turn = queue.Count == 0 ? null : queue.TakeNext(credits.HasFor);
 

@@ -14,7 +14,8 @@ internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
     public bool OnHeld(NodeId executor, ulong epoch, HeldAttempt held)
     {
         var attempt = held.Attempt;
-        if (state.Store.Find(attempt.Workflow) is not { Run: { } run } cells || cells.StatusOf(attempt.Task) is not { } status) return false;
+        if (state.Store.Find(attempt.Workflow) is not { Run: { } run } cells || cells.StatusOf(attempt.Task) is not { } status)
+            return false;
         if (IsOver(cells, attempt, status))
         {
             state.Send(executor, new StopAttempt(attempt));

@@ -32,6 +32,7 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
     // Its worker is at that node, which may be another than before.
     public void Follow(NodeId node, ulong epoch)
     {
-        if ((node, epoch) != (Executor, ExecutorEpoch)) (Executor, ExecutorEpoch, MayMove, Dispatch, Unanswered) = (node, epoch, true, null, 0);
+        if ((node, epoch) != (Executor, ExecutorEpoch))
+            (Executor, ExecutorEpoch, MayMove, Dispatch, Unanswered) = (node, epoch, true, null, 0);
     }
 }

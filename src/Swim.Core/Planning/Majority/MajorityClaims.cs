@@ -183,7 +183,8 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
         if (_undurable.Remove(attempt, out var waiting)) credits.Unhold(waiting.Slot);
     }
 
-    private bool IsUsable(SlotSource slot) => state.Placement.TakesTasks(slot.Executor) && state.Placement.EpochOf(slot.Executor) == slot.Epoch;
+    private bool IsUsable(SlotSource slot) =>
+        state.Placement.TakesTasks(slot.Executor) && state.Placement.EpochOf(slot.Executor) == slot.Epoch;
 
     private bool IsOnMost(int bucket, ulong seq)
     {

@@ -109,8 +109,8 @@ internal sealed class CreditBook
     }
 
     /// <summary>
-    /// The members changed. An account ends only with the executor's epoch: counters that began anew within it would not fit those that the
-    /// executor keeps.
+    /// The members changed. An account ends only with the executor's epoch: counters that began anew within it would not fit those that
+    /// the executor keeps.
     /// </summary>
     public void Follow(Placement placement)
     {
@@ -150,7 +150,8 @@ internal sealed class CreditBook
         if (_placement!.IsDown(executor)) return;
         var slots = _placement.SlotsOf(executor);
         var waiting = account.Rank < _asked ? Math.Min(slots, WaitingFor(executor, queue)) : 0;
-        var said = account.Settle(now, _placement.Epoch, waiting, ReserveOf(executor, account.Rank, slots), Math.Min(LookFactorMax, 1 + (_asked / WidenBy)));
+        var said = account.Settle(
+            now, _placement.Epoch, waiting, ReserveOf(executor, account.Rank, slots), Math.Min(LookFactorMax, 1 + (_asked / WidenBy)));
         if (said is not null) outbox.Add(new SendToPeer(executor, said));
     }
 

@@ -190,7 +190,8 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
         if (!ReferenceEquals(_lookedAt.Placement, state.Placement) || _lookedAt.Opened != state.Store.OpenedCount)
         {
             _lookedAt = (state.Placement, state.Store.OpenedCount);
-            _foreign = [.. state.Store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(number => !state.Placement.Holds(number))];
+            _foreign =
+                [.. state.Store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(number => !state.Placement.Holds(number))];
         }
 
         return [.. _foreign.Select(state.Store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse)];

@@ -74,9 +74,11 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
         if (!need.IsForWorker) fields.OnlyDefault("capabilities", null);
         if (!need.IsForWorker || !fields.TryGet("capabilities", out var field)) return need;
         var names = field.Kind == DocumentKind.List ? field.Node.Items : [field.Node];
-        if (names.Count <= WorkerTool.CapabilitiesMax && names.All(static name => name.Kind == DocumentKind.Text && WorkerTool.IsName(name.Value)))
+        if (names.Count <= WorkerTool.CapabilitiesMax
+            && names.All(static name => name.Kind == DocumentKind.Text && WorkerTool.IsName(name.Value)))
             return new TaskNeed(tool, string.Join(' ', names.Select(static name => name.Value).Distinct().Order(StringComparer.Ordinal)));
-        context.Invalid(field, $"'capabilities' must be a list of at most {WorkerTool.CapabilitiesMax} names, each of {WorkerTool.NameRule}.");
+        context.Invalid(
+            field, $"'capabilities' must be a list of at most {WorkerTool.CapabilitiesMax} names, each of {WorkerTool.NameRule}.");
         return need;
     }
 

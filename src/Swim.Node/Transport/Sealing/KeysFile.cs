@@ -19,7 +19,8 @@ internal static class KeysFile
         try
         {
             if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Forbidden) != 0)
-                faults.Add($"'{path}' is accessible to other users. Run 'chmod 600' on it, and replace the keys if somebody may have read them.");
+                faults.Add(
+                    $"'{path}' is accessible to other users. Run 'chmod 600' on it, and replace the keys if somebody may have read them.");
             else if (new FileInfo(path).Length > BytesMax) faults.Add($"'{path}' has more than {BytesMax} bytes. It can hold {KeyRing.KeysMax} keys, one per line.");
             else return Parse(path, File.ReadAllLines(path), faults);
         }
