@@ -66,8 +66,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1005, LogLevel.Information, "The disk has space again")]
     public partial void DiskHasSpace();
 
-    [LoggerMessage(
-        1006, LogLevel.Warning, "Listening on {Address} without TLS or authentication: everyone who can reach it can use the cluster")]
+    [LoggerMessage(1006, LogLevel.Warning,
+        "Listening on {Address} without TLS or authentication: everyone who can reach it can use the cluster")]
     public partial void Insecure(string address);
 
     [LoggerMessage(1007, LogLevel.Error, "{Buckets} buckets of the checkpoint are damaged. {Next}. The damaged file is kept")]
