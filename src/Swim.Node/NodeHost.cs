@@ -204,7 +204,7 @@ public sealed class NodeHost : IAsyncDisposable
     private void ReadAside(CellLogOptions options)
     {
         if (QuarantinedLog.Read(_disk, options, _state.AsideReceiver) is var unreadable and > 0) _log.AsideUnreadable(unreadable);
-        _state.BeginLostAndFound();
+        _state.BeginUnreplicatedData();
     }
 
     private void OnDeclaredLeft(ulong epoch)

@@ -175,12 +175,12 @@ public sealed class DurableWriteBenchmark(string directory, int frameCells, int 
 
     private static NodeId WriterOf(int index) => new((ulong)index + 2);
 
-    // Each writes in a bucket of its own, under an actor of its own.
+    // Each writes in a bucket of its own, under a writer of its own.
     private static Queue<byte[]> FramesOf(int index, int frameCells) => new(Enumerable.Range(0, CellsEach / frameCells).Select(number =>
     {
-        var (actor, from) = ((ulong)index + 1, ((ulong)number * (ulong)frameCells) + 1);
-        var cells = Enumerable.Range(0, frameCells).Select(i => RepairPair.CellOf(from + (ulong)i, BucketOf(index))).Select(cell => new Cell(cell.Key, cell.Timestamp, WriterOf(index), cell.Dot with { Writer = actor }, cell.Payload));
-        return PeerCodec.Encode(new PushCells([new DeltaFrame(BucketOf(index), actor, from, from + (ulong)frameCells - 1, [.. cells], null)]));
+        var (writerId, from) = ((ulong)index + 1, ((ulong)number * (ulong)frameCells) + 1);
+        var cells = Enumerable.Range(0, frameCells).Select(i => RepairPair.CellOf(from + (ulong)i, BucketOf(index))).Select(cell => new Cell(cell.Key, cell.Timestamp, WriterOf(index), cell.Dot with { Writer = writerId }, cell.Payload));
+        return PeerCodec.Encode(new PushCells([new DeltaFrame(BucketOf(index), writerId, from, from + (ulong)frameCells - 1, [.. cells], null)]));
     }));
 
     private static int BucketOf(int index) => index * Buckets.Count / Writers;

@@ -69,20 +69,20 @@ public sealed class HealBenchmark(string directory)
     {
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
-            Push(node, bucket, actor: 77, Share(Common, bucket));
+            Push(node, bucket, writerId: 77, Share(Common, bucket));
             Push(node, bucket, 100 + node.Id.Value, Share(EachSide, bucket));
         }
     }
 
-    private void Push(LoopbackNode node, int bucket, ulong actor, int count)
+    private void Push(LoopbackNode node, int bucket, ulong writerId, int count)
     {
         if (count == 0) return;
-        var cells = Enumerable.Range(1, count).Select(seq => CellOf(bucket, actor, (ulong)seq)).ToList();
-        node.Take(_writer, new PushCells([new DeltaFrame(bucket, actor, 1, (ulong)count, cells, null)]));
+        var cells = Enumerable.Range(1, count).Select(seq => CellOf(bucket, writerId, (ulong)seq)).ToList();
+        node.Take(_writer, new PushCells([new DeltaFrame(bucket, writerId, 1, (ulong)count, cells, null)]));
     }
 
-    private Cell CellOf(int bucket, ulong actor, ulong seq) => new(
-        new CellKey(new WorkflowId(((ulong)bucket << 52) | actor, 1), (CellKind)0x9E, new Subkey(seq)), new HlcTimestamp(_stamp), _writer, new Dot(actor, seq), new byte[40]);
+    private Cell CellOf(int bucket, ulong writerId, ulong seq) => new(
+        new CellKey(new WorkflowId(((ulong)bucket << 52) | writerId, 1), (CellKind)0x9E, new Subkey(seq)), new HlcTimestamp(_stamp), _writer, new Dot(writerId, seq), new byte[40]);
 
     private static int Share(int all, int bucket) => ((bucket + 1) * all / Buckets.Count) - (bucket * all / Buckets.Count);
 }

@@ -116,7 +116,7 @@ public sealed class BadInputTests
         await AssertUnchangedAsync(client, before);
     }
 
-    // A node logs its actor as it starts; until that is durable the position moves by itself.
+    // A node logs its writer as it starts; until that is durable the position moves by itself.
     private static async Task<GetStatusResponse> SettledAsync(SwimClient client)
     {
         await TestCluster.UntilAsync("the first record is durable", async () => (await client.StatusAsync()).LogPosition > 0);

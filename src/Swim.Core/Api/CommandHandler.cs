@@ -15,7 +15,7 @@ namespace Swim.Core.Api;
 /// Takes commands in: an owner serves them itself, any other node passes them to the owners in turn until one answers. Every
 /// command is answered exactly once, at the latest with a refusal when its time is up.
 /// </summary>
-internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, Readiness readiness, InitialSync bootstrapping)
+internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, Readiness readiness, InitialSync initialSync)
 {
     /// <summary>Commands that may wait here at once; more are refused.</summary>
     public const int PendingMax = 50_000;
@@ -202,7 +202,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         else if (readiness is { HasState: true, IsClockOff: true } && !isRead) Reply(origin, ClockMonitor.Refusal);
         else if (!readiness.HasState || (!readiness.IsReady && !isRead)) Defer(origin, command);
         // It does not know yet what the former owners know: neither what there is nor who has a key.
-        else if (bootstrapping.IsUnderWay(BucketOf(command)) && !InjectedBugs.Is(Mutant.NewOwnerKnowsNothing)) Reply(origin, NotYet);
+        else if (initialSync.IsUnderWay(BucketOf(command)) && !InjectedBugs.Is(Mutant.NewOwnerKnowsNothing)) Reply(origin, NotYet);
         else Carry(origin, command);
     }
 

@@ -9,7 +9,7 @@ using Swim.Core.Runs;
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, InitialSync bootstrapping, RunTable runs)
+internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, InitialSync initialSync, RunTable runs)
 {
     /// <summary>The page of the buckets that this node acts for and has complete; the others are missing from it.</summary>
     public Listed List(ListCommand list)
@@ -28,7 +28,7 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
     }
 
     // A bucket with workflows that this node cannot read is listed by an owner that can.
-    private bool Serves(int bucket) => state.Placement.Acts(bucket) && !bootstrapping.IsUnderWay(bucket) && state.MayTell(bucket)
+    private bool Serves(int bucket) => state.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && state.MayTell(bucket)
         && (state.Level.Value <= state.Settings.Level
             || state.Store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
 

@@ -73,7 +73,7 @@ public sealed class Bucket
     public ulong Signature()
     {
         var hash = StableHash.Of((ulong)Digest, (ulong)(Digest >> 64), (ulong)CellCount);
-        foreach (var (actor, seq) in Context.Vector) hash = StableHash.Of(actor, seq, hash);
+        foreach (var (writerId, seq) in Context.Vector) hash = StableHash.Of(writerId, seq, hash);
         foreach (var dot in Context.Cloud) hash = StableHash.Of(dot.Writer, dot.Seq, hash + 1);
         return hash;
     }

@@ -44,7 +44,7 @@ public enum CellKind : byte
     /// <summary>Presence, never removed: an attempt that ended without a result. Subkey (task, generation and attempt, executor).</summary>
     AttemptEnd = 0x81,
 
-    /// <summary>Presence with a dot: a result. Subkey (task, actor, seq). At most <see cref="ResultValue.PerTaskMax"/> per task.</summary>
+    /// <summary>Presence with a dot: a result. Subkey (task, writer, seq). At most <see cref="ResultValue.PerTaskMax"/> per task.</summary>
     Result = 0x82,
 
     /// <summary>Presence: the results of other tasks that an attempt was given. Subkey (task, generation and attempt, hash of token and executor).</summary>

@@ -21,7 +21,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     private readonly SharedDefinitions _definitions = new(level);
     private readonly OpenRecord _record = new();
     private readonly LastOwnWrites _lastOwn = new();
-    private bool _actorChanged;
+    private bool _writerChanged;
     private readonly RollbackWatch _rollback = new();
     private readonly ChangedWorkflows _changed = new();
 
@@ -50,13 +50,13 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     public long CellCount { get; private set; }
 
     /// <summary>Writes under a new id from now on.</summary>
-    public void UseWriter(ulong actor)
+    public void UseWriter(ulong writerId)
     {
-        Invariant.Holds(actor != 0, "a writer ID is not zero");
+        Invariant.Holds(writerId != 0, "a writer ID is not zero");
         Invariant.Holds(_record.Own.Count == 0, "the writer ID changes between records");
-        Become(actor);
+        Become(writerId);
         _lastOwn.Clear();
-        _actorChanged = true;
+        _writerChanged = true;
     }
 
     /// <summary>The writer ids known.</summary>
@@ -184,7 +184,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     }
 
     /// <summary>
-    /// What a checkpoint says of the node: <c>[actor, latest stamp, [bucket, last own write, ...], bound of stamps]</c>, the third of the buckets that were
+    /// What a checkpoint says of the node: <c>[writer, latest stamp, [bucket, last own write, ...], bound of stamps]</c>, the third of the buckets that were
     /// dropped. The stamp of an overwritten cell is nowhere else once the log's files before the checkpoint are gone.
     /// </summary>
     public byte[] EncodeMeta()
@@ -255,14 +255,14 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     /// </summary>
     public IReadOnlyList<DeltaFrame> Commit(Outbox outbox)
     {
-        if (_record.IsEmpty && !_actorChanged) return [];
+        if (_record.IsEmpty && !_writerChanged) return [];
         var own = _record.OwnFrames(Writer);
         outbox.Add(_record.Close(Writer, own, clock.Bound));
-        _actorChanged = false;
+        _writerChanged = false;
         return own;
     }
 
-    private void Become(ulong actor) => Writers.Note(Writer = actor);
+    private void Become(ulong writerId) => Writers.Note(Writer = writerId);
 
     // What the disk itself told of this node's writes is no news from others.
     private void EndRecovery()

@@ -27,8 +27,8 @@ public sealed record DeltaFrame(int Bucket, ulong Writer, ulong SeqFrom, ulong S
     /// <summary>Cells of a repair exchange, with the context when they are the last.</summary>
     public static DeltaFrame Repair(int bucket, IReadOnlyList<Cell> cells, DotContext? context) => new(bucket, 0, 0, 0, cells, context);
 
-    /// <summary>True when it tells of a write of <paramref name="actor"/> with the number <paramref name="from"/> or a later one. A push is its writer's own; what repair gives may name anybody's writes.</summary>
-    public bool Names(ulong actor, ulong from) => Writer == 0
-        ? Context?.Highest(actor) >= from || Cells.Any(cell => cell.Dot.Writer == actor && cell.Dot.Seq >= from)
-        : Writer == actor && SeqTo >= from;
+    /// <summary>True when it tells of a write of <paramref name="writerId"/> with the number <paramref name="from"/> or a later one. A push is its writer's own; what repair gives may name anybody's writes.</summary>
+    public bool Names(ulong writerId, ulong from) => Writer == 0
+        ? Context?.Highest(writerId) >= from || Cells.Any(cell => cell.Dot.Writer == writerId && cell.Dot.Seq >= from)
+        : Writer == writerId && SeqTo >= from;
 }

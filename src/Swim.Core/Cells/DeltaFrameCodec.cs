@@ -8,8 +8,8 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// Bytes of a frame, on the wire and in the log:
-/// <c>[version, bucket, actor, seqFrom, seqTo, seqBase, hlcBase, workflows[], nodes[], actors[], cells[], context|nil]</c> with a cell as
-/// <c>[workflow index, kind, subkey, actor index, seq - seqBase, hlc - hlcBase, node index, payload]</c>. Ids stand once per frame, that of a
+/// <c>[version, bucket, writer, seqFrom, seqTo, seqBase, hlcBase, workflows[], nodes[], writers[], cells[], context|nil]</c> with a cell as
+/// <c>[workflow index, kind, subkey, writer index, seq - seqBase, hlc - hlcBase, node index, payload]</c>. Ids stand once per frame, that of a
 /// status' executor too: it is cut out of the payload, and its index follows (<see cref="ExecutorField"/>). Equal frames are written as
 /// equal bytes.
 /// </summary>
@@ -28,7 +28,7 @@ public static class DeltaFrameCodec
     // A count is a stranger's word: room for no more than this before they are there.
     private const int CellsAtFirst = 64;
 
-    // Most frames are about one workflow and actor, and name two nodes: the writer and the executor.
+    // Most frames are about one workflow and writer, and name two nodes: the writer and the executor.
     private const int ValuesAtFirst = 2;
 
     /// <summary>Writes <paramref name="frame"/>.</summary>
@@ -36,7 +36,7 @@ public static class DeltaFrameCodec
     {
         var workflows = Table(frame.Cells, static cell => cell.Key.Workflow);
         var nodes = Nodes(frame);
-        var actors = Table(frame.Cells, static cell => cell.Dot.Writer);
+        var writerIds = Table(frame.Cells, static cell => cell.Dot.Writer);
         var (seqBase, hlcBase) = Bases(frame);
 
         writer.WriteArrayHeader(Fields);
@@ -51,8 +51,8 @@ public static class DeltaFrameCodec
         foreach (var workflow in workflows) { writer.Write(workflow.Place); writer.Write(workflow.Content); }
         writer.WriteArrayHeader(nodes.Count);
         foreach (var node in nodes) writer.Write(node);
-        writer.WriteArrayHeader(actors.Count);
-        foreach (var actor in actors) writer.Write(actor);
+        writer.WriteArrayHeader(writerIds.Count);
+        foreach (var writerId in writerIds) writer.Write(writerId);
         writer.WriteArrayHeader(frame.Cells.Count);
         for (var at = 0; at < frame.Cells.Count; at++)
         {
@@ -62,7 +62,7 @@ public static class DeltaFrameCodec
             writer.Write(workflows.BinarySearch(cell.Key.Workflow));
             writer.Write((byte)cell.Key.Kind);
             WriteSubkey(ref writer, cell.Key.Subkey);
-            writer.Write(actors.BinarySearch(cell.Dot.Writer));
+            writer.Write(writerIds.BinarySearch(cell.Dot.Writer));
             writer.Write(cell.Dot.Seq - seqBase);
             writer.Write(cell.Timestamp.Value - hlcBase);
             writer.Write(nodes.BinarySearch(cell.Node.Value));
@@ -82,7 +82,7 @@ public static class DeltaFrameCodec
     {
         Expect(reader.ReadArrayHeader() == Fields && reader.ReadByte() is > 0 and <= Version);
         var bucket = reader.ReadInt32();
-        var actor = reader.ReadUInt64();
+        var writerId = reader.ReadUInt64();
         var seqFrom = reader.ReadUInt64();
         var seqTo = reader.ReadUInt64();
         Expect(bucket is >= 0 and < Buckets.CountOfAll && seqTo <= DotContext.SeqMax);
@@ -91,7 +91,7 @@ public static class DeltaFrameCodec
         var hlcBase = reader.ReadUInt64();
         var workflows = ReadWorkflows(ref reader);
         var nodes = ReadNumbers(ref reader);
-        var actors = ReadNumbers(ref reader);
+        var writerIds = ReadNumbers(ref reader);
         var left = reader.ReadArrayHeader();
         var cells = new List<Cell>(Math.Min(left, CellsAtFirst));
         for (; left > 0; left--)
@@ -101,7 +101,7 @@ public static class DeltaFrameCodec
             var workflow = At(workflows, reader.ReadInt32());
             var kind = (CellKind)reader.ReadByte();
             var subkey = ReadSubkey(ref reader);
-            var dot = new Dot(At(actors, reader.ReadInt32()), checked(seqBase + reader.ReadUInt64()));
+            var dot = new Dot(At(writerIds, reader.ReadInt32()), checked(seqBase + reader.ReadUInt64()));
             var stamp = new HlcTimestamp(checked(hlcBase + reader.ReadUInt64()));
             var node = new NodeId(At(nodes, reader.ReadInt32()));
             var payload = fields == CellFields ? ReadPayload(ref reader) : ReadCutPayload(ref reader, nodes);
@@ -109,7 +109,7 @@ public static class DeltaFrameCodec
         }
 
         var context = reader.TryReadNil() ? null : DotContext.Read(ref reader);
-        return new DeltaFrame(bucket, actor, seqFrom, seqTo, cells, context);
+        return new DeltaFrame(bucket, writerId, seqFrom, seqTo, cells, context);
     }
 
     // Most subkeys are one small number.

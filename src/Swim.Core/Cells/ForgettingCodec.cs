@@ -69,13 +69,13 @@ internal static class ForgettingCodec
         else DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket.Number, [.. forgotten.Aside], null));
     }
 
-    public static void ReadState(ref MessagePackReader reader, Forgotten forgotten, bool isInDoubt)
+    public static void ReadState(ref MessagePackReader reader, Forgotten forgotten, bool isPossiblyDamaged)
     {
         // A checkpoint of a version that forgot nothing ends with the frame.
         if (reader.End) return;
         reader.ReadArrayHeader();
         var floor = new HlcTimestamp(reader.ReadUInt64());
-        if (!isInDoubt) forgotten.Raise(floor);
+        if (!isPossiblyDamaged) forgotten.Raise(floor);
         if (!reader.TryReadNil()) forgotten.SetAside(DeltaFrameCodec.Read(ref reader).Cells);
     }
 

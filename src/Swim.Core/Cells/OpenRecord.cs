@@ -6,7 +6,7 @@ using Swim.Core.Contract;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What the call under way changes and what the log is to have of it, as one record: <c>[actor, frames, forgettings, [bucket, last own write, ...],
+/// What the call under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings, [bucket, last own write, ...],
 /// bound of stamps]</c>. What was forgotten comes after the frames, the buckets that were dropped before them.
 /// </summary>
 internal sealed class OpenRecord
@@ -40,12 +40,12 @@ internal sealed class OpenRecord
         Own.ContainsKey(bucket) || Received.Exists(frame => frame.Bucket == bucket) || Forgettings.Exists(forgetting => forgetting.Bucket == bucket);
 
     /// <summary>This node's own writes as frames, ascending by bucket.</summary>
-    public IReadOnlyList<DeltaFrame> OwnFrames(ulong actor) => Own.Count == 0 ? [] : [.. Own.SelectMany(entry => entry.Value.Frames(entry.Key, actor))];
+    public IReadOnlyList<DeltaFrame> OwnFrames(ulong writerId) => Own.Count == 0 ? [] : [.. Own.SelectMany(entry => entry.Value.Frames(entry.Key, writerId))];
 
     /// <summary>What is to be appended; <paramref name="own"/> are the <see cref="OwnFrames"/>.</summary>
-    public Persist Close(ulong actor, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
+    public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
-        var record = new Persist(Encode(actor, own, bound), Touched());
+        var record = new Persist(Encode(writerId, own, bound), Touched());
         Received.Clear();
         Forgettings.Clear();
         if (Own.Count > 0) Own.Clear();
@@ -54,13 +54,13 @@ internal sealed class OpenRecord
     }
 
     // With each input: nothing is made here but the record, where nothing is there for it.
-    private byte[] Encode(ulong actor, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
+    private byte[] Encode(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
         if (_buffer.Capacity > BufferBytesMax) _buffer = new ArrayBufferWriter<byte>(BufferBytes);
         _buffer.ResetWrittenCount();
         var writer = new MessagePackWriter(_buffer);
         writer.WriteArrayHeader(Fields);
-        writer.Write(actor);
+        writer.Write(writerId);
         writer.WriteArrayHeader(own.Count + Received.Count);
         foreach (var frame in own) DeltaFrameCodec.Write(ref writer, frame);
         foreach (var frame in Received) DeltaFrameCodec.Write(ref writer, frame);

@@ -26,20 +26,20 @@ internal sealed class OwnWrites
     /// The writes as frames, mostly one. Of several each tells of the writes since the one before: none is seen before its cell, or one
     /// that overwrote it, is in the same frame or known to be missing.
     /// </summary>
-    public IEnumerable<DeltaFrame> Frames(int bucket, ulong actor)
+    public IEnumerable<DeltaFrame> Frames(int bucket, ulong writerId)
     {
         var logged = _cells.Values.Where(IsLogged);
-        return _bytes <= FrameBytesMax ? [new DeltaFrame(bucket, actor, _from, _to, [.. logged], null)] : Split(bucket, actor, logged.OrderBy(static cell => cell.Dot.Seq));
+        return _bytes <= FrameBytesMax ? [new DeltaFrame(bucket, writerId, _from, _to, [.. logged], null)] : Split(bucket, writerId, logged.OrderBy(static cell => cell.Dot.Seq));
     }
 
-    private IEnumerable<DeltaFrame> Split(int bucket, ulong actor, IEnumerable<Cell> cells)
+    private IEnumerable<DeltaFrame> Split(int bucket, ulong writerId, IEnumerable<Cell> cells)
     {
         var (from, bytes, part) = (_from, 0, new List<Cell>());
         foreach (var cell in cells)
         {
             if (bytes >= FrameBytesMax)
             {
-                yield return Part(bucket, actor, from, part[^1].Dot.Seq, part);
+                yield return Part(bucket, writerId, from, part[^1].Dot.Seq, part);
                 (from, bytes, part) = (part[^1].Dot.Seq + 1, 0, []);
             }
 
@@ -47,10 +47,10 @@ internal sealed class OwnWrites
             bytes += DeltaFrame.BytesOf(cell);
         }
 
-        yield return Part(bucket, actor, from, _to, part);
+        yield return Part(bucket, writerId, from, _to, part);
     }
 
-    private static DeltaFrame Part(int bucket, ulong actor, ulong from, ulong to, List<Cell> cells) => new(bucket, actor, from, to, [.. cells.OrderBy(static cell => cell.Key)], null);
+    private static DeltaFrame Part(int bucket, ulong writerId, ulong from, ulong to, List<Cell> cells) => new(bucket, writerId, from, to, [.. cells.OrderBy(static cell => cell.Key)], null);
 
     private static bool IsLogged(Cell cell) => cell.Key.Kind != CellKind.Result || !InjectedBugs.Is(Mutant.ResultLost);
 }

@@ -7,8 +7,8 @@ internal sealed class RollbackWatch
 {
     private bool _isSeen;
 
-    /// <summary>A frame came; <paramref name="next"/> is the number of the next write of <paramref name="actor"/> in its bucket, as far as this node knows.</summary>
-    public void Look(DeltaFrame frame, ulong actor, ulong next) => _isSeen |= frame.Names(actor, next);
+    /// <summary>A frame came; <paramref name="next"/> is the number of the next write of <paramref name="writerId"/> in its bucket, as far as this node knows.</summary>
+    public void Look(DeltaFrame frame, ulong writerId, ulong next) => _isSeen |= frame.Names(writerId, next);
 
     /// <summary>True once after such a frame.</summary>
     public bool Take()

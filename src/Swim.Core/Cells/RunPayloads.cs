@@ -56,7 +56,7 @@ public static class RunPayloads
         value.Output.Write(ref writer);
     });
 
-    /// <summary><c>[executor, task, actor, seq, hash, task, ...]</c>.</summary>
+    /// <summary><c>[executor, task, writer, seq, hash, task, ...]</c>.</summary>
     public static byte[] Encode(InputsValue value) => CellPayloads.Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(1 + (4 * value.Inputs.Count));

@@ -222,7 +222,7 @@ public sealed class WorkflowCells
     /// <summary>Joins the ring of those at one place.</summary>
     internal void ShareWith(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
 
-    // Few actors write in one workflow. One that comes late is news all the same: who held all that was here before may lack it.
+    // Few writers write in one workflow. One that comes late is news all the same: who held all that was here before may lack it.
     private void Note(Cell cell)
     {
         for (var i = 0; i < _lastWrites.Length; i++)

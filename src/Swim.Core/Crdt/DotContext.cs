@@ -25,13 +25,13 @@ public sealed class DotContext
     /// </summary>
     public const int WritersReadMax = 16 * WritersMax;
 
-    /// <summary>Highest number of a write: no actor comes near, and sums of two do not overflow.</summary>
+    /// <summary>Highest number of a write: no writer comes near, and sums of two do not overflow.</summary>
     public const ulong SeqMax = ulong.MaxValue / 2;
 
     private readonly SortedDictionary<ulong, ulong> _vector = [];
     private readonly SortedSet<Dot> _cloud = [];
 
-    /// <summary>For each actor the number up to which all its writes were seen; ascending by actor.</summary>
+    /// <summary>For each writer the number up to which all its writes were seen; ascending by writer.</summary>
     public IReadOnlyDictionary<ulong, ulong> Vector => _vector;
 
     /// <summary>Writes seen beyond a gap, ascending.</summary>
@@ -46,14 +46,14 @@ public sealed class DotContext
     /// <summary>True when nothing was seen.</summary>
     public bool IsEmpty => _vector.Count == 0 && _cloud.Count == 0;
 
-    /// <summary>The number up to which all writes of <paramref name="actor"/> were seen; 0 when none.</summary>
-    public ulong SeenUpTo(ulong actor) => _vector.GetValueOrDefault(actor);
+    /// <summary>The number up to which all writes of <paramref name="writerId"/> were seen; 0 when none.</summary>
+    public ulong SeenUpTo(ulong writerId) => _vector.GetValueOrDefault(writerId);
 
-    /// <summary>The highest write of <paramref name="actor"/> seen, gaps or not; 0 when none.</summary>
-    public ulong Highest(ulong actor)
+    /// <summary>The highest write of <paramref name="writerId"/> seen, gaps or not; 0 when none.</summary>
+    public ulong Highest(ulong writerId)
     {
-        var highest = SeenUpTo(actor);
-        foreach (var dot in _cloud.GetViewBetween(new Dot(actor, 0), new Dot(actor, ulong.MaxValue)))
+        var highest = SeenUpTo(writerId);
+        foreach (var dot in _cloud.GetViewBetween(new Dot(writerId, 0), new Dot(writerId, ulong.MaxValue)))
             highest = Math.Max(highest, dot.Seq);
         return highest;
     }
@@ -61,12 +61,12 @@ public sealed class DotContext
     /// <summary>True when <paramref name="dot"/> was seen.</summary>
     public bool Contains(Dot dot) => dot.Seq <= SeenUpTo(dot.Writer) || _cloud.Contains(dot);
 
-    /// <summary>Takes the next own dot of <paramref name="actor"/> and marks it seen.</summary>
-    public Dot Next(ulong actor)
+    /// <summary>Takes the next own dot of <paramref name="writerId"/> and marks it seen.</summary>
+    public Dot Next(ulong writerId)
     {
-        Invariant.Holds(Highest(actor) == SeenUpTo(actor), "a writer's own writes have no gap");
-        var dot = new Dot(actor, SeenUpTo(actor) + 1);
-        _vector[actor] = dot.Seq;
+        Invariant.Holds(Highest(writerId) == SeenUpTo(writerId), "a writer's own writes have no gap");
+        var dot = new Dot(writerId, SeenUpTo(writerId) + 1);
+        _vector[writerId] = dot.Seq;
         return dot;
     }
 
@@ -80,17 +80,17 @@ public sealed class DotContext
     /// <summary>
     /// Forgets a writer of whom nothing beyond <paramref name="upTo"/> was seen: its writes count as not seen, which is always safe. False when nothing changed.
     /// </summary>
-    public bool Retire(ulong actor, ulong upTo)
+    public bool Retire(ulong writerId, ulong upTo)
     {
-        if (Highest(actor) > upTo) return false;
-        return (_cloud.RemoveWhere(dot => dot.Writer == actor) > 0) | _vector.Remove(actor);
+        if (Highest(writerId) > upTo) return false;
+        return (_cloud.RemoveWhere(dot => dot.Writer == writerId) > 0) | _vector.Remove(writerId);
     }
 
     /// <summary>A copy in which nothing of these writers was seen.</summary>
-    public DotContext Without(IEnumerable<ulong> actors)
+    public DotContext Without(IEnumerable<ulong> writerIds)
     {
         var copy = Clone();
-        foreach (var actor in actors) copy.Retire(actor, SeqMax);
+        foreach (var writerId in writerIds) copy.Retire(writerId, SeqMax);
         return copy;
     }
 
@@ -98,17 +98,17 @@ public sealed class DotContext
     public void Add(Dot dot) => AddRange(dot.Writer, dot.Seq, dot.Seq);
 
     /// <summary>
-    /// Marks the writes <paramref name="from"/> to <paramref name="to"/> (both included) of <paramref name="actor"/> seen. A range beyond a
+    /// Marks the writes <paramref name="from"/> to <paramref name="to"/> (both included) of <paramref name="writerId"/> seen. A range beyond a
     /// gap that does not fit <see cref="CloudMax"/>, one of a writer more than <see cref="WritersMax"/>, and one that passes <see cref="SeqMax"/>, changes nothing. False when nothing changed.
     /// </summary>
-    public bool AddRange(ulong actor, ulong from, ulong to)
+    public bool AddRange(ulong writerId, ulong from, ulong to)
     {
-        var seen = SeenUpTo(actor);
+        var seen = SeenUpTo(writerId);
         if (to < from || to <= seen || to > SeqMax || (seen == 0 && _vector.Count >= WritersMax)) return false;
         var isInflated = true;
-        if (from <= seen + 1) _vector[actor] = to;
-        else isInflated = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(actor, from, to);
-        Compact(actor);
+        if (from <= seen + 1) _vector[writerId] = to;
+        else isInflated = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(writerId, from, to);
+        Compact(writerId);
         return isInflated;
     }
 
@@ -116,7 +116,7 @@ public sealed class DotContext
     public bool Merge(DotContext other)
     {
         var isInflated = false;
-        foreach (var (actor, seq) in other._vector) isInflated |= AddRange(actor, 1, seq);
+        foreach (var (writerId, seq) in other._vector) isInflated |= AddRange(writerId, 1, seq);
         foreach (var dot in other._cloud) isInflated |= AddRange(dot.Writer, dot.Seq, dot.Seq);
         return isInflated;
     }
@@ -132,17 +132,17 @@ public sealed class DotContext
     public DotContext Clone()
     {
         var copy = new DotContext();
-        foreach (var (actor, seq) in _vector) copy._vector.Add(actor, seq);
+        foreach (var (writerId, seq) in _vector) copy._vector.Add(writerId, seq);
         copy._cloud.UnionWith(_cloud);
         return copy;
     }
 
-    /// <summary>Writes the canonical form: [[actor, seq…], [actor, seq…]], both ascending.</summary>
+    /// <summary>Writes the canonical form: [[writer, seq…], [writer, seq…]], both ascending.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(2);
         writer.WriteArrayHeader(_vector.Count * 2);
-        foreach (var (actor, seq) in _vector) { writer.Write(actor); writer.Write(seq); }
+        foreach (var (writerId, seq) in _vector) { writer.Write(writerId); writer.Write(seq); }
         writer.WriteArrayHeader(_cloud.Count * 2);
         foreach (var dot in _cloud) { writer.Write(dot.Writer); writer.Write(dot.Seq); }
     }
@@ -162,19 +162,19 @@ public sealed class DotContext
         return context;
     }
 
-    private bool AddBeyondGap(ulong actor, ulong from, ulong to)
+    private bool AddBeyondGap(ulong writerId, ulong from, ulong to)
     {
         var before = _cloud.Count;
-        for (var seq = from; seq <= to; seq++) _cloud.Add(new Dot(actor, seq));
+        for (var seq = from; seq <= to; seq++) _cloud.Add(new Dot(writerId, seq));
         return _cloud.Count > before;
     }
 
     private ulong ReadSeenUpTo(ref MessagePackReader reader, ulong? last)
     {
-        var (actor, seq) = (reader.ReadUInt64(), reader.ReadUInt64());
-        if (actor <= last || seq is 0 or > SeqMax) throw new MessagePackSerializationException("The writers of a context must ascend, and their numbers must be in range.");
-        _vector.Add(actor, seq);
-        return actor;
+        var (writerId, seq) = (reader.ReadUInt64(), reader.ReadUInt64());
+        if (writerId <= last || seq is 0 or > SeqMax) throw new MessagePackSerializationException("The writers of a context must ascend, and their numbers must be in range.");
+        _vector.Add(writerId, seq);
+        return writerId;
     }
 
     private Dot ReadBeyondGap(ref MessagePackReader reader, Dot last)
@@ -192,17 +192,17 @@ public sealed class DotContext
         return length / 2;
     }
 
-    private void Compact(ulong actor)
+    private void Compact(ulong writerId)
     {
-        var seen = SeenUpTo(actor);
+        var seen = SeenUpTo(writerId);
         while (_cloud.Count > 0)
         {
-            var next = _cloud.GetViewBetween(new Dot(actor, 0), new Dot(actor, seen + 1));
+            var next = _cloud.GetViewBetween(new Dot(writerId, 0), new Dot(writerId, seen + 1));
             if (next.Count == 0) break;
             seen = Math.Max(seen, next.Max.Seq);
             _cloud.ExceptWith(next.ToList());
         }
 
-        if (seen > 0) _vector[actor] = seen;
+        if (seen > 0) _vector[writerId] = seen;
     }
 }

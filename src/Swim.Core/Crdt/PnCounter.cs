@@ -3,16 +3,16 @@ using MessagePack;
 namespace Swim.Core.Crdt;
 
 /// <summary>
-/// A counter that goes up and down: for each actor what it added and what it took away in all, each a number that only grows. The
+/// A counter that goes up and down: for each writer what it added and what it took away in all, each a number that only grows. The
 /// value is the difference of the sums. Mutable, owned by one replica; a delta is a counter too. Merge takes the greater number of
-/// each actor and sign, so an actor must be one replica only. PN-Counter (Shapiro et al. 2011 section 3.1.3).
+/// each writer and sign, so a writer must be one replica only. PN-Counter (Shapiro et al. 2011 section 3.1.3).
 /// </summary>
 public sealed class PnCounter
 {
     private const int Fields = 3;
     private readonly SortedDictionary<ulong, Totals> _totals = [];
 
-    /// <summary>All that was added less all that was taken away. Exact, since an actor's totals are 64 bits and sums are 128.</summary>
+    /// <summary>All that was added less all that was taken away. Exact, since a writer's totals are 64 bits and sums are 128.</summary>
     public Int128 Value
     {
         get
@@ -24,18 +24,18 @@ public sealed class PnCounter
     }
 
     /// <summary>
-    /// Adds <paramref name="amount"/>, which may be negative, in the name of <paramref name="actor"/> and returns the delta: that actor's new
+    /// Adds <paramref name="amount"/>, which may be negative, in the name of <paramref name="writerId"/> and returns the delta: that writer's new
     /// totals alone. Throws <see cref="OverflowException"/>, state unchanged, where a total would pass 64 bits.
     /// </summary>
-    public PnCounter Add(ulong actor, long amount)
+    public PnCounter Add(ulong writerId, long amount)
     {
         var delta = new PnCounter();
         if (amount == 0) return delta;
-        var totals = _totals.GetValueOrDefault(actor);
+        var totals = _totals.GetValueOrDefault(writerId);
         totals = amount > 0
             ? totals with { Added = checked(totals.Added + (ulong)amount) }
             : totals with { Taken = checked(totals.Taken + (ulong)-(Int128)amount) };
-        delta._totals[actor] = _totals[actor] = totals;
+        delta._totals[writerId] = _totals[writerId] = totals;
         return delta;
     }
 
@@ -43,19 +43,19 @@ public sealed class PnCounter
     public bool Merge(PnCounter other)
     {
         var isInflated = false;
-        foreach (var (actor, theirs) in other._totals)
+        foreach (var (writerId, theirs) in other._totals)
         {
-            var mine = _totals.GetValueOrDefault(actor);
+            var mine = _totals.GetValueOrDefault(writerId);
             var joined = new Totals(Math.Max(mine.Added, theirs.Added), Math.Max(mine.Taken, theirs.Taken));
             if (joined == mine) continue;
-            _totals[actor] = joined;
+            _totals[writerId] = joined;
             isInflated = true;
         }
 
         return isInflated;
     }
 
-    /// <summary>True when every actor's totals are the same, which is more than an equal <see cref="Value"/>.</summary>
+    /// <summary>True when every writer's totals are the same, which is more than an equal <see cref="Value"/>.</summary>
     public bool SameAs(PnCounter other) => _totals.SequenceEqual(other._totals);
 
     /// <summary>An independent copy.</summary>
@@ -66,13 +66,13 @@ public sealed class PnCounter
         return copy;
     }
 
-    /// <summary>Writes the canonical form: [actor, added, taken…], ascending by actor.</summary>
+    /// <summary>Writes the canonical form: [writer, added, taken…], ascending by writer.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(_totals.Count * Fields);
-        foreach (var (actor, totals) in _totals)
+        foreach (var (writerId, totals) in _totals)
         {
-            writer.Write(actor);
+            writer.Write(writerId);
             writer.Write(totals.Added);
             writer.Write(totals.Taken);
         }
@@ -87,10 +87,10 @@ public sealed class PnCounter
         ulong? last = null;
         for (var left = fields / Fields; left > 0; left--)
         {
-            var (actor, totals) = (reader.ReadUInt64(), new Totals(reader.ReadUInt64(), reader.ReadUInt64()));
-            if (actor <= last || totals == default) throw new MessagePackSerializationException("The writers of a counter must ascend, and each must have counted something.");
-            counter._totals.Add(actor, totals);
-            last = actor;
+            var (writerId, totals) = (reader.ReadUInt64(), new Totals(reader.ReadUInt64(), reader.ReadUInt64()));
+            if (writerId <= last || totals == default) throw new MessagePackSerializationException("The writers of a counter must ascend, and each must have counted something.");
+            counter._totals.Add(writerId, totals);
+            last = writerId;
         }
 
         return counter;

@@ -6,7 +6,7 @@ namespace Swim.Core.Crdt;
 
 /// <summary>
 /// The payload of a status cell: <c>[generation, state, attempt]</c>, followed by as many of executor, executor epoch, result
-/// actor, result seq, error code, error message, retryable, retry at, started at as are needed: trailing defaults are left out,
+/// writer, result seq, error code, error message, retryable, retry at, started at as are needed: trailing defaults are left out,
 /// so equal values have equal bytes. Stamp and node stand in the cell. A reader passes over fields beyond these: those of a later program.
 /// </summary>
 public static class TaskStatusCodec

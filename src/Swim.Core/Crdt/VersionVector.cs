@@ -19,25 +19,25 @@ public enum Causality : byte
 }
 
 /// <summary>
-/// For each actor how many of its events were seen, and with it the happens-before order of histories. Mutable, owned by one replica; a
-/// delta is a vector too. Merge takes the greater number of each actor. Version vectors (Parker et al. 1983). What may have gaps is
+/// For each writer how many of its events were seen, and with it the happens-before order of histories. Mutable, owned by one replica; a
+/// delta is a vector too. Merge takes the greater number of each writer. Version vectors (Parker et al. 1983). What may have gaps is
 /// a <see cref="DotContext"/>.
 /// </summary>
 public sealed class VersionVector
 {
     private readonly SortedDictionary<ulong, ulong> _seen = [];
 
-    /// <summary>The numbers seen, ascending by actor; never 0.</summary>
+    /// <summary>The numbers seen, ascending by writer; never 0.</summary>
     public IReadOnlyDictionary<ulong, ulong> Seen => _seen;
 
-    /// <summary>How many events of <paramref name="actor"/> were seen.</summary>
-    public ulong this[ulong actor] => _seen.GetValueOrDefault(actor);
+    /// <summary>How many events of <paramref name="writerId"/> were seen.</summary>
+    public ulong this[ulong writerId] => _seen.GetValueOrDefault(writerId);
 
-    /// <summary>Counts one event of <paramref name="actor"/> and returns the delta: that actor's new number alone.</summary>
-    public VersionVector Increment(ulong actor)
+    /// <summary>Counts one event of <paramref name="writerId"/> and returns the delta: that writer's new number alone.</summary>
+    public VersionVector Increment(ulong writerId)
     {
         var delta = new VersionVector();
-        delta._seen[actor] = _seen[actor] = checked(this[actor] + 1);
+        delta._seen[writerId] = _seen[writerId] = checked(this[writerId] + 1);
         return delta;
     }
 
@@ -45,10 +45,10 @@ public sealed class VersionVector
     public bool Merge(VersionVector other)
     {
         var isInflated = false;
-        foreach (var (actor, seen) in other._seen)
+        foreach (var (writerId, seen) in other._seen)
         {
-            if (seen <= this[actor]) continue;
-            _seen[actor] = seen;
+            if (seen <= this[writerId]) continue;
+            _seen[writerId] = seen;
             isInflated = true;
         }
 
@@ -84,13 +84,13 @@ public sealed class VersionVector
         return copy;
     }
 
-    /// <summary>Writes the canonical form: [actor, number…], ascending by actor.</summary>
+    /// <summary>Writes the canonical form: [writer, number…], ascending by writer.</summary>
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(_seen.Count * 2);
-        foreach (var (actor, seen) in _seen)
+        foreach (var (writerId, seen) in _seen)
         {
-            writer.Write(actor);
+            writer.Write(writerId);
             writer.Write(seen);
         }
     }
@@ -104,10 +104,10 @@ public sealed class VersionVector
         ulong? last = null;
         for (var left = fields / 2; left > 0; left--)
         {
-            var (actor, seen) = (reader.ReadUInt64(), reader.ReadUInt64());
-            if (actor <= last || seen == 0) throw new MessagePackSerializationException("The writers of a version vector must ascend, and each must have a write.");
-            vector._seen.Add(actor, seen);
-            last = actor;
+            var (writerId, seen) = (reader.ReadUInt64(), reader.ReadUInt64());
+            if (writerId <= last || seen == 0) throw new MessagePackSerializationException("The writers of a version vector must ascend, and each must have a write.");
+            vector._seen.Add(writerId, seen);
+            last = writerId;
         }
 
         return vector;

@@ -50,7 +50,7 @@ public sealed partial class ReplicaCore
     public int HeldFrameCount => _intake.HeldCount;
 
     /// <summary>How many workflows this node collected since it started.</summary>
-    public long CollectedCount => _forgetter.CollectedCount;
+    public long CollectedCount => _collector.CollectedCount;
 
     /// <summary>The most writer ids that the context of one bucket has an entry of.</summary>
     public int WritersMost => _cap.Most;
@@ -62,7 +62,7 @@ public sealed partial class ReplicaCore
     public ulong Writer => _state.Store.Writer;
 
     /// <summary>How many tombstones are held.</summary>
-    public int TombstoneCount => _forgetter.TombstoneCount;
+    public int TombstoneCount => _collector.TombstoneCount;
 
     /// <summary>How many workflows were refused as older than all that is known here; offered again, counted again.</summary>
     public long BelowFloorCount => _intake.BelowFloorCount;
@@ -71,7 +71,7 @@ public sealed partial class ReplicaCore
     public long SetAsideCount => _refusals.SetAsideCount;
 
     /// <summary>How far that up to which this node has heard everything lies behind now: the grace at best.</summary>
-    public TimeSpan FloorLag => _forgetter.Lag;
+    public TimeSpan FloorLag => _collector.Lag;
 
     /// <summary>Names the ring in use: equal on nodes that agree on every owner; 0 before the first placement.</summary>
     public ulong RingFingerprint => _state.Placement?.Map.Fingerprint ?? 0;
@@ -88,14 +88,14 @@ public sealed partial class ReplicaCore
     /// <summary>The language level that the cluster uses, as far as this node knows.</summary>
     public int ClusterLevel => _state.Level.Value;
 
-    /// <summary>True when it plans and serves, but for buckets that <see cref="IsBootstrapping"/>.</summary>
+    /// <summary>True when it plans and serves, but for buckets that <see cref="IsInInitialSync"/>.</summary>
     public bool IsReady => _readiness.IsReady;
 
     /// <summary>True while this node is a new owner of the bucket and may lack writes of it.</summary>
-    public bool IsBootstrapping(int bucket) => _bootstrapping.IsUnderWay(bucket);
+    public bool IsInInitialSync(int bucket) => _initialSync.IsUnderWay(bucket);
 
     /// <summary>How many buckets this node owns anew and may lack writes of.</summary>
-    public int BootstrappingCount => _bootstrapping.Count;
+    public int InitialSyncCount => _initialSync.Count;
 
     /// <summary>What this node holds and should not, and hands over.</summary>
     public HandoffLook Handoff => new(_handoff.Left, _handoff.Waiting, _handoff.DroppedCount);

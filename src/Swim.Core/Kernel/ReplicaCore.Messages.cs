@@ -20,7 +20,7 @@ public sealed partial class ReplicaCore
     private void Dispatch(NodeId from, PeerMessage message)
     {
         _views.Note(from, message);
-        if (message is RepairGroups or RepairDigests or RepairCells or RepairSymbols) _bootstrapping.Heard(from);
+        if (message is RepairGroups or RepairDigests or RepairCells or RepairSymbols) _initialSync.Heard(from);
         switch (message)
         {
             case PeerBatch m: foreach (var part in m.Messages) Dispatch(from, part); break;
@@ -32,7 +32,7 @@ public sealed partial class ReplicaCore
             case ClockTell m: if (_clock.OnTell(from, m)) OnClocks(); break;
             case ClockOff m: if (_clock.OnOff(from, m)) OnClocks(); break;
             case ClockAhead m: _clock.OnAhead(from, m); break;
-            case PushAck m: _acks.OnAck(from, m.Bucket, m.Writer, m.SeenUpTo); _planner.Majority.OnAcked(m.Bucket); _desk.Review(_runs.AllOf(m.Bucket)); _system.Review(); break;
+            case PushAck m: _acks.OnAck(from, m.Bucket, m.Writer, m.SeenUpTo); _planner.Majority.OnAcked(m.Bucket); _commands.Review(_runs.AllOf(m.Bucket)); _system.Review(); break;
             case RepairOpen m: if (m is { Asked: not null, Groups: null }) _acks.Doubt(from, m.Asked); _repairer.OnOpen(from, m); break;
             case RepairGroups m: _repairer.OnGroups(from, m); break;
             case RepairDigests m: _repairer.OnDigests(from, m); break;
@@ -47,8 +47,8 @@ public sealed partial class ReplicaCore
             case HandoffAnswer m: _handoff.OnAnswer(from, m); break;
             case Forward { Command: ListCommand list } m: _lists.OnForward(from, m.Request, list); break;
             case ForwardAnswer { Reply: Listed listed } m: _lists.OnAnswer(from, m.Request, listed); break;
-            case Forward m: _desk.OnForward(from, m); break;
-            case ForwardAnswer m: _desk.OnAnswer(from, m); break;
+            case Forward m: _commands.OnForward(from, m); break;
+            case ForwardAnswer m: _commands.OnAnswer(from, m); break;
             case CreditGrant m: _planner.Credits.OnGrant(from, _state.Placement.Epoch, m); break;
             case MajorityAsk m: _planner.Voter.OnAsk(from, m); break;
             case MajorityVotes m: _dirty.UnionWith(_planner.OnVotes(from, m)); break;
@@ -82,7 +82,7 @@ public sealed partial class ReplicaCore
             if (_planner.Moves.OnHeld(from, held.ExecutorEpoch, one)) progressed.Add(one.Attempt.Workflow);
         }
 
-        _desk.Review(progressed);
+        _commands.Review(progressed);
     }
 
     private void OnCatalog(NodeId from, WorkerCatalog catalog)
@@ -110,8 +110,8 @@ public sealed partial class ReplicaCore
         if (!cells.Last || cells.Frame.Context is null || _state.Store.Find(cells.Frame.Bucket) is not { } bucket) return;
         // What the sender has seen, its disk holds: as good as the ack of a push that was lost.
         _acks.OnAck(from, bucket.Number, _state.Store.Writer, cells.Frame.Context.SeenUpTo(_state.Store.Writer));
-        foreach (var actor in cells.Frame.Context.Vector.Keys.ToList())
-            _state.Send(from, new PushAck(bucket.Number, actor, Math.Max(bucket.Context.SeenUpTo(actor), _intake.SkippedUpTo(actor))));
+        foreach (var writerId in cells.Frame.Context.Vector.Keys.ToList())
+            _state.Send(from, new PushAck(bucket.Number, writerId, Math.Max(bucket.Context.SeenUpTo(writerId), _intake.SkippedUpTo(writerId))));
     }
 
     // Repair that was opened here and hand-off send what a member lacked when it was last heard of: not what it was sent since.

@@ -8,11 +8,11 @@ namespace Swim.Core.Kernel;
 /// <content>What the disk tells the state core at the start, what it is to keep of it, and under which id this node writes.</content>
 public sealed partial class ReplicaCore
 {
-    /// <summary>Takes in a log that was put aside; before <see cref="BeginLostAndFound"/>.</summary>
+    /// <summary>Takes in a log that was put aside; before <see cref="BeginUnreplicatedData"/>.</summary>
     public LogReceiver AsideReceiver => _lost.Receiver;
 
     /// <summary>All logs that were put aside are taken in; before <see cref="Start"/>.</summary>
-    public void BeginLostAndFound() => _lost.Begin();
+    public void BeginUnreplicatedData() => _lost.Begin();
 
     /// <summary>Takes in one record of the log; in order, before <see cref="Start"/>.</summary>
     public void Recover(ReadOnlyMemory<byte> record) => _state.Store.Recover(record);
@@ -51,7 +51,7 @@ public sealed partial class ReplicaCore
         if (peers > 0) return;
         _readiness.StartAlone();
         if (placement.Map.Members.Length > 1) RenewWriter();
-        _desk.OnReady();
+        _commands.OnReady();
     }
 
     private void OnRollback(NodeId teller)

@@ -62,7 +62,7 @@ public sealed partial class ReplicaCore
         if (!DiskFull.IsRead(command)) outbox.Add(new Answer(commandId, DiskFull.TakesNothing));
         else if (_state.Placement is null) OnCommand(now, commandId, command, outbox);
         else if (command is ListCommand list) _lists.OnCommand(commandId, list);
-        else _desk.OnCommand(commandId, command);
+        else _commands.OnCommand(commandId, command);
     }
 
     /// <summary>A timer is due: what it is for waits, but for reads.</summary>
@@ -88,7 +88,7 @@ public sealed partial class ReplicaCore
             _clock.Say();
         }
 
-        _desk.Tend();
+        _commands.Tend();
         _lists.Tend();
     }
 
@@ -110,7 +110,7 @@ public sealed partial class ReplicaCore
     private void OnClocks()
     {
         _state.Placement = _state.Placement.WithOff(_clock.Off);
-        if (_readiness.IsReady) _desk.OnReady();
+        if (_readiness.IsReady) _commands.OnReady();
         PlanAll();
     }
 }

@@ -30,7 +30,7 @@ public sealed partial class ReplicaCore
     private readonly ReplicaState _state;
     private readonly ReplicationAcks _acks;
     private readonly Readiness _readiness;
-    private readonly InitialSync _bootstrapping;
+    private readonly InitialSync _initialSync;
     private readonly Handoff _handoff;
     private readonly ClockMonitor _clock;
     private readonly Repairer _repairer;
@@ -40,14 +40,14 @@ public sealed partial class ReplicaCore
     private readonly OpenRuns _runs;
     private readonly GossipHandler _gossip;
     private readonly Planner _planner;
-    private readonly CommandHandler _desk;
+    private readonly CommandHandler _commands;
     private readonly SystemHandler _system;
     private readonly ReplacedMembers _replaced;
     private readonly UnreplicatedData _lost;
     private readonly ListHandler _lists;
     private readonly FrameIntake _intake;
     private readonly Checkpointer _checkpointer;
-    private readonly GarbageCollector _forgetter;
+    private readonly GarbageCollector _collector;
     private readonly WriterRetirement _retirement;
     private readonly WriterCap _cap;
     private readonly Refusals _refusals;
@@ -71,14 +71,14 @@ public sealed partial class ReplicaCore
         _clock = new ClockMonitor(_state);
         _readiness = new Readiness(_state) { Clock = _clock };
         _retirement = new WriterRetirement(_state, _acks);
-        _forgetter = new GarbageCollector(_state, _acks, _readiness, _retirement);
+        _collector = new GarbageCollector(_state, _acks, _readiness, _retirement);
         _cap = new WriterCap(_state, _retirement);
         _refusals = new Refusals(_state);
-        _bootstrapping = new InitialSync(_state);
-        _duties = new Duties(_state, _readiness, _bootstrapping);
+        _initialSync = new InitialSync(_state);
+        _duties = new Duties(_state, _readiness, _initialSync);
         _displaced = new DisplacedEnds(_state, workflow => _duties.Commits(workflow) && !_cap.IsBarred(Buckets.BucketOf(workflow.Place)));
         var supplier = new Supplier(_state);
-        _repairer = new Repairer(_state, supplier, _bootstrapping, _acks);
+        _repairer = new Repairer(_state, supplier, _initialSync, _acks);
         _handoff = new Handoff(_state, supplier, _repairer);
         _gossip = new GossipHandler(_state, _intake, _repairer);
         _rounds = new RepairRounds(_state, _repairer);
@@ -89,8 +89,9 @@ public sealed partial class ReplicaCore
         _replaced = new ReplacedMembers(_state);
         _lost = new UnreplicatedData(_state);
         var explainer = new Explainer(_state, _planner, _duties);
-        _desk = new CommandHandler(_state, _acks, _readiness, _bootstrapping) { Cap = _cap, System = _system, Explainer = explainer, Planner = _planner, Duties = _duties };
-        _lists = new ListHandler(_state, _readiness, new WorkflowLister(_state, _acks, _bootstrapping, _table));
+        _commands = new CommandHandler(_state, _acks, _readiness,
+            _initialSync) { Cap = _cap, System = _system, Explainer = explainer, Planner = _planner, Duties = _duties };
+        _lists = new ListHandler(_state, _readiness, new WorkflowLister(_state, _acks, _initialSync, _table));
     }
 
     /// <summary>Makes the placements that <see cref="OnPlacement"/> is told of.</summary>
@@ -117,13 +118,13 @@ public sealed partial class ReplicaCore
         if (previous is null) _clock.Begin();
         if (previous is null) StartWriting(placement, awaited.Count);
         _readiness.Await(awaited);
-        var asked = _bootstrapping.OnPlacement(begins ? null : previous);
-        EndBootstrapping();
+        var asked = _initialSync.OnPlacement(begins ? null : previous);
+        EndInitialSync();
         if (previous?.Map != placement.Map) _handoff.OnRing();
         _acks.OnPlacement(previous);
         foreach (var peer in asked) _repairer.OpenAnew(peer);
         foreach (var peer in awaited.Union(strangers)) _repairer.Open(peer);
-        _forgetter.OnPlacement();
+        _collector.OnPlacement();
         PlanAll();
     });
 
@@ -148,7 +149,7 @@ public sealed partial class ReplicaCore
         Handle(now, outbox, () =>
         {
             if (command is ListCommand list) _lists.OnCommand(commandId, list);
-            else _desk.OnCommand(commandId, command);
+            else _commands.OnCommand(commandId, command);
         });
     }
 
@@ -190,7 +191,7 @@ public sealed partial class ReplicaCore
     private void End(Outbox outbox)
     {
         PassOn();
-        EndBootstrapping();
+        EndInitialSync();
         Settle();
         TellFlips(outbox);
         _displaced.Settle();
@@ -228,38 +229,38 @@ public sealed partial class ReplicaCore
         _planner.PlaceWaiting(_duties.Plans);
         _state.Store.TakeChanged(_changed);
         _changed.SortOnce();
-        _desk.Review(_changed);
+        _commands.Review(_changed);
     }
 
     private void Tick()
     {
-        _bootstrapping.Expire();
-        EndBootstrapping();
+        _initialSync.Expire();
+        EndInitialSync();
         while (_intake.TryTakeDue(out var from, out var message)) Dispatch(from, message);
         if (_clock.Tend()) OnClocks();
         if (_readiness.Expire()) BecomeReady();
         _repairer.Tend();
         PassOn();
-        foreach (var peer in _bootstrapping.Awaited.ToList()) _repairer.Open(peer);
+        foreach (var peer in _initialSync.Awaited.ToList()) _repairer.Open(peer);
         _answers.Tend();
         foreach (var (bucket, peer) in _acks.TakeOverdue()) _repairer.Mend(peer, bucket);
         if (_readiness.IsReady) _dirty.UnionWith(_planner.Tend(_duties.Plans));
-        _desk.Tend();
+        _commands.Tend();
         _system.Review();
         if (_readiness.IsReady) _replaced.Tend();
         _lost.Tend();
         _lists.Tend();
         _table.Tend(_state.Now);
-        _forgetter.Tend();
+        _collector.Tend();
         _cap.Tend();
         _handoff.Tend();
         _rounds.Tend();
     }
 
     // Nobody who could tell which writes this node made before it dropped the bucket is there: they must not be taken for the next ones.
-    private void EndBootstrapping()
+    private void EndInitialSync()
     {
-        var done = _bootstrapping.TakeDone();
+        var done = _initialSync.TakeDone();
         if (done.Count == 0) return;
         if (done.Any(bucket => (!bucket.IsAnswered || _state.IsWriterGivenUp) && _state.Store.HasForgottenWrites(bucket.Bucket))) RenewWriter();
         foreach (var (bucket, _) in done) _dirty.UnionWith(_runs.Of(bucket));
@@ -268,7 +269,7 @@ public sealed partial class ReplicaCore
 
     private void OnDropped(int bucket)
     {
-        _desk.OnDrop(bucket);
+        _commands.OnDrop(bucket);
         _acks.Forget(bucket);
         _repairer.Forget(bucket);
     }
@@ -276,7 +277,7 @@ public sealed partial class ReplicaCore
     private void OnExchanged(EndedExchange ended)
     {
         var (peer, exchange, hasAll) = ended;
-        if (hasAll) _forgetter.OnHeard(peer, exchange.Ring, exchange.HeardMs);
+        if (hasAll) _collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
         if (!exchange.IsMend && _readiness.OnExchanged(peer, _state.Placement.IsDown(peer))) BecomeReady();
     }
 
@@ -286,7 +287,7 @@ public sealed partial class ReplicaCore
     {
         _clock.EndWait();
         if ((_readiness.Begin() && !InjectedBugs.Is(Mutant.RollbackUnseen)) || _state.IsWriterGivenUp) RenewWriter();
-        _desk.OnReady();
+        _commands.OnReady();
         PlanAll();
     }
 

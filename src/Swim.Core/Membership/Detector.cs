@@ -8,7 +8,7 @@ namespace Swim.Core.Membership;
 /// are asked to ping too; after a second one the member is suspected. Dead members are pinged as well, ever more rarely but for ever:
 /// without that the detector could never correct itself after a long partition.
 /// </summary>
-internal sealed class Detector(Roster roster, PacketBuilder postman, StreamProbes streams, SwimOptions options, Prng prng, LoopWatch watch, LossMeter loss)
+internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbes streams, SwimOptions options, Prng prng, LoopWatch watch, LossMeter loss)
 {
     private const int NackPercent = 80;
     private const int DeathAgeParts = 10;
@@ -63,7 +63,7 @@ internal sealed class Detector(Roster roster, PacketBuilder postman, StreamProbe
     public void OnPing(in SwimMessage message, bool senderIsBehind, bool selfIsBehind, Outbox outbox)
     {
         if (roster.Table.Find(message.From) is { } sender)
-            postman.Send(sender, SwimMessageKind.Ack, message.Seq, message.Target, selfIsBehind, senderIsBehind, outbox);
+            packets.Send(sender, SwimMessageKind.Ack, message.Seq, message.Target, selfIsBehind, senderIsBehind, outbox);
         else roster.Reject(RejectReason.UnknownSender, outbox);
     }
 
@@ -265,7 +265,7 @@ internal sealed class Detector(Roster roster, PacketBuilder postman, StreamProbe
     private void Ask(Probe probe, NodeId helper, bool owesNack, Outbox outbox)
     {
         probe.Ask(helper, owesNack);
-        postman.Send(roster.Table.Find(helper)!, SwimMessageKind.PingReq, probe.Seq, probe.Target, withOwn: true, tellIt: false, outbox);
+        packets.Send(roster.Table.Find(helper)!, SwimMessageKind.PingReq, probe.Seq, probe.Target, withOwn: true, tellIt: false, outbox);
     }
 
     // Before anybody else hears of it: a refutation that comes first spares everybody the accusation.
@@ -277,12 +277,12 @@ internal sealed class Detector(Roster roster, PacketBuilder postman, StreamProbe
     }
 
     private void Ping(ulong seq, MemberRecord target, Outbox outbox) =>
-        postman.Send(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false, outbox);
+        packets.Send(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false, outbox);
 
     private void Report(Probe probe, SwimMessageKind kind, Outbox outbox)
     {
         if (roster.Table.Find(probe.Origin) is { } origin)
-            postman.Send(origin, kind, probe.OriginSeq, probe.Target, withOwn: false, tellIt: false, outbox);
+            packets.Send(origin, kind, probe.OriginSeq, probe.Target, withOwn: false, tellIt: false, outbox);
     }
 
     private static void SetTimer(MembershipTimer kind, Probe probe, long due, Outbox outbox) =>

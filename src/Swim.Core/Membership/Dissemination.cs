@@ -45,11 +45,11 @@ internal sealed class Dissemination
     /// Takes <paramref name="record"/> up, in place of what there was about the same member; of a suspect with those who accuse it. With
     /// <paramref name="isShort"/> without what the member said of itself, where all know that already: not while older news of it is still to tell them.
     /// </summary>
-    public void Offer(MemberRecord record, ReadOnlySpan<NodeId> accusers = default, bool isShort = false)
+    public void Offer(MemberRecord record, ReadOnlySpan<NodeId> reporters = default, bool isShort = false)
     {
         if (_bySubject.TryGetValue(record.Id, out var older)) TakeOut(older);
         isShort &= older is null or { IsShort: true };
-        var bytes = isShort ? RecordCodec.EncodeShort(record, accusers) : RecordCodec.Encode(record, accusers);
+        var bytes = isShort ? RecordCodec.EncodeShort(record, reporters) : RecordCodec.Encode(record, reporters);
         var news = new News(record.Id, bytes, ++_offered) { IsShort = isShort };
         _bySubject[record.Id] = news;
         _bySent[0].Add(news);

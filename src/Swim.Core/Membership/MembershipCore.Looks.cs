@@ -27,10 +27,10 @@ public sealed partial class MembershipCore
     public MembershipSnapshot Look => new(HealthScore, LossPerMille, _roster.SuspicionCount, NewsCount, _views.Mismatches, _roster.Distances.Own);
 
     /// <summary>Packets that were sent, by kind.</summary>
-    public PacketCounts PacketsSent => _postman.Sent;
+    public PacketCounts PacketsSent => _packets.Sent;
 
     /// <summary>Packets that came and could be read, by kind.</summary>
-    public PacketCounts PacketsReceived => _postman.Received;
+    public PacketCounts PacketsReceived => _packets.Received;
 
     /// <summary>How many members there is news of to spread.</summary>
     public int NewsCount => _roster.News.Count;

@@ -19,7 +19,7 @@ public sealed partial class MembershipCore
     private readonly ClockComparison _clocks;
     private readonly SingleTimers _timers = new();
     private readonly Roster _roster;
-    private readonly PacketBuilder _postman;
+    private readonly PacketBuilder _packets;
     private readonly LossMeter _loss = new();
     private readonly UpdateSpread _spread;
     private readonly StreamProbes _streams;
@@ -44,9 +44,9 @@ public sealed partial class MembershipCore
         _clocks = new ClockComparison(options.ClockJump);
         _spread = new UpdateSpread(options, _loss);
         _roster = new Roster(setup, options, prng, _watch, _spread, Rejects);
-        _postman = new PacketBuilder(_roster, options, setup);
-        _streams = new StreamProbes(_roster, _postman);
-        _detector = new Detector(_roster, _postman, _streams, options, prng, _watch, _loss);
+        _packets = new PacketBuilder(_roster, options, setup);
+        _streams = new StreamProbes(_roster, _packets);
+        _detector = new Detector(_roster, _packets, _streams, options, prng, _watch, _loss);
         _exchange = new Exchange(_roster, setup, options, prng);
         _joining = new Joining(_roster, _exchange, setup, options, prng);
         _views = new ViewComparison(_roster, _exchange, options);
@@ -91,7 +91,7 @@ public sealed partial class MembershipCore
     public void OnDatagram(Now now, ReadOnlyMemory<byte> packet, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
-        if (WhyDrop(_postman.Open(packet, out var message, _rumours), message) is { } reason) _roster.Reject(reason, outbox);
+        if (WhyDrop(_packets.Open(packet, out var message, _rumours), message) is { } reason) _roster.Reject(reason, outbox);
         else TakeMessage(message, now, outbox);
         Finish(now, outbox);
     }
@@ -165,7 +165,7 @@ public sealed partial class MembershipCore
             return;
         }
 
-        var reason = WhyDrop(_postman.OpenStream(body, out var message, _rumours), message);
+        var reason = WhyDrop(_packets.OpenStream(body, out var message, _rumours), message);
         if (reason is null && message.Kind != SwimMessageKind.Ping) reason = RejectReason.Malformed;
         if (reason is { } why)
         {
@@ -185,7 +185,7 @@ public sealed partial class MembershipCore
     public void OnStreamPong(Now now, ReadOnlyMemory<byte> body, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
-        if (WhyDrop(_postman.OpenStream(body, out var message, _rumours), message) is { } reason) _roster.Reject(reason, outbox);
+        if (WhyDrop(_packets.OpenStream(body, out var message, _rumours), message) is { } reason) _roster.Reject(reason, outbox);
         else if (!_streams.OnAnswer(message, now, outbox)) _roster.Reject(RejectReason.Unmatched, outbox);
         else
         {
@@ -250,7 +250,7 @@ public sealed partial class MembershipCore
         if (!Begin(now, outbox)) return;
         // That it takes no tasks any more tells an orderly end from a death: what ran here was not what ended it.
         _roster.Become(Self with { State = state, Incarnation = Self.Incarnation + 1, Meta = Self.Meta with { IsDraining = true } }, now);
-        foreach (var peer in _roster.Live.Draw(_prng, _options.FarewellPeers)) _postman.Farewell(_roster.Table.Find(peer)!, outbox);
+        foreach (var peer in _roster.Live.Draw(_prng, _options.FarewellPeers)) _packets.Farewell(_roster.Table.Find(peer)!, outbox);
         // Those that packets do not reach: nobody says it for this node once it is gone.
         if (state == MemberState.Left) PullFromSome(_options.FarewellPeers, now, outbox);
         Publish(outbox);
@@ -350,7 +350,7 @@ public sealed partial class MembershipCore
                 _detector.OnPeriod(now, outbox);
                 break;
             case MembershipTimer.Gossip:
-                foreach (var peer in _roster.Live.Draw(_prng, _options.GossipFanout)) _postman.Gossip(_roster.Table.Find(peer)!, outbox);
+                foreach (var peer in _roster.Live.Draw(_prng, _options.GossipFanout)) _packets.Gossip(_roster.Table.Find(peer)!, outbox);
                 break;
             case MembershipTimer.DeadProbe:
                 _detector.OnDeadProbe(now, outbox);

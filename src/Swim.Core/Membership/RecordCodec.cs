@@ -13,14 +13,14 @@ internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnl
 }
 
 /// <summary>
-/// The bytes of a member record: [id, epoch, incarnation, state, metadata], in a rumour of a suspect also [accuser, …] as a sixth field, where the metadata is a byte string holding
+/// The bytes of a member record: [id, epoch, incarnation, state, metadata], in a rumour of a suspect also [reporter, …] as a sixth field, where the metadata is a byte string holding
 /// [name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining, leaving, stateSince, tags, weight, versions, level, …]; the last eight may be missing. A reader tells on metadata fields it does not know. The byte string
 /// keeps a stranger's nesting out of the reader's stack. Empty in a rumour: what the reader knows of the member at that epoch and incarnation.
 /// </summary>
 internal static class RecordCodec
 {
-    /// <summary>As many accusers a rumour may name.</summary>
-    public const int AccusersMax = 8;
+    /// <summary>As many reporters a rumour may name.</summary>
+    public const int ReportersMax = 8;
 
     private const int RecordFields = 5;
     private const int MetaFieldsMin = 7;
@@ -53,26 +53,26 @@ internal static class RecordCodec
     }
 
     /// <summary>The bytes of a rumour that names who accuses; those of the record alone where nobody does.</summary>
-    public static byte[] Encode(MemberRecord record, ReadOnlySpan<NodeId> accusers) =>
-        accusers.IsEmpty ? record.Bytes : Encode(record, accusers, record.MetaBytes);
+    public static byte[] Encode(MemberRecord record, ReadOnlySpan<NodeId> reporters) =>
+        reporters.IsEmpty ? record.Bytes : Encode(record, reporters, record.MetaBytes);
 
     /// <summary>
     /// The bytes of a rumour about a member that is known: what it said of itself at that epoch and incarnation is left out, and most of the bytes with it.
     /// </summary>
-    public static byte[] EncodeShort(MemberRecord record, ReadOnlySpan<NodeId> accusers) => Encode(record, accusers, []);
+    public static byte[] EncodeShort(MemberRecord record, ReadOnlySpan<NodeId> reporters) => Encode(record, reporters, []);
 
-    private static byte[] Encode(MemberRecord record, ReadOnlySpan<NodeId> accusers, ReadOnlySpan<byte> meta)
+    private static byte[] Encode(MemberRecord record, ReadOnlySpan<NodeId> reporters, ReadOnlySpan<byte> meta)
     {
         var buffer = new ArrayBufferWriter<byte>(128);
         var writer = new MessagePackWriter(buffer);
-        writer.WriteArrayHeader(accusers.IsEmpty ? RecordFields : RecordFields + 1);
+        writer.WriteArrayHeader(reporters.IsEmpty ? RecordFields : RecordFields + 1);
         writer.Write(record.Id.Value);
         writer.Write(record.Epoch);
         writer.Write(record.Incarnation);
         writer.Write((byte)record.State);
         writer.Write(meta);
-        if (!accusers.IsEmpty) writer.WriteArrayHeader(accusers.Length);
-        foreach (var accuser in accusers) writer.Write(accuser.Value);
+        if (!reporters.IsEmpty) writer.WriteArrayHeader(reporters.Length);
+        foreach (var reporter in reporters) writer.Write(reporter.Value);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }
@@ -124,16 +124,16 @@ internal static class RecordCodec
         var meta = reader.ReadBytes();
         Malformed.Unless(id != NodeId.None && standing.State <= MemberState.Left, "a record names a member and a state");
         Malformed.Unless(meta is { IsSingleSegment: true, Length: <= MemberMeta.BytesMax }, "metadata is a short byte string");
-        return new RecordView(id, standing, meta!.Value.First) { Reporters = fields > RecordFields ? ReadAccusers(ref reader) : default };
+        return new RecordView(id, standing, meta!.Value.First) { Reporters = fields > RecordFields ? ReadReporters(ref reader) : default };
     }
 
-    private static NodeId[] ReadAccusers(ref MessagePackReader reader)
+    private static NodeId[] ReadReporters(ref MessagePackReader reader)
     {
         var count = reader.ReadArrayHeader();
-        Malformed.Unless(count <= AccusersMax, "an update names a few reporters");
-        var accusers = new NodeId[count];
-        for (var i = 0; i < count; i++) accusers[i] = new NodeId(reader.ReadUInt64());
-        return accusers;
+        Malformed.Unless(count <= ReportersMax, "an update names a few reporters");
+        var reporters = new NodeId[count];
+        for (var i = 0; i < count; i++) reporters[i] = new NodeId(reader.ReadUInt64());
+        return reporters;
     }
 
     /// <summary>Decodes metadata; false when it is malformed or out of its bounds.</summary>

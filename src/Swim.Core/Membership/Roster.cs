@@ -16,7 +16,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private readonly SortedDictionary<NodeId, ulong> _removed = [];
     private readonly ConflictWatch _conflicts = new(options);
     private readonly Departed _departed = new();
-    private IsolationDetector? _deafness;
+    private IsolationDetector? _isolation;
     private bool _hasRemovals;
 
     /// <summary>All known members, this node included.</summary>
@@ -59,7 +59,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     public int SuspicionCount => _suspicions.Count;
 
     /// <summary>Whether this node hears anybody.</summary>
-    public IsolationDetector IsolationDetector => _deafness ??= new IsolationDetector(this, options, watch);
+    public IsolationDetector IsolationDetector => _isolation ??= new IsolationDetector(this, options, watch);
 
     /// <summary>How far this node doubts itself.</summary>
     public LocalHealth Health { get; } = new(options.LocalHealthMax);
@@ -133,7 +133,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     /// <summary>True when somebody else found the member silent: then that it is silent here too says nothing against this node.</summary>
     public bool IsAccusedByOthers(NodeId id)
     {
-        foreach (var accuser in _suspicions.AccusersOf(id).Span) if (accuser != Own.Record.Id) return true;
+        foreach (var reporter in _suspicions.ReportersOf(id).Span) if (reporter != Own.Record.Id) return true;
         return false;
     }
 
@@ -194,18 +194,18 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         _conflicts.Note(id, one, other, now, outbox);
 
     // The same suspicion by others: who takes part and is not the suspect itself confirms it.
-    private void Corroborate(NodeId id, ReadOnlySpan<NodeId> accusers, Now now, Outbox outbox)
+    private void Corroborate(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
-        if (accusers.IsEmpty || Table.Find(id) is not { State: MemberState.Suspect } known) return;
-        if (_suspicions.Confirm(id, Credible(id, accusers), LiveCount, now, outbox)) News.Offer(known, _suspicions.AccusersOf(id).Span, isShort: true);
+        if (reporters.IsEmpty || Table.Find(id) is not { State: MemberState.Suspect } known) return;
+        if (_suspicions.Confirm(id, Credible(id, reporters), LiveCount, now, outbox)) News.Offer(known, _suspicions.ReportersOf(id).Span, isShort: true);
     }
 
-    private NodeId[] Credible(NodeId suspect, ReadOnlySpan<NodeId> accusers)
+    private NodeId[] Credible(NodeId suspect, ReadOnlySpan<NodeId> reporters)
     {
-        var credible = new List<NodeId>(accusers.Length);
-        foreach (var accuser in accusers)
+        var credible = new List<NodeId>(reporters.Length);
+        foreach (var reporter in reporters)
         {
-            if (accuser != suspect && Table.Find(accuser) is { IsLive: true }) credible.Add(accuser);
+            if (reporter != suspect && Table.Find(reporter) is { IsLive: true }) credible.Add(reporter);
         }
 
         return [.. credible];
@@ -275,7 +275,7 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private bool IsContradicted(MemberRecord known, MemberRecord told, RecordSource source, Now now) =>
         source == RecordSource.Gossip && known.Epoch == told.Epoch && !told.Meta.IsDraining && Traffic.IsHeardSince(told.Id, now.Ticks - options.ProtocolPeriod.Ticks);
 
-    private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> accusers = default)
+    private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> reporters = default)
     {
         var known = Table.Find(record.Id);
         if (known is not null && known.Standing == record.Standing && !known.Meta.HasAddressOf(record.Meta))
@@ -289,9 +289,9 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (record.State == MemberState.Dead) LastDeathTicks = now.Ticks;
         if (known is not null) Judge(known, record, now);
         Sort(record);
-        if (record.State == MemberState.Suspect) OnSuspect(record.Id, accusers, now, outbox);
+        if (record.State == MemberState.Suspect) OnSuspect(record.Id, reporters, now, outbox);
         else _suspicions.End(record.Id);
-        if (known is not null || source != RecordSource.PushPullOfJoiner) News.Offer(record, _suspicions.AccusersOf(record.Id).Span, isShort: IsOfSameLife(known, record.Standing) && known!.Meta == record.Meta);
+        if (known is not null || source != RecordSource.PushPullOfJoiner) News.Offer(record, _suspicions.ReportersOf(record.Id).Span, isShort: IsOfSameLife(known, record.Standing) && known!.Meta == record.Meta);
         // Who was first heard of as silent has joined all the same.
         if (record.State == MemberState.Suspect && known?.Epoch != record.Epoch) outbox.Notify(JoinOf(record));
         if (NoticeOf(known, record) is { } notice) outbox.Notify(notice);
@@ -316,10 +316,10 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
 
     private static bool IsOfSameLife(MemberRecord? known, Standing standing) => known is not null && (known.Epoch, known.Incarnation) == (standing.Epoch, standing.Incarnation);
 
-    private void OnSuspect(NodeId id, ReadOnlySpan<NodeId> accusers, Now now, Outbox outbox)
+    private void OnSuspect(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
-        _suspicions.Start(id, Credible(id, accusers), LiveCount, Timeouts.PenaltyOf(id, now), now, outbox);
-        if (options.SuspicionChecks > 0 && !accusers.Contains(Own.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks) ToCheck.Add(id);
+        _suspicions.Start(id, Credible(id, reporters), LiveCount, Timeouts.PenaltyOf(id, now), now, outbox);
+        if (options.SuspicionChecks > 0 && !reporters.Contains(Own.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks) ToCheck.Add(id);
     }
 
     private void NoteChange(Now now)

@@ -7,7 +7,7 @@ namespace Swim.Core.Membership;
 /// Pings over gRPC beside the helpers' when a direct one was not answered, as memberlist's TCP fallback does: where UDP is blocked, or passes one way only, a
 /// member is not taken for dead for that. Keeps by which way each member answered last. One entry for each member of the table that answered.
 /// </summary>
-internal sealed class StreamProbes(Roster roster, PacketBuilder postman)
+internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
 {
     /// <summary>So many probes in a row without a direct answer by UDP, though there was another, are no chance any more.</summary>
     public const int BrokenAfter = 3;
@@ -22,7 +22,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder postman)
     {
         if (InjectedBugs.Is(Mutant.NoStreamProbes)) return;
         PeerOf(target.Id).AskedSeq = seq;
-        outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq, postman.OfStream(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false)));
+        outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq, packets.OfStream(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false)));
     }
 
     /// <summary>Answers a ping that came over gRPC; see <see cref="Detector.OnPing"/>.</summary>
@@ -30,7 +30,7 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder postman)
     {
         if (roster.Table.Find(message.From) is { } sender)
         {
-            outbox.Add(new AnswerPushPull(requestId, postman.OfStream(sender, SwimMessageKind.Ack, message.Seq, message.Target, selfIsBehind, senderIsBehind)));
+            outbox.Add(new AnswerPushPull(requestId, packets.OfStream(sender, SwimMessageKind.Ack, message.Seq, message.Target, selfIsBehind, senderIsBehind)));
             return;
         }
 

@@ -34,10 +34,10 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     /// Starts one, in place of what ran for the member, among <paramref name="members"/> live members. Mistakes made about it lengthen it by
     /// <paramref name="penalty"/>.
     /// </summary>
-    public void Start(NodeId id, ReadOnlySpan<NodeId> accusers, int members, TimeSpan penalty, Now now, Outbox outbox)
+    public void Start(NodeId id, ReadOnlySpan<NodeId> reporters, int members, TimeSpan penalty, Now now, Outbox outbox)
     {
         var running = new Running { Penalty = penalty };
-        Add(running, accusers);
+        Add(running, reporters);
         _running[id] = running;
         Begin(id, running, members, now.Ticks, now, outbox);
     }
@@ -45,9 +45,9 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     /// <summary>
     /// More nodes found the member silent. True when some of them were not known yet and still count: then that is news to spread.
     /// </summary>
-    public bool Confirm(NodeId id, ReadOnlySpan<NodeId> accusers, int members, Now now, Outbox outbox)
+    public bool Confirm(NodeId id, ReadOnlySpan<NodeId> reporters, int members, Now now, Outbox outbox)
     {
-        if (!_running.TryGetValue(id, out var running) || !Add(running, accusers)) return false;
+        if (!_running.TryGetValue(id, out var running) || !Add(running, reporters)) return false;
         var due = Math.Max(now.Ticks, running.StartedTicks + Lasts(running, members, now).Ticks);
         if (due < running.DueTicks) SetTimer(id, running, due, outbox);
         return true;
@@ -67,7 +67,7 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
     }
 
     /// <summary>Who is known to have found the member silent; nobody while no suspicion runs.</summary>
-    public ReadOnlyMemory<NodeId> AccusersOf(NodeId id) => _running.TryGetValue(id, out var running) ? running.Reporters.ToArray() : default;
+    public ReadOnlyMemory<NodeId> ReportersOf(NodeId id) => _running.TryGetValue(id, out var running) ? running.Reporters.ToArray() : default;
 
     /// <summary>How many run.</summary>
     public int Count => _running.Count;
@@ -131,19 +131,19 @@ internal sealed class Suspicions(SwimOptions options, LoopWatch watch, UpdateSpr
         SetTimer(id, running, startTicks + Lasts(running, members, now).Ticks, outbox);
     }
 
-    // The first accuser is the suspicion; each further one confirms it.
+    // The first reporter is the suspicion; each further one confirms it.
     private TimeSpan Lasts(Running running, int members, Now now) => running.IsRefused
         ? options.RefusedSuspicion + running.Penalty
         : options.SuspicionTimeout(Least(running, members, now), members, Math.Max(0, running.Reporters.Count - 1));
 
     private TimeSpan Least(Running running, int members, Now now) => spread.SuspicionMin(members, now) + running.Penalty;
 
-    private bool Add(Running running, ReadOnlySpan<NodeId> accusers)
+    private bool Add(Running running, ReadOnlySpan<NodeId> reporters)
     {
         var before = running.Reporters.Count;
-        foreach (var accuser in accusers)
+        foreach (var reporter in reporters)
         {
-            if (running.Reporters.Count <= options.SuspicionConfirmations && !running.Reporters.Contains(accuser)) running.Reporters.Add(accuser);
+            if (running.Reporters.Count <= options.SuspicionConfirmations && !running.Reporters.Contains(reporter)) running.Reporters.Add(reporter);
         }
 
         return running.Reporters.Count > before;

@@ -224,12 +224,12 @@ public sealed record SwimOptions
             yield return $"{nameof(DeadProbePeriodMax)} ({DeadProbePeriodMax}) must be at least {nameof(ProtocolPeriod)} ({ProtocolPeriod}).";
         if (SeedRetryMax < SeedRetryFirst)
             yield return $"{nameof(SeedRetryMax)} ({SeedRetryMax}) must be at least {nameof(SeedRetryFirst)} ({SeedRetryFirst}).";
-        if (SuspicionConfirmations >= RecordCodec.AccusersMax)
-            yield return $"{nameof(SuspicionConfirmations)} ({SuspicionConfirmations}) must be below {RecordCodec.AccusersMax}: an update names no more reporters.";
+        if (SuspicionConfirmations >= RecordCodec.ReportersMax)
+            yield return $"{nameof(SuspicionConfirmations)} ({SuspicionConfirmations}) must be below {RecordCodec.ReportersMax}: an update names no more reporters.";
     }
 
     /// <summary>
-    /// How long a suspicion lasts that <paramref name="confirmations"/> nodes besides the first accuser confirm, among <paramref name="members"/>
+    /// How long a suspicion lasts that <paramref name="confirmations"/> nodes besides the first reporter confirm, among <paramref name="members"/>
     /// live members: Max - (Max - Min) ln(C + 1) / ln(K + 1) of Lifeguard section IV.B. A cluster of a few has fewer than K who could
     /// confirm: there all of them are enough. Min grows by <paramref name="penalty"/>.
     /// </summary>

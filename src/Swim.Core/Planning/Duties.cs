@@ -5,7 +5,7 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Planning;
 
 /// <summary>What this node may do for a workflow, as members and data stand.</summary>
-internal sealed class Duties(ReplicaState state, Readiness readiness, InitialSync bootstrapping)
+internal sealed class Duties(ReplicaState state, Readiness readiness, InitialSync initialSync)
 {
     /// <summary>True where this node plans the workflow.</summary>
     public bool Plans(WorkflowId workflow)
@@ -22,6 +22,6 @@ internal sealed class Duties(ReplicaState state, Readiness readiness, InitialSyn
 
     /// <summary>True where nothing that others hold of the bucket is missing here.</summary>
     public bool IsComplete(int bucket) =>
-        readiness.IsReady && (!bootstrapping.IsUnderWay(bucket) || InjectedBugs.Is(Mutant.NewOwnerPlansAtOnce)
+        readiness.IsReady && (!initialSync.IsUnderWay(bucket) || InjectedBugs.Is(Mutant.NewOwnerPlansAtOnce)
             || InjectedBugs.Is(Mutant.PlansBeforeExchange));
 }

@@ -94,7 +94,7 @@ internal sealed class StateLoop : IDisposable
     public LogReceiver AsideReceiver => _replica.AsideReceiver;
 
     /// <summary>All such logs were taken in.</summary>
-    public void BeginLostAndFound() => _replica.BeginLostAndFound();
+    public void BeginUnreplicatedData() => _replica.BeginUnreplicatedData();
 
     /// <summary>Told of all removed members whenever this node learns of one.</summary>
     public event Action<IReadOnlyList<Removal>>? Removed;
@@ -293,7 +293,7 @@ internal sealed class StateLoop : IDisposable
         HandoffBuckets = _replica.Handoff.Left,
         HandoffWaiting = _replica.Handoff.Waiting.Values.Sum(),
         BucketsHandedOver = _replica.Handoff.Dropped,
-        InitialSync = _replica.BootstrappingCount,
+        InitialSync = _replica.InitialSyncCount,
         FramesWithoutRoom = _replica.RejectedCount - _replica.MalformedCount - _replica.TooFarAheadCount,
     };
 

@@ -46,10 +46,10 @@ internal sealed class BeginsAnewChecker : IChecker, IObserver
     {
         var reader = new MessagePackReader(record);
         reader.ReadArrayHeader();
-        var actor = reader.ReadUInt64();
-        if (actor == 0) return;
-        WritersOf(node).Add(actor);
-        if (_old.TryGetValue(node, out var old) && old.Contains(actor)) _violation ??= $"n{node} writes as {actor:x}, as before it was removed";
+        var writerId = reader.ReadUInt64();
+        if (writerId == 0) return;
+        WritersOf(node).Add(writerId);
+        if (_old.TryGetValue(node, out var old) && old.Contains(writerId)) _violation ??= $"n{node} writes as {writerId:x}, as before it was removed";
     }
 
     private static bool IsSeen(Simulator cluster, Cell cell)

@@ -82,12 +82,12 @@ internal sealed class HlcMonotoneChecker(Workload work, bool isOverRestarts) : I
     {
         var reader = new MessagePackReader(record);
         reader.ReadArrayHeader();
-        var actor = reader.ReadUInt64();
+        var writerId = reader.ReadUInt64();
         var cells = new List<Cell>();
         for (var left = reader.ReadArrayHeader(); left > 0; left--)
         {
             var frame = DeltaFrameCodec.Read(ref reader);
-            if (frame.Writer == actor) cells.AddRange(frame.Cells);
+            if (frame.Writer == writerId) cells.AddRange(frame.Cells);
         }
 
         return cells;

@@ -22,14 +22,14 @@ internal sealed class NewOwnersAskFirstChecker(Workload work) : IChecker, IObser
     /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
-        if (_violation is not null || work.Cluster.Nodes[node].Replica is not { BootstrappingCount: > 0 } replica) return;
+        if (_violation is not null || work.Cluster.Nodes[node].Replica is not { InitialSyncCount: > 0 } replica) return;
         var reader = new MessagePackReader(record);
         reader.ReadArrayHeader();
-        var actor = reader.ReadUInt64();
+        var writerId = reader.ReadUInt64();
         for (var left = reader.ReadArrayHeader(); left > 0; left--)
         {
             var frame = DeltaFrameCodec.Read(ref reader);
-            if (frame.Writer == actor && frame.Bucket < Buckets.Count && replica.IsBootstrapping(frame.Bucket))
+            if (frame.Writer == writerId && frame.Bucket < Buckets.Count && replica.IsInInitialSync(frame.Bucket))
                 _violation ??= $"n{node}, a new owner of bucket {frame.Bucket}, wrote in it before it had heard what is there";
         }
     }

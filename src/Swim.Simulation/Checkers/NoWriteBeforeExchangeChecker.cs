@@ -59,10 +59,10 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
     {
         var reader = new MessagePackReader(record);
         reader.ReadArrayHeader();
-        var actor = reader.ReadUInt64();
+        var writerId = reader.ReadUInt64();
         for (var left = reader.ReadArrayHeader(); left > 0; left--)
         {
-            if (DeltaFrameCodec.Read(ref reader).Writer == actor) return true;
+            if (DeltaFrameCodec.Read(ref reader).Writer == writerId) return true;
         }
 
         return false;

@@ -63,7 +63,7 @@ internal sealed class DiskLog
     public void ReadAside(ReplicaCore replica)
     {
         QuarantinedLog.Read(_disk, OptionsOf(_setup), replica.AsideReceiver);
-        replica.BeginLostAndFound();
+        replica.BeginUnreplicatedData();
     }
 
     /// <summary>Hands a record to the writer.</summary>

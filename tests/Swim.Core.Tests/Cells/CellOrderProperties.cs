@@ -17,10 +17,10 @@ public sealed class CellOrderProperties
     public static Arbitrary<Cell> Cells() => Arb.From(
         from stamp in Gen.Choose(1, 3)
         from node in Gen.Choose(1, 2)
-        from actor in Gen.Choose(1, 2)
+        from writerId in Gen.Choose(1, 2)
         from seq in Gen.Choose(1, 2)
         from payload in Gen.Choose(0, 2)
-        select new Cell(Key, new HlcTimestamp((ulong)stamp), new NodeId((ulong)node), new Dot((ulong)actor, (ulong)seq), new byte[payload]));
+        select new Cell(Key, new HlcTimestamp((ulong)stamp), new NodeId((ulong)node), new Dot((ulong)writerId, (ulong)seq), new byte[payload]));
 
     [Property]
     public bool The_order_is_antisymmetric(Cell a, Cell b) => Math.Sign(a.CompareTo(b)) == -Math.Sign(b.CompareTo(a));

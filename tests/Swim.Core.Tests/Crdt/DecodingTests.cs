@@ -205,7 +205,7 @@ public sealed class DecodingTests
     private static VersionVector Vector()
     {
         var vector = new VersionVector();
-        foreach (var actor in new ulong[] { 1, 2, 300, 300 }) vector.Increment(actor);
+        foreach (var writerId in new ulong[] { 1, 2, 300, 300 }) vector.Increment(writerId);
         return vector;
     }
 }

@@ -26,7 +26,7 @@ public sealed class DotContextLaws() : LatticeLaws<DotContext>(Lattice)
         }));
     }
 
-    // A write of the own actor; its delta is that dot alone, so deltas out of order leave gaps. Actors are apart, so no dot is given twice.
+    // A write of the own writer; its delta is that dot alone, so deltas out of order leave gaps. WriterIds are apart, so no dot is given twice.
     private static (DotContext State, DotContext Delta) Mutate(DotContext state, Step step, int index)
     {
         var (after, delta) = (state.Clone(), new DotContext());

@@ -56,7 +56,7 @@ public sealed class DotContextProperties
         return byRange.SameAs(byDot);
     }
 
-    // Three actors with up to 16 writes each: gaps and joins are common.
+    // Three writers with up to 16 writes each: gaps and joins are common.
     private static IEnumerable<Dot> Dots(byte[] raw) => raw.Select(value => new Dot(value % 3UL + 1, (value / 3UL) % 16 + 1));
 
     private static IEnumerable<Dot> All() => Dots([.. Enumerable.Range(0, 48).Select(value => (byte)value)]);

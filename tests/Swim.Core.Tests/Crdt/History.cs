@@ -28,12 +28,12 @@ public readonly record struct Step(StepKind Kind, int Replica, int Choice)
 }
 
 /// <summary>
-/// A schedule of operations on three replicas. Few elements, few actors and many re-adds: that is what found a merge that was not
+/// A schedule of operations on three replicas. Few elements, few writers and many re-adds: that is what found a merge that was not
 /// commutative in a well-known library.
 /// </summary>
 public sealed record History(IReadOnlyList<Step> Steps)
 {
-    /// <summary>Replicas of every history, each with an actor of its own.</summary>
+    /// <summary>Replicas of every history, each with a writer of its own.</summary>
     public const int Replicas = 3;
 
     /// <summary>Distinct elements.</summary>

@@ -26,9 +26,9 @@ public sealed class PnCounterProperties() : LatticeLaws<PnCounter>(Lattice)
     [Property]
     public bool A_delta_carries_the_totals_of_its_actor_only(History history) =>
         Run<PnCounter>.Of(Lattice, history).Mutations.All(static mutation =>
-            mutation.After.SameAs(mutation.Before) == mutation.Delta.SameAs(new PnCounter()) && Actors(mutation.Delta) <= 1);
+            mutation.After.SameAs(mutation.Before) == mutation.Delta.SameAs(new PnCounter()) && WriterIds(mutation.Delta) <= 1);
 
-    private static int Actors(PnCounter counter) =>
+    private static int WriterIds(PnCounter counter) =>
         Encoding.Read(Encoding.Of((ref MessagePackWriter writer) => counter.Write(ref writer)), (ref MessagePackReader reader) =>
         {
             var fields = reader.ReadArrayHeader();

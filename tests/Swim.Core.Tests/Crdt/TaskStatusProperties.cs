@@ -60,16 +60,16 @@ public sealed class TaskStatusProperties
         before.Generation >= after.Generation || after > before;
 
     [Property]
-    public bool Bytes_read_back_to_the_same_status(TaskStatus status, string? code, bool isRetryable, long retryAt, ulong actor, ulong seq)
+    public bool Bytes_read_back_to_the_same_status(TaskStatus status, string? code, bool isRetryable, long retryAt, ulong writerId, ulong seq)
     {
         // Text is UTF-8 on the wire, which has no lone surrogates.
         var text = string.Concat((code ?? "").Where(character => !char.IsSurrogate(character)));
         var full = status with
         {
-            Detail = new TaskStatusDetail(new NodeId(actor), seq, default, new TaskFailure(text, "", isRetryable), retryAt, 0)
+            Detail = new TaskStatusDetail(new NodeId(writerId), seq, default, new TaskFailure(text, "", isRetryable), retryAt, 0)
             {
-                Result = actor == 0 ? default : new Dot(seq, actor),
-                Token = actor == 0 ? seq : 0,
+                Result = writerId == 0 ? default : new Dot(seq, writerId),
+                Token = writerId == 0 ? seq : 0,
             },
         };
         var bytes = Encoding.Of((ref MessagePackWriter writer) => TaskStatusCodec.Write(ref writer, full));

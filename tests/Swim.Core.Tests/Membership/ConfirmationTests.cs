@@ -25,7 +25,7 @@ public sealed class ConfirmationTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Each_further_accuser_shortens_the_suspicion_counted_from_its_start(int further)
+    public void Each_further_reporter_shortens_the_suspicion_counted_from_its_start(int further)
     {
         var (suspicions, outbox) = Started();
         for (var i = 0; i < further; i++) Assert.Equal(i < 3, suspicions.Confirm(Suspect.Id, [Samples.Id(4), Samples.Id(5 + i)], 10, new Now(1000 + i, 0), outbox));
@@ -68,22 +68,22 @@ public sealed class ConfirmationTests
         _node.Receive(SwimMessageKind.Gossip, 9, 0, 0, Samples.Alive(9) with { State = MemberState.Dead });
         _node.HearAccused(3, Suspect, 4);
         _node.HearAccused(5, Suspect, 4, 2, 9, 50);
-        Assert.Equal([4], AccusersTold());
+        Assert.Equal([4], ReportersTold());
     }
 
     [Fact]
     public void The_own_failed_probe_confirms_what_another_suspects_and_is_spread_with_the_others_name()
     {
         _node.HearAccused(3, Suspect, 4);
-        Assert.Equal([4], AccusersTold());
+        Assert.Equal([4], ReportersTold());
         _node.RunUntilPingOf(2);
         _node.Run(2 * _node.Options.ProbeTimeout);
         _node.Forget();
-        Assert.Equal([1, 4], AccusersTold());
+        Assert.Equal([1, 4], ReportersTold());
     }
 
     [Fact]
-    public void More_accusers_than_count_are_not_spread()
+    public void More_reporters_than_count_are_not_spread()
     {
         _node.HearAccused(3, Suspect, 3, 4, 5, 6);
         _node.Run(TimeSpan.FromSeconds(3));
@@ -104,7 +104,7 @@ public sealed class ConfirmationTests
     }
 
     [Fact]
-    public void Accusers_come_back_as_they_were_and_a_record_without_is_written_as_before()
+    public void Reporters_come_back_as_they_were_and_a_record_without_is_written_as_before()
     {
         var rumour = RecordCodec.Encode(Suspect, [Samples.Id(4), new NodeId(ulong.MaxValue)]);
         var view = Read(rumour);
@@ -115,9 +115,9 @@ public sealed class ConfirmationTests
     }
 
     [Theory]
-    [InlineData(RecordCodec.AccusersMax, 0)]
-    [InlineData(RecordCodec.AccusersMax + 1, 1)]
-    public void A_rumour_that_names_more_accusers_than_may_be_is_malformed(int named, int rejected)
+    [InlineData(RecordCodec.ReportersMax, 0)]
+    [InlineData(RecordCodec.ReportersMax + 1, 1)]
+    public void A_rumour_that_names_more_reporters_than_may_be_is_malformed(int named, int rejected)
     {
         _node.HearAccused(3, Suspect, [.. Enumerable.Range(3, named)]);
         Assert.Equal(rejected, _node.Core.Rejects[RejectReason.Malformed]);
@@ -133,8 +133,8 @@ public sealed class ConfirmationTests
         Assert.Equal(_node.Core.Members.Fingerprint, other.Core.Members.Fingerprint);
     }
 
-    // Whom the next round of gossip names as accusers of member 2.
-    private IEnumerable<int> AccusersTold()
+    // Whom the next round of gossip names as reporters of member 2.
+    private IEnumerable<int> ReportersTold()
     {
         _node.Run(_node.Options.GossipPeriod);
         var told = _node.Sent.SelectMany(static sent => sent.Rumours).First(static view => view.Id == Samples.Id(2) && !view.Reporters.IsEmpty);

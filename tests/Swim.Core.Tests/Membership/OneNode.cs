@@ -90,9 +90,9 @@ internal sealed class OneNode
         now, _codec.Encode(new SwimMessage(SwimMessageKind.Gossip, Samples.Id(from), 0, NodeId.None, 0) { Ring = (uint)ring }, []), outbox));
 
     /// <summary>Member <paramref name="from"/> spreads that these found the member silent.</summary>
-    public void HearAccused(int from, MemberRecord suspect, params int[] accusers) => Do((now, outbox) => Core.OnDatagram(
+    public void HearAccused(int from, MemberRecord suspect, params int[] reporters) => Do((now, outbox) => Core.OnDatagram(
         now,
-        _codec.Encode(new SwimMessage(SwimMessageKind.Gossip, Samples.Id(from), 0, Samples.Id(0), 0), [RecordCodec.Encode(suspect, [.. accusers.Select(Samples.Id)])]),
+        _codec.Encode(new SwimMessage(SwimMessageKind.Gossip, Samples.Id(from), 0, Samples.Id(0), 0), [RecordCodec.Encode(suspect, [.. reporters.Select(Samples.Id)])]),
         outbox));
 
     public void Hear(params MemberRecord[] rumours) => Receive(SwimMessageKind.Gossip, 2, 0, 0, rumours);

@@ -21,9 +21,9 @@ public sealed class RollbackTests
     [InlineData(Writer, 1, true)]
     [InlineData(Writer, 9, true)]
     [InlineData(78, 9, false)]
-    public void A_repaired_cell_of_its_own_that_it_never_wrote_tells_of_a_rollback_once(ulong actor, ulong seq, bool isTold)
+    public void A_repaired_cell_of_its_own_that_it_never_wrote_tells_of_a_rollback_once(ulong writerId, ulong seq, bool isTold)
     {
-        _store.Merge(DeltaFrame.Repair(_bucket, [CellOf(actor, seq)], null));
+        _store.Merge(DeltaFrame.Repair(_bucket, [CellOf(writerId, seq)], null));
         Assert.Equal(isTold, _store.TakeRollback());
         Assert.False(_store.TakeRollback());
     }
@@ -46,6 +46,6 @@ public sealed class RollbackTests
         Assert.False(_store.TakeRollback());
     }
 
-    private static Cell CellOf(ulong actor, ulong seq) =>
-        new(new CellKey(_id, (CellKind)0x9E, new Subkey(seq)), HlcTimestamp.From(1_000, 0), new NodeId(1), new Dot(actor, seq), new byte[] { 1 });
+    private static Cell CellOf(ulong writerId, ulong seq) =>
+        new(new CellKey(_id, (CellKind)0x9E, new Subkey(seq)), HlcTimestamp.From(1_000, 0), new NodeId(1), new Dot(writerId, seq), new byte[] { 1 });
 }

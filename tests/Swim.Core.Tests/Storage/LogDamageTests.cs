@@ -32,7 +32,7 @@ public sealed class LogDamageTests
                 var found = Reading.Of(disk, options);
                 found.AssertHonest(Last, Last - 2);
                 if (found.Lost(Last).Count == 0) lossless++;
-                else if (found.IsAllInDoubt) all++;
+                else if (found.IsAllSuspect) all++;
                 else named++;
                 Assert.Equal(found.Report.Damage.Count > 0, disk.List().Contains("damaged-" + name));
                 if (bit % 16 == 5) found.AssertGoesOn(disk, options);
@@ -61,8 +61,8 @@ public sealed class LogDamageTests
             found.AssertHonest(Last, firstUnproven);
             var again = Reading.Of(disk, _many);
             Assert.Equal(found.Records.Keys, again.Records.Keys);
-            Assert.Equal((found.IsAllInDoubt, found.Report.LastPosition), (again.IsAllInDoubt, again.Report.LastPosition));
-            Assert.Subset(again.InDoubt, found.InDoubt);
+            Assert.Equal((found.IsAllSuspect, found.Report.LastPosition), (again.IsAllSuspect, again.Report.LastPosition));
+            Assert.Subset(again.Suspect, found.Suspect);
             found.AssertGoesOn(disk, _many);
             if (found.Report.Damage.Count > 0) damaged++;
         }
@@ -80,7 +80,7 @@ public sealed class LogDamageTests
         disk[LogHarness.FirstFile] = bytes;
         var found = Reading.Of(disk, _one);
         Assert.Equal([5], found.Lost(Last));
-        Assert.Equal(BucketsOf(5), found.InDoubt);
+        Assert.Equal(BucketsOf(5), found.Suspect);
         var damage = Assert.Single(found.Report.Damage);
         Assert.Equal((LogHarness.FirstFile, (long)at, (long)(OffsetOf(6) - at), 5L, 5L), (damage.File, damage.Offset, damage.Bytes, damage.First, damage.Last));
         Assert.Equal(bytes, disk["damaged-" + LogHarness.FirstFile]);
@@ -96,7 +96,7 @@ public sealed class LogDamageTests
         disk[LogHarness.FirstFile] = bytes;
         var found = Reading.Of(disk, _one);
         Assert.Equal([5], found.Lost(Last));
-        Assert.True(found.IsAllInDoubt);
+        Assert.True(found.IsAllSuspect);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class LogDamageTests
             var disk = written.Copy();
             disk.Delete(written.List()[missing]);
             var found = Reading.Of(disk, _many);
-            Assert.True(found.IsAllInDoubt);
+            Assert.True(found.IsAllSuspect);
             Assert.NotEmpty(found.Lost(Last));
             Assert.NotEmpty(found.Records);
             Assert.Equal(Last, found.Report.LastPosition);
@@ -137,7 +137,7 @@ public sealed class LogDamageTests
 
                 disk.OperationsLeft = null;
                 var found = Reading.Of(disk, _one);
-                Assert.Equal((expected.Records.Count, expected.IsAllInDoubt), (found.Records.Count, found.IsAllInDoubt));
+                Assert.Equal((expected.Records.Count, expected.IsAllSuspect), (found.Records.Count, found.IsAllSuspect));
                 Assert.Contains(disk.List(), name => name.StartsWith("damaged-", StringComparison.Ordinal));
             }
         }
@@ -273,7 +273,7 @@ public sealed class LogDamageTests
         disk[name] = bytes;
     }
 
-    private sealed record Reading(SortedDictionary<long, byte[]> Records, SortedSet<int> InDoubt, bool IsAllInDoubt, RecoveryReport Report)
+    private sealed record Reading(SortedDictionary<long, byte[]> Records, SortedSet<int> Suspect, bool IsAllSuspect, RecoveryReport Report)
     {
         public static Reading Of(MemoryDisk disk, CellLogOptions options)
         {
@@ -295,7 +295,7 @@ public sealed class LogDamageTests
             Assert.All(Records, record => Assert.Equal(LogHarness.Record((int)record.Key), record.Value));
             foreach (var position in Lost(last))
             {
-                if (IsAllInDoubt || BucketsOf(position).IsSubsetOf(InDoubt)) continue;
+                if (IsAllSuspect || BucketsOf(position).IsSubsetOf(Suspect)) continue;
                 Assert.True(position >= firstUnproven, $"record {position} was lost without a word");
                 Assert.All(Records.Keys, kept => Assert.True(kept < position, "a torn tail has nothing behind it"));
             }

@@ -3,7 +3,7 @@ using Swim.Core.Contract;
 
 namespace Swim.Core.Replication.Push;
 
-/// <summary>New writes of one actor in one or several buckets.</summary>
+/// <summary>New writes of one writer in one or several buckets.</summary>
 public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage;
 
 /// <summary>All writes of <paramref name="Writer"/> up to <paramref name="SeenUpTo"/> in that bucket are on the sender's disk.</summary>

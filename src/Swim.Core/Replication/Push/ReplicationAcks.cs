@@ -73,9 +73,9 @@ internal sealed class ReplicationAcks(ReplicaState state)
     }
 
     /// <summary>An owner has this node's writes of the bucket on disk up to <paramref name="seen"/>.</summary>
-    public void OnAck(NodeId peer, int bucket, ulong actor, ulong seen)
+    public void OnAck(NodeId peer, int bucket, ulong writerId, ulong seen)
     {
-        if (actor != state.Store.Writer) return;
+        if (writerId != state.Store.Writer) return;
         var progress = Of(bucket, peer);
         if (seen == progress.Acked) return;
         // One that has seen less than before gave the bucket away meanwhile, and holds it no longer.

@@ -11,7 +11,7 @@ namespace Swim.Core.Replication.Repair;
 /// writes and still differ, coded symbols tell the cells; where those do not, everything is sent. When it ends the opener holds all
 /// that the other held when it answered.
 /// </summary>
-internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSync bootstrapping, ReplicationAcks acks)
+internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSync initialSync, ReplicationAcks acks)
 {
     /// <summary>Buckets exchanged at once with one peer.</summary>
     public const int Window = 32;
@@ -56,7 +56,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     public void OpenAnew(NodeId peer)
     {
         if (_open.TryGetValue(peer, out var current)) End(peer, current);
-        var exchange = new RepairExchange(++_requests, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = state.Now.Ticks, Ring = state.Placement.Map.Fingerprint, HeardMs = state.Now.WallMs, Asked = bootstrapping.AskedOf(peer) };
+        var exchange = new RepairExchange(++_requests, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = state.Now.Ticks, Ring = state.Placement.Map.Fingerprint, HeardMs = state.Now.WallMs, Asked = initialSync.AskedOf(peer) };
         _open[peer] = exchange;
         SendOpen(peer, exchange);
     }
@@ -135,7 +135,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) FoundAllEqual(from, common);
         var differing = digests.Equal ? [] : Differing(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
-        bootstrapping.OnDigests(from, exchange.Asked, differing, digests.Ring == state.Placement.Map.Fingerprint);
+        initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == state.Placement.Map.Fingerprint);
         Continue(from, exchange);
     }
 
@@ -204,7 +204,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     private void Skip(NodeId peer, int bucket)
     {
         if (!_open.TryGetValue(peer, out var exchange) || !exchange.Queue.Remove(bucket)) return;
-        bootstrapping.OnExchanged(peer, bucket);
+        initialSync.OnExchanged(peer, bucket);
         Continue(peer, exchange);
     }
 
@@ -219,7 +219,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         }
 
         exchange.Pending.Remove(repair.Bucket);
-        bootstrapping.OnExchanged(peer, repair.Bucket);
+        initialSync.OnExchanged(peer, repair.Bucket);
         Continue(peer, exchange);
     }
 

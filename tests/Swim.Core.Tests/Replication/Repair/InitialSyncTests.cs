@@ -39,7 +39,7 @@ public sealed class InitialSyncTests
         var mine = Keys("other-").First(submit => !map.IsHomeOwner(Buckets.BucketOf(submit.Id.Place), new NodeId(4)));
         cluster.Ask(1, mine, 400);
         Assert.Equal(WorkflowState.Succeeded, Assert.IsType<Shown>(cluster.Ask(1, new GetCommand("default", mine.Id, TimeSpan.FromSeconds(5)), 500)).View.State);
-        Assert.True(cluster.Replicas[new NodeId(4)].BootstrappingCount > 0);
+        Assert.True(cluster.Replicas[new NodeId(4)].InitialSyncCount > 0);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class InitialSyncTests
         var cluster = Joined(out _, out var unknown);
         cluster.RunFor(1_300);
         var joined = cluster.Replicas[new NodeId(4)];
-        Assert.Equal((true, 0), (joined.IsReady, joined.BootstrappingCount));
+        Assert.Equal((true, 0), (joined.IsReady, joined.InitialSyncCount));
         Assert.IsType<Submitted>(cluster.AskOwner(4, unknown));
     }
 
@@ -60,10 +60,10 @@ public sealed class InitialSyncTests
         var bucket = Buckets.BucketOf(known.Id.Place);
         cluster.IsLost = static (_, to, message) => message is RepairCells && to == new NodeId(4);
         cluster.RunFor(5_000);
-        Assert.True(joined.IsBootstrapping(bucket));
+        Assert.True(joined.IsInInitialSync(bucket));
         cluster.IsLost = static (_, _, _) => false;
         cluster.RunFor(1_500);
-        Assert.Equal((false, 0), (joined.IsBootstrapping(bucket), joined.BootstrappingCount));
+        Assert.Equal((false, 0), (joined.IsInInitialSync(bucket), joined.InitialSyncCount));
         Assert.NotNull(joined.Find(known.Id)?.Submission);
     }
 
@@ -86,13 +86,13 @@ public sealed class InitialSyncTests
         var late = MineAfter(4, "late-");
         cluster.Join(4, toldTo: [4]);
         cluster.RunFor(450);
-        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].BootstrappingCount);
+        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
         cluster.Ask(1, late);
         Assert.Null(cluster.Replicas[new NodeId(4)].Find(late.Id)?.Submission);
         cluster.Join(4);
         cluster.RunFor(300);
         Assert.NotNull(cluster.Replicas[new NodeId(4)].Find(late.Id)?.Submission);
-        Assert.Equal(0, cluster.Replicas[new NodeId(4)].BootstrappingCount);
+        Assert.Equal(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
     }
 
     [Fact]
@@ -101,9 +101,9 @@ public sealed class InitialSyncTests
         var cluster = new KernelCluster(4, absent: 1);
         cluster.Join(4, toldTo: [4]);
         cluster.RunFor(10_900);
-        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].BootstrappingCount);
+        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
         cluster.RunFor(500);
-        Assert.Equal(0, cluster.Replicas[new NodeId(4)].BootstrappingCount);
+        Assert.Equal(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
     }
 
     [Fact]
@@ -114,9 +114,9 @@ public sealed class InitialSyncTests
         cluster.RunFor(10_500);
         cluster.Join(5, toldTo: [4]);
         cluster.RunFor(1_500);
-        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].BootstrappingCount);
+        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
         cluster.RunFor(10_500);
-        Assert.Equal(0, cluster.Replicas[new NodeId(4)].BootstrappingCount);
+        Assert.Equal(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class InitialSyncTests
         var (joined, removals) = (cluster.Replicas[new NodeId(5)], cluster.Replicas[new NodeId(1)].DigestOf(Buckets.System));
         for (var turn = 0; turn < 1_000 && joined.DigestOf(Buckets.System) != removals; turn++) cluster.RunFor(1);
         Assert.Equal(removals, joined.DigestOf(Buckets.System));
-        Assert.True(joined.IsBootstrapping(Buckets.BucketOf(known.Id.Place)));
+        Assert.True(joined.IsInInitialSync(Buckets.BucketOf(known.Id.Place)));
     }
 
     // Node 4 joins three others and gets no word of repair from them.
