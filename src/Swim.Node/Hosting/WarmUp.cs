@@ -31,8 +31,8 @@ internal sealed class WarmUp
     private static readonly Lazy<Task<V1.Workflow?>> Once = new(static () => Task.Run(new WarmUp().RunAsync));
 
     private readonly Dictionary<NodeId, StateKernel> _kernels = new NodeId[] { new(1), new(2), new(3) }.ToDictionary(
-        static id =>
-            id, static id => new StateKernel(id, new ReplicaCore(new ReplicaSettings(id, 1), new Prng(id.Value)), new SchedulerCore(4)));
+        static id => id,
+        static id => new StateKernel(id, new ReplicaCore(new ReplicaSettings(id, 1), new Prng(id.Value)), new SchedulerCore(4)));
 
     private readonly PriorityQueue<(NodeId Node, NodeTimer Timer), long> _timers = new();
     private long _ticks;
