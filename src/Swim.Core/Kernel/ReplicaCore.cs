@@ -90,7 +90,8 @@ public sealed partial class ReplicaCore
         _lost = new UnreplicatedData(_state);
         var explainer = new Explainer(_state, _planner, _duties);
         _commands = new CommandHandler(_state, _acks, _readiness,
-            _initialSync) { Cap = _cap, System = _system, Explainer = explainer, Planner = _planner, Duties = _duties };
+            _initialSync)
+        { Cap = _cap, System = _system, Explainer = explainer, Planner = _planner, Duties = _duties };
         _lists = new ListHandler(_state, _readiness, new WorkflowLister(_state, _acks, _initialSync, _table));
     }
 
