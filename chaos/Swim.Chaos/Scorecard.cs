@@ -19,6 +19,7 @@ internal sealed record Scorecard(string Scenario, bool Ok, [property: JsonProper
 /// <param name="Acked">Those that some node acked. All that is promised is promised for these.</param>
 /// <param name="Refused">Those that no node acked.</param>
 /// <param name="Lost">Acked, and not found or not SUCCEEDED on some node in the end. Must be 0.</param>
+/// <param name="Poisoned">Acked, and rightly failed on every node: see <see cref="Poisoning"/>. These are not lost.</param>
 /// <param name="WrongOutput">Acked, and answering something else than they must. Must be 0.</param>
 /// <param name="Disagreeing">Acked, and shown differently by two nodes in the end. Must be 0.</param>
 /// <param name="ManyIds">Keys that were answered with two workflow ids. Must be 0.</param>
@@ -34,8 +35,8 @@ internal sealed record Scorecard(string Scenario, bool Ok, [property: JsonProper
 /// <param name="ConvergeMs">From the end of the faults until all of the above held on every node; -1 if it never did.</param>
 /// <param name="SubmitP99Ms">Of the acked submissions, faults included.</param>
 internal sealed record Scores(
-    int Submitted, int Acked, int Refused, int Lost, int WrongOutput, int Disagreeing, int ManyIds, int DoubleEffects, int MissingEffects,
-    int RepeatedRuns, int StaleRejected, int ToldRuns, int FalselyTold, int MergesDisagreeing, int OverlappingRuns,
+    int Submitted, int Acked, int Refused, int Lost, int Poisoned, int WrongOutput, int Disagreeing, int ManyIds, int DoubleEffects,
+    int MissingEffects, int RepeatedRuns, int StaleRejected, int ToldRuns, int FalselyTold, int MergesDisagreeing, int OverlappingRuns,
     long DetectMs, long ConvergeMs, long SubmitP99Ms)
 {
     /// <summary>What lies on the disks of the owners in the end; null until it was compared.</summary>

@@ -25,15 +25,16 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
         foreach (var end in await Task.WhenAll(acked.Select(operations => EndOfAsync(clients, operations.Key, operations.First().WorkflowId!, slots))).ConfigureAwait(false)) ends.Add(end);
         var disagreeing = await DisagreeingMergesAsync(clients).ConfigureAwait(false);
         clients.ForEach(static client => client.Dispose());
-        var scores = ScoresOf(acked, ends, disagreeing, detectMs);
+        var scores = ScoresOf(scenario, acked, ends, disagreeing, detectMs);
         var isOk = (scores.OverlappingRuns == 0 || !isMajority) && scores is { Acked: > 0, Lost: 0, WrongOutput: 0, Disagreeing: 0, ManyIds: 0, DoubleEffects: 0, MissingEffects: 0, FalselyTold: 0, MergesDisagreeing: 0, ConvergeMs: >= 0 };
         return new Scorecard(scenario, isOk, scores);
     }
 
-    private Scores ScoresOf(ILookup<string, Operation> acked, List<End> ends, int mergesDisagreeing, long detectMs)
+    private Scores ScoresOf(string scenario, ILookup<string, Operation> acked, List<End> ends, int mergesDisagreeing, long detectMs)
     {
         var submitted = history.Select(static operation => operation.Tag).Distinct().Count();
-        var lost = ends.Count(static end => end.Shown.Any(static workflow => workflow?.State != WorkflowState.Succeeded));
+        var due = Poisoning.IsPossibleIn(scenario) ? ends.FindAll(static end => !end.Shown.All(Poisoning.Explains)) : ends;
+        var lost = due.Count(static end => end.Shown.Any(static workflow => workflow?.State != WorkflowState.Succeeded));
         var waits = acked.SelectMany(static operations => operations).Select(static operation => operation.ElapsedMs).Order().ToList();
         Complain(ends);
         return new Scores(
@@ -41,11 +42,12 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
             acked.Count,
             submitted - acked.Count,
             lost,
-            ends.Count(static end => end.Shown.Any(workflow => workflow is not null && workflow.OutputJson != Workload.OutputOf(end.Tag))),
+            ends.Count - due.Count,
+            due.Count(static end => end.Shown.Any(workflow => workflow is not null && workflow.OutputJson != Workload.OutputOf(end.Tag))),
             ends.Count(static end => !end.Agree),
             acked.Count(static operations => operations.Select(static operation => operation.WorkflowId).Distinct().Count() > 1),
             ends.Count(end => Keys(end.Tag) > 1),
-            ends.Count(end => Keys(end.Tag) == 0),
+            due.Count(end => Keys(end.Tag) == 0),
             ends.Sum(end => Math.Max(0, Attempts(end.Tag).Count - 1)),
             ends.Sum(end => Stale(Attempts(end.Tag))),
             ends.Sum(static end => Math.Max(0, end.EffectsTold - 1)),
