@@ -22,8 +22,8 @@ const handlers = {
 };
 
 const pool = { name: 'shop', slots: 8, tasks: Object.keys(handlers).map((name) => ({ name, attempts: 5, timeoutMs: 600_000 })) };
-const workerId = `node-${crypto.randomUUID().slice(0, 8)}`;
-const servers = process.argv.length > 2 ? process.argv.slice(2) : ['127.0.0.1:7400'];
+const workerId = process.env.SWIM_WORKER_ID || `node-${crypto.randomUUID().slice(0, 8)}`;
+const servers = process.argv.length > 2 ? process.argv.slice(2) : [process.env.SWIM_WORKER_NODE || '127.0.0.1:7400'];
 const attempts = new Map(); // by token, until the node releases them
 let stream, leaseOfAll, stopping;
 process.on('SIGTERM', () => (stopping = true));

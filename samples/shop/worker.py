@@ -1,7 +1,6 @@
 """The shop's tasks as a worker in Python: python3 worker.py HOST:PORT [HOST:PORT ...]"""
 import asyncio, itertools, json, os, pathlib, signal, sys, time, uuid
 from typing import Any, Callable
-
 import grpc
 from swim.v1 import workers_pb2 as pb, workers_pb2_grpc as rpc
 
@@ -24,7 +23,8 @@ async def mail(args: dict[str, Any], *_: object) -> str: return f"To {args['to']
 
 HANDLERS: dict[str, Callable[..., Any]] = {"charge": charge, "reserve": reserve, "ship": ship, "mail": mail}
 POOL = {"name": "shop", "slots": 8, "tasks": [{"name": name, "attempts": 5, "timeout_ms": 600_000} for name in HANDLERS]}
-WORKER_ID = f"python-{uuid.uuid4().hex[:8]}"
+WORKER_ID = os.environ.get("SWIM_WORKER_ID") or f"python-{uuid.uuid4().hex[:8]}"
+SERVERS = sys.argv[1:] or [os.environ.get("SWIM_WORKER_NODE") or "127.0.0.1:7400"]
 attempts: dict[str, asyncio.Task[str]] = {}  # by token, until the node releases them
 leases: dict[str, asyncio.TimerHandle] = {}  # by token; "" is the lease of all
 stopping = asyncio.Event()
@@ -66,7 +66,7 @@ async def write(call: grpc.aio.StreamStreamCall) -> None:
 
 async def main() -> None:
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stopping.set)
-    for server in itertools.takewhile(lambda _: attempts or not stopping.is_set(), itertools.cycle(sys.argv[1:] or ["127.0.0.1:7400"])):
+    for server in itertools.takewhile(lambda _: attempts or not stopping.is_set(), itertools.cycle(SERVERS)):
         async with grpc.aio.insecure_channel(server, [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]) as channel:
             call = rpc.WorkersStub(channel).Connect()
             writer = asyncio.create_task(write(call))

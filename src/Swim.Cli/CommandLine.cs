@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using Swim.Cli.Commands;
 using Swim.Cli.Dev;
 using Swim.Cli.Logs;
+using Swim.Cli.Mcp;
 using Swim.Cli.Output;
 using Swim.Node.Configuration;
 
@@ -59,6 +60,7 @@ public static class CommandLine
         root.Add(CancelCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));
         root.Add(WorkersCommand.Create(runner));
+        root.Add(McpCommand.Create(runner));
         root.Add(NewCommand.Create(runner, terminal));
         root.Add(MembersCommand.Create(runner));
         root.Add(ReachCommand.Create(runner));

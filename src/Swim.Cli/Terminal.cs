@@ -13,6 +13,9 @@ public sealed record Terminal(Func<Stream> In, TextWriter Out, TextWriter Error,
     /// <summary>Where <see cref="Error"/> is a terminal, what it can do; null for a file or a pipe.</summary>
     public Screen? ErrorScreen { get; init; }
 
+    /// <summary>Standard output as bytes, for a protocol that is UTF-8 in any locale.</summary>
+    public Func<Stream> OutBytes { get; init; } = Console.OpenStandardOutput;
+
     /// <summary>Gives a token that is cancelled once nobody reads <see cref="Out"/> any more.</summary>
     public Func<CancellationToken> OutClosed { get; init; } = static () => CancellationToken.None;
 

@@ -14,7 +14,7 @@ public static class SwimWorkerRegistration
     /// <summary>
     /// Runs the handlers that are added to the result, for the cluster of <paramref name="servers"/>. Without any, they come from the
     /// connection string <c>swim</c>, or else from <see cref="SwimClientOptions"/>. Also adds a <see cref="SwimClient"/> and the health
-    /// check <c>swim</c>.
+    /// check <c>swim</c>. A process of an elastic pool always uses the node that started it.
     /// </summary>
     /// <exception cref="InvalidOperationException">The program is a node already.</exception>
     public static SwimBuilder AddSwimWorker(this IServiceCollection services, params string[] servers)
@@ -23,7 +23,8 @@ public static class SwimWorkerRegistration
         if (TryAddLink<GrpcLink>(services))
         {
             services.AddHealthChecks().AddCheck<WorkerState>(Name);
-            services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IServiceProvider>(UseConnectionString);
+            services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IServiceProvider>(UseConnectionString)
+                .PostConfigure(UseNodeOfPool);
         }
 
         if (servers.Length > 0) services.AddSwimClient(options => options.Servers = Parse(string.Join(',', servers), "AddSwimWorker"));
@@ -45,6 +46,11 @@ public static class SwimWorkerRegistration
     {
         var text = services.GetService<IConfiguration>()?.GetConnectionString(Name);
         if (!string.IsNullOrWhiteSpace(text)) options.Servers = Parse(text.Trim().Trim('"', '\''), $"The connection string '{Name}'");
+    }
+
+    private static void UseNodeOfPool(SwimClientOptions options)
+    {
+        if (PoolVariables.Read(PoolVariables.Node) is { } node) options.Servers = Parse(node, PoolVariables.Node);
     }
 
     private static IReadOnlyList<ServerAddress> Parse(string text, string source) =>

@@ -21,6 +21,7 @@ using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
 using Swim.Node.Observability;
+using Swim.Node.Pools;
 using Swim.Node.Transport;
 using Swim.Node.Transport.Sealing;
 
@@ -40,6 +41,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly Counters _counters = new();
     private readonly PeerChannels _channels = new();
     private readonly ConnectionPlaces _grpcPlaces;
+    private readonly PoolSupervisor _pools;
     private LinuxDisk _disk = null!;
     private DiskWriter _writer = null!;
     private MembershipLoop _membership = null!;
@@ -59,6 +61,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         (_options, _loggers) = (options, loggers);
         _grpcPlaces = new ConnectionPlaces(_counters, Http2PrefaceBytes);
+        _pools = new PoolSupervisor(new PoolFiles(options), OnFatal);
     }
 
     /// <summary>The node's identity.</summary>
@@ -122,6 +125,7 @@ public sealed class NodeHost : IAsyncDisposable
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
+        await _pools.DisposeAsync().ConfigureAwait(false);
         await _stopping.CancelAsync().ConfigureAwait(false);
         _membership.Farewell();
         _state.Dispose();
@@ -171,6 +175,7 @@ public sealed class NodeHost : IAsyncDisposable
         StartLoops(identity, clusterId, udp);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
         if (!IPAddress.IsLoopback(IPAddress.Parse(_options.Bind))) _log.Insecure(_options.Bind);
+        _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
     }
 
     // Others have what this node cannot read any more; without others it goes on only if told to.
@@ -271,6 +276,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             Stopping = _stopping.Token,
             Channels = _channels,
+            McpPools = _pools.McpPools,
             Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), _log.KeysChanged),
             Departure = new Departure(_state, _membership, StopAsync, _stopping.Token),
         });

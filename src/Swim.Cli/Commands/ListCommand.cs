@@ -56,7 +56,7 @@ internal sealed class ListCommand
         return request;
     }
 
-    private static WorkflowState StateOf(string given) => States.TryGetValue(given.ToUpperInvariant(), out var state)
+    public static WorkflowState StateOf(string given) => States.TryGetValue(given.ToUpperInvariant(), out var state)
         ? state
         : throw new BadInputException($"--state '{given}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(given, States.Keys)}");
 }

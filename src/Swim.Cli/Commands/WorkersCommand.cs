@@ -32,6 +32,7 @@ internal static class WorkersCommand
 
     private static string WorkersOf(WorkerGroup group) => group switch
     {
+        { Workers: 0, Tasks.Count: 0 } => "not connected",
         { Workers: 0 } => "gone",
         { InProcess: true } => "in the node",
         _ => ListOf(group.WorkerIds.Take(NamedMax)) + (group.Workers > NamedMax ? $" and {group.Workers - NamedMax} more" : ""),

@@ -62,6 +62,8 @@ internal sealed class DevCluster : IAsyncDisposable
             UdpPort = plan.Port == 0 ? 0 : plan.PortOf(node) + 2,
             Seeds = seeds,
             AllowShell = plan.AllowShell,
+            PoolsFile = node == 0 ? plan.PoolsFile : null,
+            McpServersFile = node == 0 ? plan.McpServersFile : null,
             HttpAllow = [IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")],
             LogSegmentBytes = LogSegmentBytes,
             LogLevel = level,

@@ -17,16 +17,23 @@ internal static class DevCommand
         };
         var data = new Option<string?>("--data") { Description = "Keeps the data in this directory for the next time. Default: a temporary directory, removed at the end.", HelpName = "DIR" };
         var shell = new Option<bool>("--allow-shell") { Description = "Lets shell:exec run commands on this machine." };
+        var pools = new Option<string?>("--pools") { Description = "Pools of worker processes, for the first node.", HelpName = "FILE" };
+        var servers = new Option<string?>("--mcp-servers") { Description = "MCP servers, for the first node.", HelpName = "FILE" };
         var level = new Option<string>("--log-level")
         {
             Description = "Lowest severity that is logged: trace, debug, information, warning, error, critical or none.",
             HelpName = "LEVEL",
             DefaultValueFactory = static _ => "warning",
         };
-        var command = new Command("dev", "Runs a cluster of several nodes in one process until Ctrl-C. Prints their addresses when all are ready.") { nodes, port, data, shell, level };
+        var command = new Command(
+            "dev", "Runs a cluster of several nodes in one process until Ctrl-C. Prints their addresses when all are ready.")
+        {
+            nodes, port, data, shell, pools, servers, level,
+        };
         command.SetAction((parsed, cancel) =>
         {
             var plan = new DevPlan(parsed.GetValue(nodes), parsed.GetValue(port) ?? DevPlan.PortDefault, parsed.GetValue(data), parsed.GetValue(shell), parsed.GetValue(level)!);
+            plan = plan with { PoolsFile = parsed.GetValue(pools), McpServersFile = parsed.GetValue(servers) };
             return DevRun.RunAsync(plan, () => connection.IsJson(parsed), terminal, cancel);
         });
         return command;

@@ -20,6 +20,12 @@ internal sealed record DevPlan(int? Nodes, int Port, string? Data, bool AllowShe
     private const int PortsOfNode = 3;
     private const int PortStep = 10;
 
+    /// <summary>The elastic pools of the first node; null for none.</summary>
+    public string? PoolsFile { get; init; }
+
+    /// <summary>The MCP servers of the first node; null for none.</summary>
+    public string? McpServersFile { get; init; }
+
     /// <summary>How many nodes to start where the directory holds <paramref name="held"/>.</summary>
     /// <exception cref="BadInputException">The number is out of range, or less than the directory holds.</exception>
     public int NodesOver(int held)

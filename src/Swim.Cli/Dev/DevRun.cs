@@ -39,6 +39,8 @@ internal static class DevRun
         var level = LevelOf(plan.LogLevel);
         // Before the directory is made: what cannot be started leaves nothing.
         _ = plan.Ports(plan.NodesOver(0));
+        var faults = new NodeOptions { PoolsFile = plan.PoolsFile, McpServersFile = plan.McpServersFile }.Validate().ToList();
+        if (faults.Count > 0) throw new BadInputException(string.Join(' ', faults));
         using var directory = DevDirectory.Open(plan.Data);
         var nodes = plan.NodesOver(directory.NodesHeld);
         if (FreePorts.Taken(plan.Ports(nodes)) is { Count: > 0 } taken)

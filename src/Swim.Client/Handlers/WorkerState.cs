@@ -8,8 +8,11 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Handlers;
 
+/// <summary>Runs an attempt, and gives the message that ends it.</summary>
+internal delegate Task<WorkerMessage> RunAttempt(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop);
+
 /// <summary>The attempts of this worker, which outlast its connections, and what it says on the one that it has.</summary>
-internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, ILoggerFactory loggers) : IHealthCheck
+internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> hello, RunAttempt runAsync, ILogger log) : IHealthCheck
 {
     private readonly ConcurrentDictionary<string, Attempt> _attempts = new();
     private volatile ChannelWriter<Func<List<WorkerMessage>>>? _toSend;
@@ -17,9 +20,17 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
     private volatile TaskCompletionSource _accepted = new();
     private volatile bool _isDraining;
 
-    public string Id { get; } = $"{Environment.MachineName}-{Environment.ProcessId}-{Random.Shared.GetHexString(6, lowercase: true)}";
+    public WorkerState(HandlerTable handlers, AttemptRunner runner, ILoggerFactory loggers)
+        : this(handlers.Hello, runner.RunAsync, loggers.CreateLogger("Swim.Worker"))
+    {
+    }
 
-    public ILogger Log { get; } = loggers.CreateLogger("Swim.Worker");
+    public string Id { get; init; } = PoolVariables.Read(PoolVariables.Id)
+        ?? $"{Environment.MachineName}-{Environment.ProcessId}-{Random.Shared.GetHexString(6, lowercase: true)}";
+
+    public ILogger Log => log;
+
+    public bool IsDraining => _isDraining;
 
     /// <summary>The last of this connection; null without one.</summary>
     public WorkerPing? Ping => _ping;
@@ -36,7 +47,7 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
         if (_isDraining) Drain();
         // Extensions must not wait behind large results.
         foreach (var attempt in _attempts.Values.OrderBy(static attempt => attempt.HasEnded)) attempt.Outbox.Repeat();
-        yield return new WorkerMessage { Hello = handlers.Hello(Id, _attempts.Keys) };
+        yield return new WorkerMessage { Hello = hello(Id, _attempts.Keys) };
         // A node that refuses the connection must not be given the log.
         await _accepted.Task.WaitAsync(cancel).ConfigureAwait(false);
         await foreach (var take in toSend.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
@@ -89,7 +100,7 @@ internal sealed class WorkerState(HandlerTable handlers, AttemptRunner runner, I
         if (!_attempts.TryAdd(token, attempt)) return;
         if (task.LeaseUntilUnixMs > 0) attempt.StopAt(task.LeaseUntilUnixMs);
         var node = _ping?.Node ?? "";
-        _ = Task.Run(() => runner.RunAsync(task, node, attempt.Outbox, attempt.Stopping))
+        _ = Task.Run(() => runAsync(task, node, attempt.Outbox, attempt.Stopping))
             .ContinueWith(run => attempt.End(EndOf(run)), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 

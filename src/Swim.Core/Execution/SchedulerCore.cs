@@ -56,6 +56,9 @@ public sealed class SchedulerCore
     /// <summary>The workers of this node as they are now.</summary>
     public IReadOnlyList<WorkerGroup> WorkerGroups => _workers.Groups.Describe();
 
+    /// <summary>How the worker with that ID is doing.</summary>
+    public Pools.Elastic.WorkerLoad LoadOf(string worker) => _workers.Find(worker)?.Load ?? default;
+
     /// <summary>True when nothing runs and an owner has each end on its disk.</summary>
     public bool IsIdle => _running.Count == 0 && WorkerAttempts == 0 && _ended.Count == 0;
 

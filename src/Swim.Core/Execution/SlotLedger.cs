@@ -25,6 +25,9 @@ public sealed class SlotLedger(int slots)
     /// <summary>Credits granted that were neither used nor given back.</summary>
     public long Outstanding => _accounts.Values.Sum(static account => account.Outstanding);
 
+    /// <summary>Credits that planners need for waiting tasks, and were not granted.</summary>
+    public long Unmet => _accounts.Values.Sum(static account => Math.Max(0, account.Demand - account.Outstanding));
+
     /// <summary>Takes in what a planner says; a newer epoch of it starts a new account, an older one is ignored.</summary>
     public void OnDemand(NodeId planner, CreditDemand demand)
     {

@@ -15,6 +15,8 @@ public static class PoolWords
         if (groups.Any(group => group.Slots > 0 && group.Meets(need))) return null;
         var present = groups.Where(static group => group.Workers > 0).ToList();
         var ofPool = present.FindAll(group => group.Pool == need.Pool);
+        if (ofPool.Count == 0 && WorkerTool.IsMcp(need.Pool))
+            return $"The MCP server '{ServerOf(need.Pool)}' is not connected. It may be starting; see the log of its node.";
         if (ofPool.Count == 0)
         {
             var meant = NearestName.Suggest(need.Pool, present.Select(static group => group.Pool).Distinct());
@@ -38,6 +40,16 @@ public static class PoolWords
         var meant = NearestName.Of(wrong, names) is { } nearest ? prefix + nearest : "";
         return $"No worker of the pool '{need.Pool}' has the task '{wrong}'; they have {known}.{NearestName.Asking(meant)}";
     }
+
+    /// <summary>That an MCP server is needed which is none of <paramref name="pools"/>.</summary>
+    public static string UnknownServer(TaskNeed need, IEnumerable<string> pools)
+    {
+        var servers = pools.Where(WorkerTool.IsMcp).Select(ServerOf).Order(StringComparer.Ordinal).ToList();
+        var known = servers.Count == 0 ? ": start one with --mcp-servers" : $"; they have {string.Join(", ", servers.Take(NamedMax))}";
+        return $"No reachable node has the MCP server '{ServerOf(need.Pool)}'{known}.{NearestName.Suggest(ServerOf(need.Pool), servers)}";
+    }
+
+    private static string ServerOf(string pool) => pool[WorkerTool.McpPrefix.Length..];
 
     private static string Lacking(TaskNeed need, List<WorkerGroup> groups)
     {

@@ -24,6 +24,12 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
     /// <summary>The first of them.</summary>
     public IReadOnlyList<string> WorkerIds { get; init; } = [];
 
+    /// <summary>The JSON Schema of the arguments of each of <see cref="Tools"/>; empty where there is none.</summary>
+    public IReadOnlyList<string> Schemas { get; init; } = [];
+
+    /// <summary>That of one tool; empty where there is none.</summary>
+    public string SchemaOf(string tool) => Schemas.ElementAtOrDefault(Array.BinarySearch(Tools, tool, StringComparer.Ordinal)) ?? "";
+
     /// <summary>True when they have a handler for the tool.</summary>
     public bool Has(string tool) => Array.BinarySearch(Tools, tool, StringComparer.Ordinal) >= 0;
 
@@ -41,7 +47,7 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
 
     internal static void Write(ref MessagePackWriter writer, WorkerGroup group)
     {
-        writer.WriteArrayHeader(8);
+        writer.WriteArrayHeader(9);
         writer.Write(group.Number);
         writer.Write(group.Pool);
         writer.WriteTexts(group.Tools);
@@ -50,17 +56,19 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
         writer.Write(group.Workers);
         writer.Write(group.Slots);
         writer.WriteTexts(group.WorkerIds);
+        writer.WriteTexts(group.Schemas);
     }
 
     internal static WorkerGroup Read(ref MessagePackReader reader)
     {
-        reader.ExpectFields(8);
+        reader.ExpectFields(9);
         return new WorkerGroup(
             reader.ReadCount(), reader.ReadText(), [.. reader.ReadTexts()], [.. reader.ReadTexts()], reader.ReadBoolean())
         {
             Workers = (int)reader.ReadCount(int.MaxValue),
             Slots = (int)reader.ReadCount(int.MaxValue),
             WorkerIds = reader.ReadTexts(),
+            Schemas = reader.ReadTexts(),
         };
     }
 }

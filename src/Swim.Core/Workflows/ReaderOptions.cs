@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Replication;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
 
@@ -18,6 +19,9 @@ public sealed record ReaderOptions
 
     /// <summary>Tools that no worker of their pool has, each with the message that refuses it. Default none.</summary>
     public IReadOnlyDictionary<string, string> UnknownTools { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>What is wrong with the arguments of a worker's tool, given in their stored form. Default nothing.</summary>
+    public Func<string, JsonObject, IReadOnlyList<SchemaFault>> SchemaFaults { get; init; } = static (_, _) => [];
 
     /// <summary>
     /// True for the form that is stored: references in it are as every version reads them, and whatever else looks like one is text. Fields

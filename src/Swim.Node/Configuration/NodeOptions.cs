@@ -61,6 +61,12 @@ public sealed record NodeOptions
     /// <summary>Whether <c>shell:exec</c> may run here. Default false.</summary>
     public bool AllowShell { get; init; }
 
+    /// <summary>A YAML or JSON file with pools of worker processes that this node runs (docs/POOLS.md). Default null: none.</summary>
+    public string? PoolsFile { get; init; }
+
+    /// <summary>A file with <c>mcpServers</c>, whose tools this node offers as tasks (docs/MCP.md). Default null: none.</summary>
+    public string? McpServersFile { get; init; }
+
     /// <summary>Ranges that <c>http:get</c> and <c>http:post</c> may reach here besides public addresses. Empty by default.</summary>
     public IReadOnlyList<IPNetwork> HttpAllow { get; init; } = [];
 

@@ -5,6 +5,7 @@ using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
 using Swim.Node.Hosting;
+using Swim.Node.Pools;
 using Swim.Node.Transport.Sealing;
 
 namespace Swim.Node.Configuration;
@@ -17,7 +18,11 @@ internal static class OptionFaults
     private const int CheckpointMibMax = 1_024;
 
     public static IEnumerable<string> In(NodeOptions options) =>
-        [.. Names(options), .. Tags(options), .. Keys(options), .. Addresses(options), .. Ports(options), .. Counts(options), .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate()];
+    [
+        .. Names(options), .. Tags(options), .. Keys(options), .. Addresses(options), .. Ports(options), .. Counts(options),
+        .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. new PoolFiles(options).Faults,
+        .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(),
+    ];
 
     private static IEnumerable<string> Names(NodeOptions options)
     {

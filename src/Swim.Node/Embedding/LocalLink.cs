@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Swim.Client.Handlers;
 using Swim.Node.Grpc;
 
@@ -12,21 +11,7 @@ internal sealed class LocalLink(EmbeddedNode node) : INodeLink
     public async Task<string> ConnectAsync(
         IAsyncEnumerable<V1.WorkerMessage> outgoing, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
     {
-        try
-        {
-            var service = new WorkersService(await node.Parts.ConfigureAwait(false));
-            await service.ServeAsync(outgoing, Write, isInProcess: true, cancel).ConfigureAwait(false);
-            return "The node has closed the stream.";
-        }
-        catch (RpcException refusal)
-        {
-            return refusal.Status.Detail;
-        }
-
-        Task Write(V1.NodeMessage message, CancellationToken _)
-        {
-            onMessage(message);
-            return Task.CompletedTask;
-        }
+        var service = new WorkersService(await node.Parts.ConfigureAwait(false));
+        return await service.ServeInProcessAsync(outgoing, onMessage, cancel).ConfigureAwait(false);
     }
 }

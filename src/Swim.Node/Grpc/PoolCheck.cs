@@ -4,6 +4,7 @@ using Swim.Core.Pools;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Hosting;
+using Swim.Node.Schemas;
 
 namespace Swim.Node.Grpc;
 
@@ -19,25 +20,35 @@ internal sealed class PoolCheck(NodeParts parts)
     /// <summary>True where a worker has the tool, or had it a moment ago.</summary>
     public bool IsServed(string tool) => Groups.Any(group => group.Has(tool));
 
+    /// <summary>For the arguments of one document.</summary>
+    public ArgumentCheck NewArgumentCheck() => new(Groups);
+
     /// <summary>What its tasks would wait for.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition) =>
         NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax).Distinct();
 
     /// <summary>
-    /// The tools that their pools do not have, each with its message. Before one is refused, all reachable nodes are asked: a new version
-    /// may have connected to one of them just now.
+    /// The tools that their pools do not have, and those of unknown MCP servers, each with its message. Before one is refused, all
+    /// reachable nodes are asked: a new version may have connected to one of them just now.
     /// </summary>
     public async Task<Dictionary<string, string>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
     {
         var doubted = NeedsOf(definition).DistinctBy(static need => need.Tool)
-            .Where(need => !IsServed(need.Tool) && Groups.Any(group => group.Pool == need.Pool)).Take(NamedMax).ToList();
+            .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)))
+            .Take(NamedMax).ToList();
         if (doubted.Count == 0) return [];
         var asked = parts.Membership.Members.Members.Values.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
         var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
         var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
-        return doubted.Where(need => Lacks(pools[need.Pool], need))
-            .ToDictionary(
-            static need => need.Tool, need => PoolWords.Unknown(need, pools[need.Pool].SelectMany(static group => group.Tasks)));
+        return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => one.Why.Length > 0).ToDictionary();
+    }
+
+    // Empty where its task may wait.
+    private static string WhyUnknown(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
+    {
+        var pool = pools[need.Pool];
+        if (WorkerTool.IsMcp(need.Pool) && !pool.Any()) return PoolWords.UnknownServer(need, pools.Select(static known => known.Key));
+        return Lacks(pool, need) ? PoolWords.Unknown(need, pool.SelectMany(static group => group.Tasks)) : "";
     }
 
     private static bool Lacks(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>

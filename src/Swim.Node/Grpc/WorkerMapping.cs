@@ -64,6 +64,10 @@ internal static class WorkerMapping
         Slots = group.Slots,
         WorkerIds = { group.WorkerIds },
         InProcess = group.IsInProcess,
+        InputSchemas =
+        {
+            group.Tools.Where(tool => group.SchemaOf(tool).Length > 0).ToDictionary(static tool => tool.Split(':')[^1], group.SchemaOf),
+        },
     };
 
     private static V1.Assignment ToProto(AssignToWorker assign)
@@ -92,7 +96,10 @@ internal static class WorkerMapping
     private static ServedPool FromProto(V1.WorkerPool pool) =>
         new(pool.Name, pool.Slots, [.. pool.Tasks.Take(HelloRules.HandlersMax + 1).Select(
         task => new HandlerOffer(
-            $"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs)))]);
+            $"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs))
+        {
+            Schema = task.InputSchemaJson,
+        })]);
 
     private static ResultInput EndOf(string token, ToolOutcome outcome) => new(
         token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson, outcome.Failure ?? TaskFailure.None);

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Execution.Workers;
+using Swim.Core.Pools;
 using Swim.Node.Hosting;
 
 namespace Swim.Node.Grpc;
@@ -26,10 +27,33 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
             where !request.Local && catalog.Key != parts.Self && members.GetValueOrDefault(catalog.Key) is { IsLive: true }
             from one in catalog.Value.Groups
             select WorkerMapping.ToProto(one, catalog.Key, members[catalog.Key].Meta.Name);
-        var groups = own.Select(group => WorkerMapping.ToProto(group, parts.Self, parts.Name)).Concat(others)
+        var unconnected = parts.McpPools.Except(own.Select(static group => group.Pool))
+            .Select(static pool => new WorkerGroup(0, pool, [], [], IsInProcess: true));
+        var groups = own.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, parts.Self, parts.Name)).Concat(others)
             .Where(group => request.Pool.Length == 0 || group.Pool == request.Pool)
             .OrderBy(static group => group.Pool, StringComparer.Ordinal).ThenBy(static group => group.NodeName, StringComparer.Ordinal);
         return new V1.ListWorkersResponse { Groups = { groups } };
+    }
+
+    /// <summary>Serves one connection of a worker in this process, and gives why it ended.</summary>
+    public async Task<string> ServeInProcessAsync(
+        IAsyncEnumerable<V1.WorkerMessage> incoming, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
+    {
+        try
+        {
+            await ServeAsync(incoming, Write, isInProcess: true, cancel).ConfigureAwait(false);
+            return "The node has closed the stream.";
+        }
+        catch (RpcException refusal)
+        {
+            return refusal.Status.Detail;
+        }
+
+        Task Write(V1.NodeMessage message, CancellationToken _)
+        {
+            onMessage(message);
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Serves one connection. Throws <see cref="RpcException"/> unless the worker itself has ended it.</summary>

@@ -157,6 +157,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
             RetentionAbove = 2 * parts.Options.Forgetting.Grace,
             AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
             IsServed = _pools.IsServed,
+            SchemaFaults = _pools.NewArgumentCheck().FaultsIn,
         };
         var reading = WorkflowDocument.Read(document, format, options);
         if (!reading.TryGet(out var definition)) return reading;

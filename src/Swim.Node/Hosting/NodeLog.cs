@@ -6,6 +6,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Writers;
+using Swim.Node.Pools;
 using Swim.Node.Transport.Sealing;
 
 namespace Swim.Node.Hosting;
@@ -15,6 +16,9 @@ internal sealed partial class NodeLog(ILogger logger)
 {
     /// <summary>The lines about workflows and their tasks.</summary>
     public WorkLog Work { get; } = new(logger);
+
+    /// <summary>The lines about elastic pools and MCP servers.</summary>
+    public PoolLog Pools { get; } = new(logger);
 
     /// <summary>Something a core wants the operator to know.</summary>
     public void Notice(Notice notice)

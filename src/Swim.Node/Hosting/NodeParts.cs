@@ -22,6 +22,9 @@ internal sealed record NodeParts(
     /// <summary>The keys that packets are sealed with; null where the node has none.</summary>
     public KeyKeeper? Keys { get; init; }
 
+    /// <summary>The pools of this node's MCP servers, whether they are connected or not.</summary>
+    public IReadOnlyList<string> McpPools { get; init; } = [];
+
     /// <summary>Cancelled when the node begins to stop.</summary>
     public CancellationToken Stopping { get; init; }
 

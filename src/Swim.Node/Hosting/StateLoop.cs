@@ -73,6 +73,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Which workers this node has right now; null before it takes part.</summary>
     public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => LookAtRingAsync((_, _) => _scheduler.WorkerGroups);
 
+    /// <summary>What <paramref name="look"/> makes of the scheduler; null before the node takes part.</summary>
+    public Task<T?> LookAtSchedulerAsync<T>(Func<SchedulerCore, T> look) where T : class => LookAtRingAsync((_, _) => look(_scheduler));
+
     /// <summary>True while the disk has no room for what this node would write.</summary>
     public bool IsDiskFull => _isDiskFull;
 

@@ -21,6 +21,7 @@ internal sealed class NodeMetrics
         Peers = new PeerMetrics(Meter);
         Membership = new MembershipMetrics(Meter);
         Log = new LogMetrics(Meter);
+        Pools = new PoolMetrics(Meter);
         _apiCalls = Meter.CreateCounter<long>("swim_api_calls_total", description: "API calls, by route and status.");
         Meter.CreateObservableCounter("swim_events_total", () => counters.Snapshot().Where(static count => !IsFault(count.Key)).Select(static count => Labelled(count.Value, "event", count.Key)), description: "Internal events of the node, by name.");
         Meter.CreateObservableCounter("swim_connection_faults_total", () => counters.Snapshot().Where(static count => IsFault(count.Key)).Select(static count => Labelled(count.Value, "fault", count.Key[ConnectionFaults.Prefix.Length..])), description: "Connections to the TCP ports that ended with an error, by kind.");
@@ -40,6 +41,9 @@ internal sealed class NodeMetrics
 
     /// <summary>The log and its disk.</summary>
     public LogMetrics Log { get; }
+
+    /// <summary>Elastic pools and MCP servers.</summary>
+    public PoolMetrics Pools { get; }
 
     /// <summary>Gives the series whose labels are known beforehand their zero: a rate needs one to rise from. Once whoever adds up listens.</summary>
     public void BeginAtZero()

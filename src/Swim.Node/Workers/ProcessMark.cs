@@ -12,7 +12,7 @@ namespace Swim.Node.Workers;
 /// </summary>
 internal static partial class ProcessMark
 {
-    private const int LimitOfLocks = 10, KillSignal = 9;
+    private const int LimitOfLocks = 10, KillSignal = 9, TerminateSignal = 15;
 
     // A round finds what was forked while the one before killed; more than a few are needed only where programs fork without end.
     private const int RoundsMax = 100;
@@ -43,6 +43,9 @@ internal static partial class ProcessMark
         {
         }
     }
+
+    /// <summary>Sends SIGTERM to one process.</summary>
+    public static void Terminate(int process) => _ = SendSignal(process, TerminateSignal);
 
     /// <summary>What a program left behind that ended by itself is no longer part of it: services are started so.</summary>
     public static void Release(ulong mark)

@@ -43,7 +43,7 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
     }
 
     // Process.Start would look beside our own executable and in the current directory before PATH.
-    private static string? FindProgram(string name, string directory, string path) =>
+    public static string? FindProgram(string name, string directory, string path) =>
         name.Contains('/', StringComparison.Ordinal)
             ? new[] { Path.GetFullPath(name, directory) }.FirstOrDefault(ProgramFile.IsProgram)
             : path.Split(':').Where(folder => folder.StartsWith('/')).Select(folder => Path.Combine(folder, name)).FirstOrDefault(ProgramFile.IsProgram);
@@ -58,7 +58,7 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         return variable is null ? null : $"shell:exec: 'env.{DocumentPath.Shorten(variable)}' has more than the {TextBytesMax} bytes that the system allows per variable. Pass it in 'stdin', or write it to a file.";
     }
 
-    private static ProcessStartInfo StartOf(string program, List<string> argv, Dictionary<string, string> environment, string directory)
+    public static ProcessStartInfo StartOf(string program, List<string> argv, Dictionary<string, string> environment, string directory)
     {
         var start = new ProcessStartInfo(program)
         {

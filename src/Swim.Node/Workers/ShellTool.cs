@@ -110,7 +110,8 @@ internal static class ShellTool
         }
     }
 
-    private static void Kill(Process process, ulong mark)
+    /// <summary>Ends a program and all that descends from it.</summary>
+    public static void Kill(Process process, ulong mark)
     {
         try
         {

@@ -19,6 +19,7 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         new(RefusalReason.ResourceExhausted, "WORKER_TOO_SLOW", "The worker does not read its messages. Read them while tasks run.");
 
     private readonly ConcurrentDictionary<long, Connection> _open = new();
+    private readonly ConcurrentQueue<string> _supervised = new();
     private long _lastNumber;
 
     /// <summary>From the loop.</summary>
@@ -29,6 +30,12 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         else if (!connection.Outputs.Writer.TryWrite(output)) connection.Dismissed.TrySetResult(NotReading);
     }
 
+    /// <summary>Workers whose IDs begin so are processes of an elastic pool.</summary>
+    public void Supervise(string prefix) => _supervised.Enqueue(prefix);
+
+    /// <summary>To the loop, under a number that no connection has.</summary>
+    public void Tell(SupervisorInput input) => post(0, input, static () => { });
+
     /// <summary>Serves a worker until it goes, or gives why it is sent away. Throws what reading or writing throws.</summary>
     /// <param name="hello">Its first message, checked.</param>
     /// <param name="inputs">Its further messages.</param>
@@ -37,6 +44,7 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
     public async Task<Refused?> ServeAsync(
         WorkerHello hello, IAsyncEnumerable<WorkerInput> inputs, Func<WorkerOutput, Task> write, CancellationTokenSource over)
     {
+        hello = hello with { IsSupervised = _supervised.Any(prefix => hello.Id.StartsWith(prefix, StringComparison.Ordinal)) };
         var number = Interlocked.Increment(ref _lastNumber);
         var room = OutputsSpare + (4 * (hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots)));
         var connection = _open[number] = new Connection(room);

@@ -79,11 +79,14 @@ public sealed partial class HandlerTests
     [Fact]
     public async Task A_handler_that_ignores_its_token_frees_its_slot()
     {
-        await using var app = await TestApp.NodeAsync(static swim => swim.Configure(static options => options.Slots = 1)
-            .AddTask("a:hang", static () => new TaskCompletionSource().Task, timeout: "50ms").AddTask("a:next", static () => 7));
+        var end = new TaskCompletionSource();
+        await using var app = await TestApp.NodeAsync(swim => swim.Configure(static options => options.Slots = 1)
+            .AddTask("a:hang", () => end.Task, timeout: "50ms").AddTask("a:next", static () => 7)
+            .AddTask("b:block", () => end.Task.Wait(), timeout: "50ms").AddTask("b:next", static () => 8));
 
-        Assert.Equal((1, "TIMEOUT"), Of(await app.RunAsync("a:hang")));
-        Assert.Equal("7", (await app.RunAsync("a:next")).OutputJson);
+        Assert.Equal([(1, "TIMEOUT"), (1, "TIMEOUT")], (await Task.WhenAll(app.RunAsync("a:hang"), app.RunAsync("b:block"))).Select(Of));
+        Assert.Equal(("7", "8"), ((await app.RunAsync("a:next")).OutputJson, (await app.RunAsync("b:next")).OutputJson));
+        end.SetResult();
     }
 
     [Fact]

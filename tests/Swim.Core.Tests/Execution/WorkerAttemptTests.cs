@@ -40,6 +40,19 @@ public sealed class WorkerAttemptTests
     }
 
     [Fact]
+    public void A_retired_worker_gets_no_task_and_the_attempt_of_one_that_exited_does_not_wait_for_its_lease()
+    {
+        var attempt = Begin();
+        var (retired, other) = (_node.Connect(), _node.Connect());
+
+        _node.Say(0, new WorkerRetired($"w{retired}"));
+        _node.Say(0, new WorkerExited($"w{attempt.Connection}"));
+        _node.Pass(100);
+
+        Assert.Equal(other, _node.Assigned.Single().Connection);
+    }
+
+    [Fact]
     public void Progress_is_a_sign_of_life_and_is_shown_without_a_write()
     {
         var attempt = Begin(heartbeatTimeout: TimeSpan.FromSeconds(3));

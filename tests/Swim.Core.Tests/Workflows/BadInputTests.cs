@@ -211,10 +211,10 @@ public sealed class BadInputTests
         Assert.Equal(DocumentErrorCode.Unimplemented, OnlyError("{\"tasks\":[" + Echo("a", "0", field) + "]}").Code);
 
     [Theory]
-    [InlineData("mcp/docs:search")]
-    [InlineData("mcp/github:search")]
-    public void Tools_of_later_versions_are_unimplemented(string tool) =>
-        Assert.Equal(DocumentErrorCode.Unimplemented, OnlyError($$"""{"tasks":[{"id":"a","tool":"{{tool}}"}]}""").Code);
+    [InlineData("mcp/docs")]
+    [InlineData("mcp/:search")]
+    public void The_tool_of_an_MCP_server_needs_both_names(string tool) =>
+        Assert.Contains("write mcp/SERVER:TOOL", OnlyError($$"""{"tasks":[{"id":"a","tool":"{{tool}}"}]}""").Message);
 
     [Fact]
     public void Only_stages_are_answered_as_unimplemented_and_not_as_missing_tasks() =>

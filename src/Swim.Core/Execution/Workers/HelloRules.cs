@@ -1,3 +1,4 @@
+using System.Text;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
@@ -12,6 +13,9 @@ public static class HelloRules
 
     /// <summary>Most tasks of a worker.</summary>
     public const int HandlersMax = 1_000;
+
+    /// <summary>Most characters in the schemas of one pool.</summary>
+    public const int SchemasLengthMax = 256 * 1024;
 
     private const int IdLengthMax = 128;
     private const int SlotsMax = 10_000;
@@ -40,6 +44,8 @@ public static class HelloRules
         if (pool.Handlers.Count == 0) yield return $"The pool '{name}' has no tasks.";
         if (pool.Handlers.DistinctBy(static handler => handler.Tool).Count() < pool.Handlers.Count)
             yield return $"The pool '{name}' names a task twice.";
+        if (pool.Handlers.Sum(static handler => handler.Schema.Length) > SchemasLengthMax)
+            yield return $"The schemas of the pool '{name}' can have {SchemasLengthMax} characters together.";
         foreach (var fault in pool.Handlers.SelectMany(FaultsIn)) yield return fault;
     }
 
@@ -51,6 +57,8 @@ public static class HelloRules
             yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
         if (!IsTimeout(handler.Timeout) || !IsTimeout(handler.HeartbeatTimeout))
             yield return $"The timeouts of {name} must be from 0 to {DurationText.Of(WorkflowLimits.TimeoutMax)}.";
+        if (handler.Schema.Length > 0 && JsonDocumentReader.Read(Encoding.UTF8.GetBytes(handler.Schema)).Error is { } error)
+            yield return $"The schema of {name} cannot be read as JSON: {error}";
     }
 
     private static bool IsTimeout(TimeSpan time) => time >= TimeSpan.Zero && time <= WorkflowLimits.TimeoutMax;

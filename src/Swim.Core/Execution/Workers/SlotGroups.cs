@@ -9,7 +9,7 @@ internal sealed class SlotGroups
     /// <summary>Most groups on one node.</summary>
     public const int CountMax = 1_024;
 
-    // Of the names of all groups: each member is sent them.
+    // Of the names and schemas of all groups: each member is sent them.
     private const int LengthMax = 1 << 20;
 
     private readonly SortedDictionary<long, SlotGroup> _byNumber = [];
@@ -32,8 +32,7 @@ internal sealed class SlotGroups
         Version++;
         foreach (var pool in hello.Pools)
         {
-            var tools = Sorted(pool.Handlers.Select(static handler => handler.Tool));
-            if (Open(new WorkerGroup(0, pool.Pool, tools, Sorted(hello.Capabilities), hello.IsInProcess)) is not { } group) return false;
+            if (Open(KindOf(pool, hello)) is not { } group) return false;
             group.WorkerIds.Add(worker.Id);
             worker.Slots.Add(new WorkerSlots(worker, group, pool));
         }
@@ -70,8 +69,14 @@ internal sealed class SlotGroups
 
     private static string[] Sorted(IEnumerable<string> names) => [.. names.Distinct().Order(StringComparer.Ordinal)];
 
+    private static WorkerGroup KindOf(ServedPool pool, WorkerHello hello) =>
+        new(0, pool.Pool, Sorted(pool.Handlers.Select(static handler => handler.Tool)), Sorted(hello.Capabilities), hello.IsInProcess)
+        {
+            Schemas = [.. pool.Handlers.OrderBy(static handler => handler.Tool, StringComparer.Ordinal).Select(static one => one.Schema)],
+        };
+
     private static string KeyOf(WorkerGroup kind) =>
-        $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}";
+        $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}/{string.Join('\0', kind.Schemas)}";
 
     private SlotGroup? Open(WorkerGroup kind)
     {

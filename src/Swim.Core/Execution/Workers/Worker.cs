@@ -1,4 +1,5 @@
 using Swim.Core.Pools;
+using Swim.Core.Pools.Elastic;
 
 namespace Swim.Core.Execution.Workers;
 
@@ -21,6 +22,14 @@ internal sealed class Worker(long connection, WorkerHello hello)
 
     public bool IsDraining { get; set; }
 
+    /// <summary>True where this node runs its process, and replaces that if it hangs.</summary>
+    public bool IsSupervised { get; } = hello.IsSupervised;
+
+    public bool IsRetired { get; set; }
+
+    /// <summary>True once it is supervised and has failed to stop an attempt in time.</summary>
+    public bool Hangs { get; set; }
+
     /// <summary>True once it has answered a ping: one that only connects takes no tasks from others.</summary>
     public bool HasAnswered { get; set; }
 
@@ -29,7 +38,17 @@ internal sealed class Worker(long connection, WorkerHello hello)
 
     public bool IsHeard => IsConnected && Silent < WorkerTiming.Silence;
 
-    public bool TakesTasks => IsHeard && HasAnswered && !IsDraining;
+    public bool TakesTasks => IsHeard && HasAnswered && !IsDraining && !IsRetired && !Hangs;
+
+    public WorkerLoad Load => new()
+    {
+        IsHeard = IsHeard && HasAnswered,
+        IsRetired = IsRetired,
+        Hangs = Hangs,
+        Attempts = Attempts.Count,
+        Usage = Slots.Max(static slots => (double)slots.Busy / slots.Count),
+        Backlog = Slots.Max(static slots => (double)slots.Group.Ledger.Unmet / slots.Count),
+    };
 }
 
 /// <summary>The slots of one worker for one pool. Only its group changes them.</summary>

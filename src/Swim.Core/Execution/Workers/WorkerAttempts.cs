@@ -125,6 +125,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
 
     private void Judge(ExecutorCall call, WorkerAttempt attempt)
     {
+        attempt.Worker.Hangs |= attempt.Worker.IsSupervised && attempt.IsOverdue(call.Now);
         if (attempt.IsOverdue(call.Now)) End(call, attempt, attempt.Verdict!.Value, null);
         else if (attempt.TimeoutAt(call.Now) is { } timeout) Stop(call, attempt, AttemptOutcomeKind.Failed, timeout);
         else if (attempt.LeaseUntilUnixMs > 0 && call.Now.WallMs >= attempt.LeaseUntilUnixMs) TryStop(call, attempt.Id);

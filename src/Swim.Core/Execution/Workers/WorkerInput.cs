@@ -11,7 +11,11 @@ public abstract record WorkerInput;
 /// <param name="Attempts">Failures after which its task is FAILED.</param>
 /// <param name="Timeout">How long an attempt may run.</param>
 /// <param name="HeartbeatTimeout">How long an attempt may go without progress or a checkpoint.</param>
-public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeout = default, TimeSpan HeartbeatTimeout = default);
+public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeout = default, TimeSpan HeartbeatTimeout = default)
+{
+    /// <summary>The JSON Schema of its arguments; empty for none.</summary>
+    public string Schema { get; init; } = "";
+}
 
 /// <summary>What a worker serves of one pool, and how many tasks of it at once.</summary>
 public sealed record ServedPool(string Pool, int Slots, IReadOnlyList<HandlerOffer> Handlers);
@@ -27,6 +31,9 @@ public sealed record WorkerHello(
 {
     /// <summary>True for the handlers in the node's own process.</summary>
     public bool IsInProcess { get; init; }
+
+    /// <summary>True for a process of one of the node's elastic pools.</summary>
+    public bool IsSupervised { get; init; }
 }
 
 /// <summary>The answer to a ping.</summary>
@@ -37,6 +44,15 @@ public sealed record WorkerDrains : WorkerInput;
 
 /// <summary>The connection has ended.</summary>
 public sealed record WorkerGone : WorkerInput;
+
+/// <summary>What the host says of a worker that it runs itself. It belongs to no connection.</summary>
+public abstract record SupervisorInput(string WorkerId) : WorkerInput;
+
+/// <summary>It gets no new tasks, and is not told so.</summary>
+public sealed record WorkerRetired(string WorkerId) : SupervisorInput(WorkerId);
+
+/// <summary>It has ended for certain, so its attempts need not wait for its lease.</summary>
+public sealed record WorkerExited(string WorkerId) : SupervisorInput(WorkerId);
 
 /// <summary>Something about one attempt.</summary>
 public abstract record AttemptInput(string Token) : WorkerInput;

@@ -39,6 +39,8 @@ internal sealed class WorkerTable
     /// <summary>True while the node takes no new tasks: idle workers are sent to other nodes.</summary>
     public bool IsDraining { get; set; }
 
+    public Worker? Find(string id) => _byId.GetValueOrDefault(id);
+
     public void OnPlacement(ExecutorCall call)
     {
         foreach (var group in Groups.All) group.Ledger.Keep(call.Placement);
@@ -47,6 +49,7 @@ internal sealed class WorkerTable
 
     public void OnInput(ExecutorCall call, long connection, WorkerInput input)
     {
+        if (input is SupervisorInput told) OnSupervisor(call, told);
         if (!_workers.TryGetValue(connection, out var worker) && input is WorkerHello hello) OnHello(call, connection, hello);
         if (worker is not { IsConnected: true }) return;
         if (input is WorkerGone) Disconnect(call, worker);
@@ -116,6 +119,14 @@ internal sealed class WorkerTable
         // What it did not bring along never reached it.
         if (former is not null) Remove(call, former);
         call.Outbox.Add(new PingWorker(connection));
+    }
+
+    private void OnSupervisor(ExecutorCall call, SupervisorInput input)
+    {
+        if (Find(input.WorkerId) is not { } worker) return;
+        worker.IsRetired = true;
+        Groups.Refresh(call, worker);
+        if (input is WorkerExited) Dismiss(call, worker, Unheard);
     }
 
     private void OnHeard(ExecutorCall call, Worker worker, WorkerInput input)

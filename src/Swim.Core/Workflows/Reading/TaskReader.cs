@@ -49,7 +49,7 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
     {
         if (!fields.TryGet("tool", out var field)) context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
         if (fields.Text("tool") is not { } tool) return "";
-        if (IsForWorker(tool)) AcceptForWorker(field, tool);
+        if (IsForWorker(tool)) AcceptForWorker(fields, field, tool, arguments);
         else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
         else if (tool == ToolCatalog.Shell && !context.Options.AllowShell)
             context.Report(DocumentErrorCode.PermissionDenied, field, "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
@@ -62,10 +62,20 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
     private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
         && (context.Options.IsStored || !ToolCatalog.IsMisspelt(tool) || context.Options.IsServed(tool));
 
-    private void AcceptForWorker(PlacedNode field, string tool)
+    private void AcceptForWorker(ObjectFields fields, PlacedNode field, string tool, JsonObject arguments)
     {
         context.Need(WorkerTool.Level);
         if (context.Options.UnknownTools.TryGetValue(tool, out var message)) context.Invalid(field, message);
+        else CheckBySchema(fields, tool, arguments);
+    }
+
+    private void CheckBySchema(ObjectFields fields, string tool, JsonObject arguments)
+    {
+        var place = fields.TryGet("arguments", out var given) ? given : fields.Place;
+        if (place.Kind != DocumentKind.Map) return;
+        var task = fields.TryGet("id", out var id) ? id.Node.Value : "";
+        foreach (var fault in context.Options.SchemaFaults(tool, arguments))
+            context.Invalid(fault.PlaceIn(place), $"Task '{DocumentPath.Shorten(task)}', {tool}: {fault.Message}");
     }
 
     private TaskNeed ReadNeed(ObjectFields fields, string tool)
@@ -84,8 +94,8 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
 
     private void RefuseTool(PlacedNode field, string tool)
     {
-        if (tool.StartsWith("mcp/", StringComparison.Ordinal))
-            context.Unimplemented(field, $"The tool '{DocumentPath.Shorten(tool)}'", $"there are {string.Join(", ", ToolCatalog.Names)}");
+        if (WorkerTool.IsMcp(tool))
+            context.Invalid(field, $"'{DocumentPath.Shorten(tool)}' cannot be the tool of an MCP server: write mcp/SERVER:TOOL.");
         else
             context.Invalid(field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}.{ToolCatalog.Suggest(tool)}");
     }

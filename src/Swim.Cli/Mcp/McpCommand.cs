@@ -1,0 +1,21 @@
+using System.CommandLine;
+using Swim.Cli.Commands;
+
+namespace Swim.Cli.Mcp;
+
+/// <summary><c>swim mcp</c>: the cluster as an MCP server. It names no type of the SDK, so other commands do not load that.</summary>
+internal static class McpCommand
+{
+    public static Command Create(CommandRunner runner)
+    {
+        var submit = new Option<bool>("--allow-submit") { Description = "Also offers the tools that submit and cancel workflows." };
+        var space = NamespaceOption.Create();
+        var command = new Command("mcp", "Serves the cluster to an MCP client on standard input and output. Read-only by default.")
+        {
+            submit, space,
+        };
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) =>
+            StdioServer.RunAsync(run, parsed.GetValue(space)!, parsed.GetValue(submit), limit), cancel));
+        return command;
+    }
+}

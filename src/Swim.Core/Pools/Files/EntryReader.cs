@@ -1,0 +1,62 @@
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Reading;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Pools.Files;
+
+/// <summary>Reads what the files of pools and of MCP servers have in common. No message shows a value: it may be a secret.</summary>
+/// <param name="context">Gets all faults.</param>
+/// <param name="textOf">Gives the text that a string stands for.</param>
+internal sealed class EntryReader(ReadingContext context, Func<PlacedNode, string> textOf)
+{
+    /// <summary>The members of an object; none where it is left out.</summary>
+    public IEnumerable<(string Name, PlacedNode Key, PlacedNode Value)> Members(ObjectFields fields, string name)
+    {
+        if (!fields.TryGet(name, out var field)) return [];
+        if (field.Kind != DocumentKind.Map)
+            context.Invalid(field, $"'{name}' must be an object, and this is {field.Node.Describe()}: write each entry as NAME: VALUE.");
+        return field.Node.Members.Select(member => (member.Name, field.NameOf(member), field.Member(member)));
+    }
+
+    public void CheckName(string name, PlacedNode key)
+    {
+        if (!WorkerTool.IsName(name)) context.Invalid(key, $"'{DocumentPath.Shorten(name)}' cannot be a name: use {WorkerTool.NameRule}.");
+    }
+
+    public ProgramSettings Program(ObjectFields fields)
+    {
+        var command = Texts(fields, "command") ?? [];
+        if (command is [] or ["", ..]) context.Invalid(fields.Place, "'command' is missing: name the program to start.");
+        return new ProgramSettings([.. command, .. Texts(fields, "args") ?? []], Pairs(fields, "env"), Text(fields, "cwd") ?? ".");
+    }
+
+    public string? Text(ObjectFields fields, string name) => fields.TryGet(name, out var field) ? Text(field) : null;
+
+    /// <summary>A list, or one text as a list of one; null where it is left out.</summary>
+    public List<string>? Texts(ObjectFields fields, string name)
+    {
+        if (!fields.TryGet(name, out var field)) return null;
+        return field.Kind == DocumentKind.List ? [.. field.Node.Items.Select((_, index) => Text(field.Item(index)))] : [Text(field)];
+    }
+
+    public Dictionary<string, string> Pairs(ObjectFields fields, string name)
+    {
+        var members = Members(fields, name).ToList();
+        foreach (var member in members.Where(static member => member.Name.Length == 0 || member.Name.AsSpan().ContainsAny("=\0 ")))
+            context.Invalid(member.Key, $"A name in '{name}' cannot be empty, or hold a space or '=': write NAME: VALUE.");
+        return members.ToDictionary(static member => member.Name, member => Text(member.Value));
+    }
+
+    private string Text(PlacedNode place)
+    {
+        if (place.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null)
+            context.Invalid(place, $"This must be a string, and it is {place.Node.Describe()}: put it in quotes.");
+        if (place.Node.Written.Contains('\0', StringComparison.Ordinal)) context.Invalid(place, "This has a zero character: remove it.");
+        return place.Kind switch
+        {
+            DocumentKind.Text => textOf(place),
+            DocumentKind.Number => place.Node.Written,
+            _ => place.Node.IsTrue ? "true" : "false",
+        };
+    }
+}

@@ -1,0 +1,97 @@
+using System.Text.RegularExpressions;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Reading;
+
+namespace Swim.Core.Pools.Files;
+
+/// <summary>Reads a file with <c>mcpServers</c>. Other MCP clients read the same file, so unknown fields are ignored.</summary>
+public sealed partial class McpServersReader
+{
+    private const int SlotsDefault = 8;
+    private const int SlotsMax = 1_000;
+    private static readonly string[] Sections = ["mcpServers", "servers"];
+    private static readonly string[] Urls = ["url", "serverUrl", "httpUrl"];
+
+    private static readonly string[] Fields =
+        ["command", "args", "env", "cwd", .. Urls, "headers", "slots", "disabled", "includeTools", "excludeTools", "disabledTools"];
+
+    private readonly ReadingContext _context = new(ReaderOptions.Accepted);
+    private readonly Func<string, string?> _variables;
+    private readonly EntryReader _entries;
+
+    private McpServersReader(Func<string, string?> variables) => (_variables, _entries) = (variables, new EntryReader(_context, Expand));
+
+    /// <summary>The servers that are not disabled, which are of no use if there are errors.</summary>
+    /// <param name="root">The file's content.</param>
+    /// <param name="variables">What <c>${NAME}</c> stands for; null where it is not set.</param>
+    public static (IReadOnlyList<McpServerSettings> Servers, IReadOnlyList<DocumentError> Errors) Read(
+        DocumentNode root, Func<string, string?> variables)
+    {
+        var reader = new McpServersReader(variables);
+        return ([.. reader.ReadAll(new PlacedNode(root, "$"))], reader._context.Errors);
+    }
+
+    private static string? FirstOf(ObjectFields fields, string[] names) => Array.Find(names, name => fields.TryGet(name, out _));
+
+    [GeneratedRegex(@"\$\{(?:env:)?(?<name>[^{}]+?)(?::-(?<default>[^{}]*))?\}")]
+    private static partial Regex Variable();
+
+    private IEnumerable<McpServerSettings> ReadAll(PlacedNode root)
+    {
+        if (ObjectFields.Of(_context, root, "The file", Sections) is not { } file) yield break;
+        var section = FirstOf(file, Sections);
+        if (section is null) _context.Invalid(root, "The file has no 'mcpServers': put the servers into an object of that name.");
+        foreach (var (name, key, value) in _entries.Members(file, section ?? ""))
+        {
+            if (ObjectFields.Of(_context, value, "A server", Fields) is not { } fields || fields.Boolean("disabled") == true) continue;
+            _entries.CheckName(name, key);
+            yield return WithTransport(ReadOne(name, fields), fields);
+        }
+    }
+
+    private McpServerSettings ReadOne(string name, ObjectFields fields) =>
+        new(name, (int)(fields.Integer("slots", 1, SlotsMax) ?? SlotsDefault))
+        {
+            Included = _entries.Texts(fields, "includeTools"),
+            Excluded = [.. _entries.Texts(fields, "excludeTools") ?? [], .. _entries.Texts(fields, "disabledTools") ?? []],
+        };
+
+    private McpServerSettings WithTransport(McpServerSettings server, ObjectFields fields)
+    {
+        var (hasCommand, hasUrl) = (fields.TryGet("command", out _), fields.TryGet(FirstOf(fields, Urls) ?? "", out var url));
+        if (hasCommand && !hasUrl) return server with { Program = _entries.Program(fields) };
+        if (hasUrl && !hasCommand) return server with { Url = ReadUrl(url), Headers = ReadHeaders(fields) };
+        _context.Invalid(fields.Place, "A server needs either 'command' or 'url': give one of them.");
+        return server;
+    }
+
+    private Uri? ReadUrl(PlacedNode field)
+    {
+        if (Uri.TryCreate(Expand(field), UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
+        _context.Invalid(field, "This is not a URL: write one that starts with http:// or https://.");
+        return null;
+    }
+
+    // A token that came from a file often ends with a line break.
+    private Dictionary<string, string> ReadHeaders(ObjectFields fields)
+    {
+        var headers = _entries.Pairs(fields, "headers").ToDictionary(static header => header.Key, static header => header.Value.Trim());
+        foreach (var (name, _) in headers.Where(static header => !IsHeader(header.Key, header.Value)))
+            _context.Invalid(fields.Place, $"The header '{DocumentPath.Shorten(name)}' has a character that HTTP forbids: remove it.");
+        return headers;
+
+        static bool IsHeader(string name, string value) =>
+            name.All(static unit => char.IsAsciiLetterOrDigit(unit) || unit is '-' or '_' or '.')
+            && !value.AsSpan().ContainsAnyExceptInRange(' ', '~');
+    }
+
+    private string Expand(PlacedNode place) => Variable().Replace(place.Node.Value, found =>
+    {
+        var (name, fallback) = (found.Groups["name"].Value, found.Groups["default"]);
+        var value = _variables(name);
+        if (value is null && !fallback.Success)
+            _context.Invalid(place, $"The variable '{DocumentPath.Shorten(name)}' is not set: set it for the node, or write the value.");
+        return string.IsNullOrEmpty(value) ? fallback.Value : value;
+    });
+}

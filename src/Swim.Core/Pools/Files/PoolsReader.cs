@@ -1,0 +1,57 @@
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Reading;
+
+namespace Swim.Core.Pools.Files;
+
+/// <summary>Reads the file of a node's elastic pools.</summary>
+public sealed class PoolsReader
+{
+    private const int ProcessesMax = 1_000;
+    private static readonly string[] Fields = ["command", "args", "env", "cwd", "min", "max", "idle_timeout", "start_timeout"];
+
+    private readonly ReadingContext _context = new(new ReaderOptions());
+    private readonly EntryReader _entries;
+
+    private PoolsReader() => _entries = new EntryReader(_context, static place => place.Node.Value);
+
+    /// <summary>The pools, which are of no use if there are errors.</summary>
+    public static (IReadOnlyList<PoolSettings> Pools, IReadOnlyList<DocumentError> Errors) Read(DocumentNode root)
+    {
+        var reader = new PoolsReader();
+        return ([.. reader.ReadAll(new PlacedNode(root, "$"))], reader._context.Errors);
+    }
+
+    private IEnumerable<PoolSettings> ReadAll(PlacedNode root)
+    {
+        if (ObjectFields.Of(_context, root, "The file", ["pools"]) is not { } file) yield break;
+        foreach (var (name, key, value) in _entries.Members(file, "pools"))
+        {
+            _entries.CheckName(name, key);
+            if (ObjectFields.Of(_context, value, "A pool", Fields) is { } fields) yield return ReadOne(name, fields);
+        }
+    }
+
+    private PoolSettings ReadOne(string name, ObjectFields fields)
+    {
+        var pool = new PoolSettings(name, _entries.Program(fields));
+        var min = fields.Integer("min", 1, ProcessesMax) ?? pool.Min;
+        return pool with
+        {
+            Min = (int)min,
+            Max = (int)(fields.Integer("max", min, ProcessesMax) ?? min),
+            IdleTimeout = ReadTime(fields, "idle_timeout") ?? pool.IdleTimeout,
+            StartTimeout = ReadTime(fields, "start_timeout") ?? pool.StartTimeout,
+        };
+    }
+
+    // A bare number could mean seconds or milliseconds.
+    private TimeSpan? ReadTime(ObjectFields fields, string name)
+    {
+        if (!fields.TryGet(name, out var field)) return null;
+        if (field.Kind == DocumentKind.Text && DurationText.TryParse(field.Node.Value, out var time)
+            && time.TotalSeconds >= 1 && time <= WorkflowLimits.TimeoutMax) return time;
+        _context.Invalid(field, $"'{name}' must be from 1s to {DurationText.Of(WorkflowLimits.TimeoutMax)}: write it with its unit.");
+        return null;
+    }
+}

@@ -1,0 +1,71 @@
+using ModelContextProtocol.Client;
+using ModelContextProtocol.Protocol;
+using Swim.Core.Pools.Files;
+using Swim.Node.Pools;
+
+namespace Swim.Node.Mcp;
+
+/// <summary>One connection to an MCP server, with the process or the HTTP client behind it.</summary>
+internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAsyncDisposable
+{
+    // Some tools show their environment to whoever calls them, so a server gets no others unless its entry names them.
+    private static readonly string[] Inherited = ["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", "DOTNET_ROOT"];
+
+    // npx and uvx download the server first.
+    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(1);
+
+    private ChildProcess? _child;
+    private HttpClient? _http;
+    private McpClient? _client;
+
+    /// <summary>Starts or reaches the server. For <paramref name="skipsDiscovery"/> see <see cref="NoDiscoveryTransport"/>.</summary>
+    public async Task<McpClient> OpenAsync(bool skipsDiscovery, CancellationToken cancel)
+    {
+        var transport = server.Program is { } program ? Start(program, skipsDiscovery) : Reach(server.Url!);
+        var self = new Implementation { Name = "swim", Version = typeof(McpConnection).Assembly.GetName().Version!.ToString(3) };
+        var options = new McpClientOptions { ClientInfo = self, InitializationTimeout = StartPatience };
+        return _client = await McpClient.CreateAsync(transport, options, cancellationToken: cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Why it failed. The end of a process says more than the broken pipe.</summary>
+    public async Task<string> ExplainAsync(Exception fault) =>
+        _child is not null && await _child.EndsWithinAsync(ClosePatience).ConfigureAwait(false)
+            ? await _child.Ended.ConfigureAwait(false)
+            : fault.Message;
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_child is not null) await StopAsync(_child).ConfigureAwait(false);
+        var closed = _client?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+        await closed.WaitAsync(ClosePatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _http?.Dispose();
+    }
+
+    // In the order that the protocol asks for.
+    private static async Task StopAsync(ChildProcess child)
+    {
+        await child.Input.DisposeAsync().ConfigureAwait(false);
+        if (!await child.EndsWithinAsync(ClosePatience).ConfigureAwait(false)) child.Terminate();
+        await child.EndsWithinAsync(ClosePatience).ConfigureAwait(false);
+        await child.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private IClientTransport Start(ProgramSettings program, bool skipsDiscovery)
+    {
+        _child = new ChildProcess(program, Inherited.Contains, line => log.Printed(server.Pool, line), keepsOutput: true);
+        var transport = new StreamClientTransport(_child.Input, _child.Output);
+        return skipsDiscovery ? new NoDiscoveryTransport(transport) : transport;
+    }
+
+    private HttpClientTransport Reach(Uri url)
+    {
+        // A redirect would take the headers to another host. How long a call may take, its task says.
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !url.IsLoopback, ConnectTimeout = ConnectPatience };
+        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        var options =
+            new HttpClientTransportOptions { Endpoint = url, Name = server.Name, AdditionalHeaders = server.Headers.ToDictionary() };
+        return new HttpClientTransport(options, _http);
+    }
+}

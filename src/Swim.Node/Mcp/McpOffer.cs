@@ -1,0 +1,54 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ModelContextProtocol.Protocol;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Pools.Files;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Node.Mcp;
+
+/// <summary>The tools of a server as the pool of a worker. A tool beyond the limits of a hello does not keep the others out.</summary>
+internal sealed class McpOffer
+{
+    private int _room = HelloRules.SchemasLengthMax;
+
+    public McpOffer(McpServerSettings server, IEnumerable<Tool> tools)
+    {
+        Pool = new V1.WorkerPool { Name = server.Pool, Slots = server.Slots };
+        var allowed = tools.Where(tool => server.Allows(tool.Name)).DistinctBy(static tool => tool.Name);
+        foreach (var tool in allowed.OrderBy(static tool => tool.Name, StringComparer.Ordinal))
+        {
+            if (Add(tool) is { } problem) Problems.Add((DocumentPath.Shorten(tool.Name), problem));
+        }
+    }
+
+    public V1.WorkerPool Pool { get; }
+
+    public List<(string Tool, string Problem)> Problems { get; } = [];
+
+    // Every member is sent the schemas, and most of their size is text for people.
+    private static JsonNode? WithoutProse(JsonNode? schema) => schema switch
+    {
+        JsonArray items => new JsonArray([.. items.Select(WithoutProse)]),
+        JsonObject members => new JsonObject(
+            from member in members
+            where member.Key is not ("description" or "title") || member.Value?.GetValueKind() != JsonValueKind.String
+            let isData = member.Key is "const" or "enum" or "default"
+            select KeyValuePair.Create(member.Key, isData ? member.Value?.DeepClone() : WithoutProse(member.Value))),
+        _ => schema?.DeepClone(),
+    };
+
+    private string? Add(Tool tool)
+    {
+        if (!WorkerTool.Is($"{Pool.Name}:{tool.Name}")) return $"is left out: its name must have {WorkerTool.McpNameRule}";
+        if (Pool.Tasks.Count == HelloRules.HandlersMax) return $"is left out: a server can have {HelloRules.HandlersMax} tools";
+        Pool.Tasks.Add(new V1.WorkerTask { Name = tool.Name });
+        var read = JsonDocumentReader.Read(JsonSerializer.SerializeToUtf8Bytes(tool.InputSchema)).Root?.ToJsonNode();
+        if (WithoutProse(read)?.ToJsonString() is not { } schema || schema.Length > _room)
+            return "is not checked at submission: its schema is too large, or malformed";
+        _room -= schema.Length;
+        Pool.Tasks[^1].InputSchemaJson = schema;
+        return null;
+    }
+}

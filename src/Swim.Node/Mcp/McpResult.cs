@@ -1,0 +1,43 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ModelContextProtocol;
+using Swim.Client.Handlers;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Node.Mcp;
+
+/// <summary>Turns the answer to a call of a tool into the end of its attempt.</summary>
+internal static class McpResult
+{
+    /// <summary>The tool ran, and says that it failed.</summary>
+    public const string ToolError = "MCP_TOOL_ERROR";
+
+    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>The output has the same three members for every tool, so no reference to one of them can fail.</summary>
+    public static V1.WorkerMessage Of(JsonNode? result)
+    {
+        var isText = (result?["content"]?.AsArray() ?? []).OfType<JsonObject>().ToLookup(static block => $"{block["type"]}" == "text");
+        var text = string.Join('\n', isText[true].Select(static block => $"{block["text"]}"));
+        if (result?["isError"]?.GetValueKind() == JsonValueKind.True)
+            return Failure(ToolError, text.Length > 0 ? text : "The tool reported an error without a text.", isPermanent: false);
+        var output = new JsonObject
+        {
+            ["text"] = text,
+            ["json"] = result?["structuredContent"]?.DeepClone() ?? JsonIn(text),
+            ["content"] = new JsonArray([.. isText[false].Select(static block => block.DeepClone())]),
+        };
+        return new V1.WorkerMessage { OutputJson = output.ToJsonString(Unescaped) };
+    }
+
+    public static V1.WorkerMessage Of(Exception fault) => fault is McpProtocolException { ErrorCode: McpErrorCode.InvalidParams }
+        ? Failure("INVALID_ARGUMENT", fault.Message, isPermanent: true)
+        : Failure("MCP_ERROR", fault.Message, isPermanent: false);
+
+    private static JsonNode? JsonIn(string text) => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text)).Root?.ToJsonNode();
+
+    private static V1.WorkerMessage Failure(string code, string message, bool isPermanent) =>
+        new() { Failure = new V1.AttemptFailure { Code = code, Message = AttemptOutbox.Cut(message), Permanent = isPermanent } };
+}

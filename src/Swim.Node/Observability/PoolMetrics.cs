@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Swim.Core.Contract;
+using Swim.Core.Pools.Elastic;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The node's elastic pools and MCP servers, by the names in their files.</summary>
+internal sealed class PoolMetrics
+{
+    private readonly ConcurrentDictionary<string, int> _processes = new();
+    private readonly ConcurrentDictionary<string, int> _tools = new();
+    private readonly Counter<long> _exits;
+    private readonly Counter<long> _calls;
+
+    public PoolMetrics(Meter meter)
+    {
+        _exits = meter.CreateCounter<long>("swim_pool_exits_total", description: "Processes of elastic pools that ended, by reason.");
+        _calls = meter.CreateCounter<long>("swim_mcp_calls_total", description: "Calls of MCP tools, by server and outcome.");
+        meter.CreateObservableGauge("swim_pool_processes", () => By("pool", _processes), description: "Processes of each elastic pool.");
+        meter.CreateObservableGauge("swim_mcp_tools", () => By("server", _tools), description: "Tools that each MCP server offers now.");
+    }
+
+    public void AddPool(string pool)
+    {
+        Processes(pool, 0);
+        foreach (var reason in Enum.GetValues<ExitReason>()) Exited(pool, reason, 0);
+    }
+
+    public void AddServer(string server)
+    {
+        Tools(server, 0);
+        foreach (var outcome in Enum.GetValues<AttemptOutcomeKind>()) Called(server, outcome, 0);
+    }
+
+    public void Processes(string pool, int count) => _processes[pool] = count;
+
+    public void Tools(string server, int count) => _tools[server] = count;
+
+    public void Exited(string pool, ExitReason reason, int count = 1) =>
+        _exits.Add(count, NodeMetrics.Label("pool", pool), NodeMetrics.Label("reason", reason.ToString()));
+
+    public void Called(string server, AttemptOutcomeKind outcome, int count = 1) =>
+        _calls.Add(count, NodeMetrics.Label("server", server), NodeMetrics.Label("outcome", outcome.ToString()));
+
+    private static IEnumerable<Measurement<long>> By(string label, ConcurrentDictionary<string, int> counts) =>
+        counts.Select(count => NodeMetrics.Labelled(count.Value, label, count.Key));
+}

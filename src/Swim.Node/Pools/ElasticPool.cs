@@ -1,0 +1,100 @@
+using Swim.Client.Handlers;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Pools.Elastic;
+using Swim.Core.Pools.Files;
+using Swim.Node.Configuration;
+using Swim.Node.Hosting;
+using Swim.Node.Observability;
+
+namespace Swim.Node.Pools;
+
+/// <summary>Runs the processes of one pool, as its <see cref="PoolScaler"/> decides.</summary>
+internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort node, PoolLog log, PoolMetrics metrics)
+{
+    private readonly string _prefix = $"{pool.Name}-{Random.Shared.GetHexString(6, lowercase: true)}";
+    private readonly PoolScaler _scaler = new(pool);
+    private readonly Dictionary<int, ChildProcess> _children = [];
+
+    /// <summary>Until it is cancelled. No process is left then.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        metrics.AddPool(pool.Name);
+        state.Connections.Supervise(_prefix);
+        using var timer = new PeriodicTimer(PoolScaler.Period);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false)) await TickAsync(stopping).ConfigureAwait(false);
+        }
+        finally
+        {
+            await Task.WhenAll(_children.Keys.Select(StopAsync)).ConfigureAwait(false);
+        }
+    }
+
+    private string IdOf(int number) => $"{_prefix}-{number}";
+
+    private async Task TickAsync(CancellationToken stopping)
+    {
+        foreach (var (number, child) in _children.Where(static entry => entry.Value.Ended.IsCompleted).ToList())
+        {
+            OnExit(number, await child.Ended.ConfigureAwait(false));
+            await child.DisposeAsync().ConfigureAwait(false);
+        }
+
+        var ids = _children.Keys.ToDictionary(static number => number, IdOf);
+        var look = state.LookAtSchedulerAsync(scheduler =>
+            new { scheduler.IsDraining, Loads = ids.ToDictionary(static id => id.Key, id => scheduler.LoadOf(id.Value)) });
+        if (await look.WaitAsync(stopping).ConfigureAwait(false) is not { } seen) return;
+        foreach (var (number, action) in _scaler.Tick(number => seen.Loads[number], !seen.IsDraining)) Perform(number, action);
+        metrics.Processes(pool.Name, _children.Count);
+    }
+
+    private void Perform(int number, ProcessAction action)
+    {
+        switch (action)
+        {
+            case ProcessAction.Start: Start(number); break;
+            case ProcessAction.Retire: state.Connections.Tell(new WorkerRetired(IdOf(number))); break;
+            case ProcessAction.Terminate: _children[number].Terminate(); break;
+            case ProcessAction.Kill: _children[number].Kill(); break;
+        }
+    }
+
+    private void Start(int number)
+    {
+        var id = IdOf(number);
+        var variables = new Dictionary<string, string>(pool.Program.Variables)
+        {
+            [PoolVariables.Id] = id,
+            [PoolVariables.Node] = node.ToString(),
+        };
+        try
+        {
+            var program = pool.Program with { Variables = variables };
+            var child = _children[number] = new ChildProcess(program, static _ => true, line => log.Printed(id, line), keepsOutput: false);
+            log.Started(id, child.Id);
+        }
+        catch (IOException fault)
+        {
+            OnExit(number, fault.Message);
+        }
+    }
+
+    private void OnExit(int number, string how)
+    {
+        _children.Remove(number);
+        var reason = _scaler.OnExit(number);
+        metrics.Exited(pool.Name, reason);
+        log.Exited(IdOf(number), reason, how);
+        state.Connections.Tell(new WorkerExited(IdOf(number)));
+    }
+
+    private async Task StopAsync(int number)
+    {
+        var child = _children[number];
+        state.Connections.Tell(new WorkerRetired(IdOf(number)));
+        child.Terminate();
+        await child.EndsWithinAsync(PoolScaler.StopGrace).ConfigureAwait(false);
+        await child.DisposeAsync().ConfigureAwait(false);
+    }
+}

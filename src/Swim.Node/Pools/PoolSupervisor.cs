@@ -1,0 +1,42 @@
+using System.Net;
+using Swim.Node.Configuration;
+using Swim.Node.Hosting;
+using Swim.Node.Mcp;
+using Swim.Node.Observability;
+
+namespace Swim.Node.Pools;
+
+/// <summary>Runs all elastic pools and MCP servers of a node, until it is disposed.</summary>
+internal sealed class PoolSupervisor(PoolFiles files, Action<Exception> onFatal) : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly List<Task> _running = [];
+
+    /// <summary>The pools of the MCP servers, whether they are connected or not.</summary>
+    public IReadOnlyList<string> McpPools { get; } = [.. files.Servers.Select(static server => server.Pool)];
+
+    public void Start(NodeParts parts, int grpcPort, PoolLog log, PoolMetrics metrics)
+    {
+        var node = new HostPort(LocalAddress(IPAddress.Parse(parts.Options.Bind)).ToString(), grpcPort);
+        _running.AddRange(files.Pools.Select(pool => RunAsync(new ElasticPool(pool, parts.State, node, log, metrics).RunAsync)));
+        _running.AddRange(files.Servers.Select(server => RunAsync(new McpPool(server, parts, log, metrics).RunAsync)));
+    }
+
+    /// <summary>Gives running attempts some seconds to end. The node must still serve its workers meanwhile.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_running).ConfigureAwait(false);
+        _stopping.Dispose();
+    }
+
+    private static IPAddress LocalAddress(IPAddress bind) =>
+        bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
+
+    private async Task RunAsync(Func<CancellationToken, Task> run)
+    {
+        var running = Task.Run(() => run(_stopping.Token));
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (running.Exception?.InnerException is { } fault && !_stopping.IsCancellationRequested) onFatal(fault);
+    }
+}

@@ -1,0 +1,98 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Node.Schemas;
+
+/// <summary>The keywords of JSON Schema that have no further schemas in them. One that is malformed asks for nothing.</summary>
+internal static class ValueRules
+{
+    private const int NamedMax = 12;
+    private static readonly TimeSpan MatchPatience = TimeSpan.FromMilliseconds(100);
+    private static readonly string[] Types = ["object", "array", "string", "number", "integer", "boolean", "null"];
+
+    /// <summary>The rest of a sentence that begins with the value's name; null where it breaks none of them.</summary>
+    public static string? BrokenBy(SchemaValue value, JsonObject schema) => TypeFault(value, schema) ?? value switch
+    {
+        { Node: JsonArray items } => SizeFault(items.Count, schema, "Items", "elements"),
+        { Node: JsonObject members } => SizeFault(members.Count, schema, "Properties", "members"),
+        { IsLiteral: true } => ChoiceFault(value.Node, schema) ?? RangeFault(NumberOf(value.Node), schema) ?? TextFault(value, schema),
+        _ => null,
+    };
+
+    public static string? TextOf(JsonNode? node) => node?.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : null;
+
+    public static string ListOf(IEnumerable<string> names) =>
+        string.Join(", ", names.Take(NamedMax + 1).Select(static (name, index) => index < NamedMax ? DocumentPath.Shorten(name) : "..."));
+
+    private static double? NumberOf(JsonNode? node) =>
+        node?.GetValueKind() == JsonValueKind.Number ? double.Parse(node.ToJsonString(), CultureInfo.InvariantCulture) : null;
+
+    private static string? TypeFault(SchemaValue value, JsonObject schema)
+    {
+        List<string> types = schema["type"] is JsonArray several ? [.. several.Select(static type => $"{type}")] : [$"{schema["type"]}"];
+        if (types.Count == 0 || types.Except(Types).Any() || types.Contains(value.Type)) return null;
+        if (types.Contains("integer") && NumberOf(value.Node) % 1 == 0) return null;
+        // The word of OpenAPI, from which many servers are generated.
+        if (value.Node is null && schema["nullable"]?.GetValueKind() == JsonValueKind.True) return null;
+        var advice = types.Contains("string") && value.Type is "number" or "boolean" ? ": put it in quotes" : "";
+        return $"must be {string.Join(" or ", types.Select(WordOf))}, and this is {WordOf(value.Type)}{advice}.";
+    }
+
+    private static string WordOf(string type) => type switch
+    {
+        "object" => "an object",
+        "array" => "a list",
+        "integer" => "a whole number",
+        "null" => type,
+        _ => $"a {type}",
+    };
+
+    private static string? ChoiceFault(JsonNode? value, JsonObject schema)
+    {
+        var choices = schema.TryGetPropertyValue("const", out var only) ? [only] : (schema["enum"] as JsonArray)?.ToList();
+        if (choices is null || choices.Exists(choice => JsonNode.DeepEquals(choice, value))) return null;
+        var meant = TextOf(value) is { } wrong ? NearestName.Suggest(wrong, choices.Select(TextOf).OfType<string>()) : "";
+        return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}.{meant}";
+    }
+
+    // Rounding can make two numbers equal, but it cannot change their order.
+    private static string? RangeFault(double? number, JsonObject schema)
+    {
+        var isExact = Math.Abs(number ?? 0) < 1e15;
+        if (number < NumberOf(schema["minimum"])) return $"must be at least {schema["minimum"]}.";
+        if (number > NumberOf(schema["maximum"])) return $"must be at most {schema["maximum"]}.";
+        if (isExact && number <= NumberOf(schema["exclusiveMinimum"])) return $"must be more than {schema["exclusiveMinimum"]}.";
+        return isExact && number >= NumberOf(schema["exclusiveMaximum"]) ? $"must be less than {schema["exclusiveMaximum"]}." : null;
+    }
+
+    private static string? SizeFault(int size, JsonObject schema, string keyword, string units)
+    {
+        var (min, max) = (schema["min" + keyword], schema["max" + keyword]);
+        if (size < NumberOf(min)) return $"has too few {units}: give at least {min}.";
+        return size > NumberOf(max) ? $"has too many {units}: give at most {max}." : null;
+    }
+
+    private static string? TextFault(SchemaValue value, JsonObject schema)
+    {
+        if (TextOf(value.Node) is not { } text) return null;
+        if (TextOf(schema["pattern"]) is { } pattern && !MayMatch(text, pattern)) return $"must match {DocumentPath.Shorten(pattern)}.";
+        return SizeFault(text.EnumerateRunes().Count(), schema, "Length", "characters");
+    }
+
+    // The dialects of regular expressions disagree beyond ASCII, and on classes within classes.
+    private static bool MayMatch(string text, string pattern)
+    {
+        if (text.AsSpan().ContainsAnyExceptInRange(' ', '~') || pattern.Contains("[:", StringComparison.Ordinal)) return true;
+        try
+        {
+            return Regex.IsMatch(text, pattern, RegexOptions.ECMAScript, MatchPatience);
+        }
+        catch (Exception fault) when (fault is RegexParseException or RegexMatchTimeoutException)
+        {
+            return true;
+        }
+    }
+}
