@@ -24,6 +24,7 @@ public sealed class PoolFilesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("# pools:\n", "It is empty")]
     [InlineData("pool: {}", "Did you mean 'pools'?")]
     [InlineData("pools: [a]", "'pools' must be an object")]
     [InlineData("pools: { a: {} }", "'command' is missing")]
