@@ -4,6 +4,8 @@
 #                                                               as built-in tools, as handlers in the nodes, and in a worker process
 #   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client
 #   scripts/bench.sh speedup                                     tasks of 100 ms side by side, one workflow at a time
+#   scripts/bench.sh steal [SLOTS of each node, default 4]       tasks with one home: five nodes with and without stealing, 100 simulated
+#   scripts/bench.sh backlog [SLOTS of each node, default 16]    memory and rates of three nodes with 1,000,000 queued tasks
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
@@ -16,7 +18,8 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-[[ $NAME == workflow || $NAME == speedup || $NAME == workers || $NAME == state || $NAME == gossip || $NAME == ring || $NAME == membership ]] || { echo "usage: scripts/bench.sh workflow [SECONDS] | workers | speedup | state | gossip | ring | membership" >&2; exit 2; }
+readonly NAMES='workflow|workers|speedup|steal|backlog|state|gossip|ring|membership'
+[[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
 mkdir -p artifacts/bench
@@ -53,6 +56,16 @@ if [[ $NAME == state || $NAME == workers ]]; then
 fi
 
 ports=(--grpc-port 0 --http-port 0 --udp-port 0 --log-level warning)
+if [[ $NAME == steal || $NAME == backlog ]]; then
+  if [[ $NAME == steal ]]; then count=5 slots="${2:-4}"; else count=3 slots="${2:-16}"; fi
+  start_node n0 --slots "$slots" "${ports[@]}"
+  wait_ready n0
+  for ((i = 1; i < count; i++)); do start_node "n$i" --slots "$slots" "${ports[@]}" --seeds "${NODE_GRPC[n0]}"; done
+  until_holds "all have joined" sees_alive "${NODE_GRPC[n0]}" "$count"
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "${NODE_GRPC[n0]}" "$slots" "${NODE_PID[@]}"
+  exit
+fi
+
 start_node alone --cluster bench1 "${ports[@]}"
 start_node n0 --cluster bench3 "${ports[@]}"
 wait_ready alone

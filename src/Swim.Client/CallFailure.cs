@@ -16,12 +16,14 @@ internal static class CallFailure
 
     // Said by a node that was given more than it can answer in time.
     private const string Busy = "BUSY";
+    private const string QueueFull = "QUEUE_FULL";
 
     private const string ErrorTrailer = "swim-error-bin";
 
     /// <summary>True when another node may do better: this one cannot be reached, cannot serve the call now, has too much to do or is too slow.</summary>
     public static bool IsOfThisServer(RpcException failure) =>
-        failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure) || ErrorOf(failure)?.Code == Busy;
+        failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
+        || ErrorOf(failure)?.Code is Busy or QueueFull;
 
     /// <summary>Of two failures of one call the one that tells more: what a server said before its silence, its silence before its absence.</summary>
     public static SwimException MoreTelling(SwimException? one, SwimException other)

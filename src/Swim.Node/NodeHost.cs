@@ -13,7 +13,6 @@ using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Storage;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
@@ -157,7 +156,8 @@ public sealed class NodeHost : IAsyncDisposable
         _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id);
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
         _state = new StateLoop(
-            Id, new ReplicaCore(new ReplicaSettings(Id, clusterId, _options.Replicas) { Forgetting = _options.Forgetting }, NewPrng()), new SchedulerCore(_options.Slots), _options, _counters, _metrics, _log, OnFatal);
+            Id, new ReplicaCore(_options.ForReplica(Id, clusterId), NewPrng()), new SchedulerCore(_options.Slots),
+            _options, _counters, _metrics, _log, OnFatal);
         var log = OpenLog(hasOthers: identity.WasMember || _options.Seeds.Count > 0, out var report);
         _writer = new DiskWriter(log, new DiskWriterOptions(), new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
         {
@@ -264,6 +264,7 @@ public sealed class NodeHost : IAsyncDisposable
             new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, new PushPullClient(_channels, header), _options.Membership.ProtocolPeriod, _disk, _counters, _metrics, _log, OnFatal);
         _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost);
         _membership.Changed += _state.OnMembers;
+        _membership.Measured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;
         _state.Removed += _membership.OnRemovals;
         _state.LevelRaised += _membership.OnLevelRaised;

@@ -10,6 +10,9 @@ namespace Swim.Simulation;
 /// <summary>What all simulated nodes share: time, the network, and what is observed of them. No node reads another's memory.</summary>
 internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network, IReadOnlyList<NodeSetup> nodes)
 {
+    /// <summary>Short, so that tasks rise in priority within a run.</summary>
+    public static readonly TimeSpan Aging = TimeSpan.FromSeconds(4);
+
     private readonly SortedDictionary<NodeId, int> _indexes = new(nodes.ToDictionary(node => node.Id, node => node.Index));
 
     /// <summary>What everything random comes from.</summary>

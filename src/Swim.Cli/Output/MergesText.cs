@@ -35,7 +35,8 @@ public static class MergesText
             {
                 var isWinner = ReferenceEquals(run, task.Runs[0]);
                 table.Add(
-                    isWinner ? Named(task.Task, task.Generation) : "", Number(run.Attempt), nameOf(run.Executor), $"{Moment.Text(run.CommittedUnixMs)} by {nameOf(run.CommittedBy)}",
+                    isWinner ? Named(task.Task, task.Generation) : "", Number(run.Attempt), Executor(run, nameOf),
+                    $"{Moment.Text(run.CommittedUnixMs)} by {nameOf(run.CommittedBy)}",
                     run.Succeeded ? $"result {run.ResultHash}" : run.ErrorCode, isWinner ? $"wins: {Why(task)}" : "");
             }
         }
@@ -60,6 +61,9 @@ public static class MergesText
     }
 
     private static string Named(string task, int generation) => generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
+
+    private static string Executor(TaskRun run, Func<string, string> nameOf) =>
+        run.StolenFrom.Length == 0 ? nameOf(run.Executor) : $"{nameOf(run.Executor)}, taken from {nameOf(run.StolenFrom)}";
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -229,7 +229,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         var bucket = Buckets.BucketOf(submit.Id.Place);
         if (WhyNot(bucket, submit) is { } refusal)
         {
-            Reply(origin, refusal);
+            Reply(origin, state.Placement.LevelOf(origin.Node) > 0 ? refusal : refusal with { RetryAfter = default });
             return;
         }
 
@@ -261,7 +261,8 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         if (submit.Key.Length > 0 && HolderOf(bucket, submit) is { } holder && holder != submit.Id)
             return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
         if (state.Store.Find(submit.Id)?.IsComplete == true) return null;
-        return Cap.IsBarred(bucket) ? Cap.Refusal : NeededLevel.WhyNotStore(state, submit);
+        if (Cap.IsBarred(bucket)) return Cap.Refusal;
+        return NeededLevel.WhyNotStore(state, submit) ?? (FindTombstone(submit.Id) is null ? Planner.Waiting.Backlog.Refusal : null);
     }
 
     private WorkflowId? HolderOf(int bucket, SubmitCommand submit) =>

@@ -5,6 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -37,7 +38,10 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(run[task.Index]) : task.Id == command.Task).ToList();
         if (command.Task.Length > 0 && tasks.Count == 0)
             return new Refused(RefusalReason.NotFound, "TASK_NOT_FOUND", "The workflow has no task with this name. 'swim get' shows its tasks.");
-        var shown = tasks.Take(Explained.TasksMax).Select(task => Explain(cells, run, task)).ToList();
+        var first = tasks.Take(Explained.TasksMax).ToList();
+        var ahead = planner.Waiting.Queue.AheadOf(first.Select(task => new TaskRef(cells.Id, task.Index)));
+        var shown = first.ConvertAll(
+            task => Explain(cells, run, task, ahead.TryGetValue(new(cells.Id, task.Index), out var n) ? n : null));
         return new Explained(cells.Id, run.Outcome, state.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
     }
 
@@ -47,19 +51,25 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
 
     private NodeId PlannerOf(WorkflowCells cells) => state.Placement.PlannerOf(cells.Bucket, cells.Level);
 
-    private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task)
+    private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task, int? ahead)
     {
         var (current, status) = (run[task.Index], cells.StatusOf(task.Index));
         if (current == TaskState.Skipped) return Of(task, current, WaitReason.Ended, $"Skipped: dependency {run.FailedDependency(task)?.Id} did not succeed.");
-        if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, $"Ended on {Name(status!.Detail.Executor)}.", status.Timestamp.PhysicalMs);
-        if (current == TaskState.Running) return Of(task, current, WaitReason.Running, $"Attempt {status!.Attempt} is running on {Name(status.Detail.Executor)}.", new HlcTimestamp(TokenOf(cells, task, status)).PhysicalMs);
+        if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, Ended(cells, task, status!), status!.Timestamp.PhysicalMs);
+        if (current == TaskState.Running) return Running(cells, task, status!);
         // One that was handed back waits for a slot again.
-        if (current == TaskState.Claimed && planner.Queue.BeforeOf(cells.Id, task.Index) is null) return Claimed(cells, task, status!);
+        if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);
         if (run.Phase >= WorkflowPhase.Cancelling) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > state.Now.WallMs)
             return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - state.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
-        return Ready(cells, task, current);
+        return Ready(cells, task, current, ahead);
+    }
+
+    private TaskExplanation Running(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var text = $"Attempt {status.Attempt} is running on {Name(status.Detail.Executor)}.{Stolen(cells, task, status)}";
+        return Of(task, TaskState.Running, WaitReason.Running, text, new HlcTimestamp(TokenOf(cells, task, status)).PhysicalMs);
     }
 
     private TaskExplanation Claimed(WorkflowCells cells, TaskDefinition task, TaskStatus status)
@@ -67,7 +77,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         return planner.Majority.IsUndurable(attempt)
             ? Of(task, TaskState.Claimed, WaitReason.Disks, $"The voters agreed to attempt {status.Attempt}. It starts once most owners have stored the agreement.", status.Timestamp.PhysicalMs)
-            : Of(task, TaskState.Claimed, WaitReason.Dispatched, $"Attempt {status.Attempt} was sent to {Name(status.Detail.Executor)}, which has not confirmed the start yet.", status.Timestamp.PhysicalMs);
+            : Of(task, TaskState.Claimed, WaitReason.Dispatched, $"Attempt {status.Attempt} was sent to {Name(status.Detail.Executor)}, "
+                + $"which has not confirmed the start yet.{Stolen(cells, task, status)}", status.Timestamp.PhysicalMs);
     }
 
     private static TaskExplanation Dependencies(RunState run, TaskDefinition task)
@@ -78,7 +89,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
     }
 
     // All that the cells tell is that it could run: what holds it back only its planner knows.
-    private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current)
+    private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, int? ahead)
     {
         var since = state.Now.WallMs - (long)cells.WaitOf(task, state.Now).TotalMilliseconds;
         if (PlannerOf(cells) is var other && other != state.Self)
@@ -90,27 +101,51 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
             return Of(task, current, WaitReason.Majority, MajorityWords.Of(state, cells, claim), Math.Min(since, claim.SinceUnixMs));
         if (Missing(task) is { } missing) return Of(task, current, WaitReason.NoMember, missing, since);
-        if (planner.Queue.BeforeOf(cells.Id, task.Index) is { } before)
-            return Of(task, current, WaitReason.Slot, $"Ready; waits for a free slot on {WhoCanRun(task)}. Tasks of this planner ahead of it: {before}.{Flapping()}", since);
+        if (planner.Waiting.Gates.WhyHeld(new TaskRef(cells.Id, task.Index)) is { } limit)
+            return Of(task, current, WaitReason.Limit, $"Ready; waits for {limit}", since);
+        if (planner.Waiting.Queue.Tasks.Find(new TaskRef(cells.Id, task.Index)) is { } entry)
+            return Of(task, current, WaitReason.Slot, InQueue(task, entry, ahead), since);
         return Of(task, current, WaitReason.Nothing, "Ready, and its planner knows no reason to wait. Ask again.", since);
     }
 
     private string? Missing(TaskDefinition task)
     {
-        if (!task.Need.IsForWorker) return state.Placement.ExecutorFor(0, task.Tool) == NodeId.None ? NoMember(task) : null;
-        var groups = planner.Credits.Pools.Offers.Directory.GroupsOn(state.Placement.TakesTasks);
+        if (!task.Need.IsForWorker)
+            return state.Placement.Executors.Any(node => state.Placement.MayRun(node, task.Need)) ? null : NoMember(task);
+        var groups = planner.Waiting.Offers.Directory.GroupsOn(state.Placement.TakesTasks);
         return PoolWords.Missing(task.Need, groups) is { } missing ? $"Ready, but it cannot start. {missing}" : null;
     }
 
-    private static string NoMember(TaskDefinition task) => ToolCatalog.CapabilityFor(task.Tool) is { } capability
+    private static string NoMember(TaskDefinition task) =>
+        string.Join(" and ", ToolCatalog.CapabilitiesFor(task.Need)) is [_, ..] capability
         ? $"Ready, but no member can run {task.Tool}: none that is up and accepts tasks has the capability {capability}."
         : "Ready, but no member accepts tasks: all that are up are draining, suspect or without slots.";
 
-    private string WhoCanRun(TaskDefinition task)
+    private string Ended(WorkflowCells cells, TaskDefinition task, TaskStatus status) => status.Detail.Executor == NodeId.None
+        ? $"Ended on no node. {status.Detail.Failure.Message}"
+        : $"Ended on {Name(status.Detail.Executor)}.{Stolen(cells, task, status)}";
+
+    private string Stolen(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
+        Steals.From(cells, task.Index, status.Generation, status.Attempt, status.Detail.Executor) is var home && home != NodeId.None
+            ? $" {Name(status.Detail.Executor)} took it from its home {Name(home)}."
+            : "";
+
+    private string InQueue(TaskDefinition task, SlotQueue.Entry entry, int? ahead)
     {
-        if (task.Need.IsForWorker) return $"a worker of {task.Tool}";
-        var names = state.Placement.Executors.Where(member => state.Placement.MayRun(member, task.Tool)).Select(Name).ToList();
-        return names.Count <= NamedMax ? string.Join(" or ", names) : $"any of {names.Count} members";
+        var (given, aged, wish) = (task.Scheduling.Priority, planner.Waiting.Queue.Tasks.Aged(entry), entry.Line.Key);
+        var priority = aged != given ? $" Priority {EnumName.Lower(given)}, by now {EnumName.Lower(aged)}."
+            : given != Priority.Normal ? $" Priority {EnumName.Lower(given)}." : "";
+        var home = wish.Home is { } node ? $" Its home is {Name(node)}, locality {EnumName.Lower(wish.Locality)}." : "";
+        return $"Ready; waits for a free slot on {WhoCanRun(wish)}. Tasks of this planner ahead of it: {ahead}."
+            + priority + home + Flapping();
+    }
+
+    private string WhoCanRun(SlotWish wish)
+    {
+        if (wish.Need.IsForWorker) return $"a worker of {wish.Need.Tool}";
+        var all = planner.Waiting.Offers.For(wish).All;
+        if (all.Length > NamedMax) return $"any of {all.Length} members";
+        return string.Join(" or ", all.Select(static one => one.Offer.Source.Executor).Order().Select(Name));
     }
 
     // Who could run it and is passed over.

@@ -9,7 +9,7 @@ namespace Swim.Core.Api;
 /// <summary>Bytes of a merge report in an answer; nil where there is none. Reading throws <see cref="MessagePackSerializationException"/>.</summary>
 internal static class MergeReportCodec
 {
-    public static void Write(ref MessagePackWriter writer, MergeReport? report)
+    public static void Write(ref MessagePackWriter writer, MergeReport? report, bool withSteals)
     {
         if (report is null)
         {
@@ -19,7 +19,7 @@ internal static class MergeReportCodec
 
         writer.WriteArrayHeader(7);
         writer.WriteArrayHeader(report.Tasks.Count);
-        foreach (var task in report.Tasks) WriteTask(ref writer, task);
+        foreach (var task in report.Tasks) WriteTask(ref writer, task, withSteals);
         writer.WriteArrayHeader(report.Consumers.Count);
         foreach (var consumer in report.Consumers) WriteConsumer(ref writer, consumer);
         writer.Write(report.SupersededBy?.Place ?? 0);
@@ -41,7 +41,7 @@ internal static class MergeReportCodec
         return new MergeReport(tasks, consumers, holder == default ? null : holder, reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt32());
     }
 
-    private static void WriteTask(ref MessagePackWriter writer, TaskMerge task)
+    private static void WriteTask(ref MessagePackWriter writer, TaskMerge task, bool withSteals)
     {
         writer.WriteArrayHeader(5);
         writer.Write(task.Task);
@@ -49,7 +49,7 @@ internal static class MergeReportCodec
         writer.Write((byte)task.Why);
         writer.Write(task.IsSameResult);
         writer.WriteArrayHeader(task.Runs.Count);
-        foreach (var run in task.Runs) WriteRun(ref writer, run);
+        foreach (var run in task.Runs) WriteRun(ref writer, withSteals ? run : run with { StolenFrom = NodeId.None });
     }
 
     private static TaskMerge ReadTask(ref MessagePackReader reader)
@@ -64,7 +64,7 @@ internal static class MergeReportCodec
 
     private static void WriteRun(ref MessagePackWriter writer, TaskRun run)
     {
-        writer.WriteArrayHeader(7);
+        writer.WriteArrayHeader(run.StolenFrom == NodeId.None ? 7 : 8);
         writer.Write(run.Attempt);
         writer.Write(run.Executor.Value);
         writer.Write(run.CommittedBy.Value);
@@ -72,14 +72,17 @@ internal static class MergeReportCodec
         writer.Write(run.IsSuccess);
         writer.Write(run.ResultHash);
         writer.Write(run.ErrorCode);
+        if (run.StolenFrom != NodeId.None) writer.Write(run.StolenFrom.Value);
     }
 
     private static TaskRun ReadRun(ref MessagePackReader reader)
     {
-        CellPayloads.Expect(reader.ReadArrayHeader() == 7);
-        return new TaskRun(
+        var fields = reader.ReadArrayHeader();
+        CellPayloads.Expect(fields is 7 or 8);
+        var run = new TaskRun(
             reader.ReadInt32(), new NodeId(reader.ReadUInt64()), new NodeId(reader.ReadUInt64()), new HlcTimestamp(reader.ReadUInt64()), reader.ReadBoolean(),
             reader.ReadUInt64(), Text(ref reader));
+        return fields == 7 ? run : run with { StolenFrom = new NodeId(reader.ReadUInt64()) };
     }
 
     private static void WriteConsumer(ref MessagePackWriter writer, FedConsumer consumer)

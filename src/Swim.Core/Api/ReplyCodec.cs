@@ -32,15 +32,16 @@ internal static class ReplyCodec
                 writer.Write((byte)r.State);
                 break;
             case Refused r:
-                Head(ref writer, 4, 3);
+                Head(ref writer, 4, r.RetryAfter > TimeSpan.Zero ? 4 : 3);
                 writer.Write((byte)r.Reason);
                 writer.Write(r.Code);
                 writer.Write(r.Message);
+                if (r.RetryAfter > TimeSpan.Zero) writer.Write(r.RetryAfter.Ticks);
                 break;
             case Listed r:
                 Head(ref writer, 5, 3);
                 writer.WriteArrayHeader(r.Workflows.Count);
-                foreach (var summary in r.Workflows) WriteSummary(ref writer, summary);
+                foreach (var summary in r.Workflows) WriteSummary(ref writer, summary, withAttempts);
                 writer.Write(r.HasMore);
                 writer.Write(r.Missing.Bytes);
                 break;
@@ -97,7 +98,10 @@ internal static class ReplyCodec
             (2, 14) => new Shown(ReadView(ref reader)),
             (2, 15) => new Shown(ReadView(ref reader)) { Page = reader.ReadPair() },
             (3, 1) => new CancelAccepted((WorkflowState)reader.ReadByte()),
-            (4, 3) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader)),
+            (4, 3 or 4) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader))
+            {
+                RetryAfter = new TimeSpan(length - 1 == 4 ? reader.ReadCount() : 0),
+            },
             (7, 7) => new Explained(ReadId(ref reader), (WorkflowState)reader.ReadByte(), new NodeId(reader.ReadUInt64()), new NodeId(reader.ReadUInt64()), ReadExplanations(ref reader), reader.ReadInt32()),
             (6, 6) => new MemberRemoved(new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), reader.ReadBoolean(), (AckLevel)reader.ReadByte(), reader.ReadInt32(), reader.ReadInt32()),
             (9, 4) => new LogsShown(ReadTask(ref reader), reader.ReadInt32(), reader.ReadList(LogEntry.Read), reader.ReadInt64()),
@@ -148,7 +152,7 @@ internal static class ReplyCodec
     {
         WriteHead(ref writer, view);
         foreach (var task in view.Tasks) WriteTask(ref writer, task, withAttempts && task.Attempts.Count > 0);
-        WriteRest(ref writer, view);
+        WriteRest(ref writer, view, withAttempts);
     }
 
     /// <summary>What stands before the tasks of a view.</summary>
@@ -162,7 +166,7 @@ internal static class ReplyCodec
     }
 
     /// <summary>What stands behind the tasks of a view.</summary>
-    public static void WriteRest(ref MessagePackWriter writer, WorkflowView view)
+    public static void WriteRest(ref MessagePackWriter writer, WorkflowView view, bool withSteals)
     {
         writer.Write(view.Output.Span);
         writer.Write(view.Layers);
@@ -170,7 +174,7 @@ internal static class ReplyCodec
         writer.Write(view.FinishedUnixMs);
         writer.Write((byte)view.Durable);
         WriteId(ref writer, view.SupersededBy ?? default);
-        MergeReportCodec.Write(ref writer, view.Merges);
+        MergeReportCodec.Write(ref writer, view.Merges, withSteals);
     }
 
     private static WorkflowView ReadView(ref MessagePackReader reader)
@@ -279,7 +283,7 @@ internal static class ReplyCodec
         return texts;
     }
 
-    private static void WriteSummary(ref MessagePackWriter writer, WorkflowSummary summary)
+    private static void WriteSummary(ref MessagePackWriter writer, WorkflowSummary summary, bool withSteals)
     {
         writer.WriteArrayHeader(10);
         WriteId(ref writer, summary.Place.Id);
@@ -290,7 +294,7 @@ internal static class ReplyCodec
         writer.Write(summary.TasksDone);
         writer.Write(summary.TasksFailed);
         writer.Write(summary.FinishedUnixMs);
-        MergeReportCodec.Write(ref writer, summary.Merges);
+        MergeReportCodec.Write(ref writer, summary.Merges, withSteals);
     }
 
     private static List<WorkflowSummary> ReadSummaries(ref MessagePackReader reader)

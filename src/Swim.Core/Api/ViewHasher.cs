@@ -29,7 +29,7 @@ public sealed class ViewHasher
             else Append(hash, task, view.Tasks[task]);
         }
 
-        hash.Append(Write(view, ReplyCodec.WriteRest));
+        hash.Append(Write(view, static (ref writer, rest) => ReplyCodec.WriteRest(ref writer, rest, withSteals: false)));
         return Math.Max(1, hash.GetCurrentHashAsUInt64());
     }
 

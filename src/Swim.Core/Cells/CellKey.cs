@@ -59,6 +59,9 @@ public enum CellKind : byte
     /// <summary>Presence: an end without a result that another end took the place of. Subkey (task, generation and attempt, executor).</summary>
     Displaced = 0x86,
 
+    /// <summary>Presence: the home of a task that another node took. Subkey (task, generation and attempt, executor).</summary>
+    Stolen = 0x87,
+
     /// <summary>Presence, gone only with its workflow: a part of a <see cref="Blob"/>. Subkey (hash, hash, number of the part).</summary>
     Chunk = 0x8A,
 }

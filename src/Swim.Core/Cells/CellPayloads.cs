@@ -158,6 +158,7 @@ public static class CellPayloads
             case CellKind.MemberRemoved: SystemCells.ReadRemoval(cell.Key, ref reader); break;
             case CellKind.LevelRaised: SystemCells.ReadLevel(cell.Key, ref reader); break;
             case CellKind.Plan: Blob.Read(ref reader); break;
+            case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;
             case CellKind.LogPage: LogPage.Read(ref reader); break;

@@ -110,7 +110,7 @@ public sealed record LevelAccepted(int Level, AckLevel Acked) : Reply;
 /// <param name="Message">For people: what is wrong and what to do.</param>
 public sealed record Refused(RefusalReason Reason, string Code, string Message) : Reply
 {
-    /// <summary>When to try again, where that is known; zero else. Told by a node to its own callers, not to other nodes.</summary>
+    /// <summary>When to try again, where that is known; zero else. Nodes of the first release are not told.</summary>
     public TimeSpan RetryAfter { get; init; }
 }
 

@@ -71,4 +71,7 @@ public enum WaitReason : byte
 
     /// <summary>The planner itself is not ready yet.</summary>
     NotReady = 13,
+
+    /// <summary>A concurrency key, a rate or the limit of its workflow holds it back.</summary>
+    Limit = 14,
 }

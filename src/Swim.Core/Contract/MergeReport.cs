@@ -48,7 +48,12 @@ public sealed record TaskMerge(string Task, int Generation, WinReason Why, bool 
 /// <param name="IsSuccess">Whether it succeeded.</param>
 /// <param name="ResultHash">A hash of what it gave; 0 where it failed.</param>
 /// <param name="ErrorCode">Why it failed; empty where it succeeded.</param>
-public sealed record TaskRun(int Attempt, NodeId Executor, NodeId CommittedBy, HlcTimestamp Timestamp, bool IsSuccess, ulong ResultHash, string ErrorCode);
+public sealed record TaskRun(
+    int Attempt, NodeId Executor, NodeId CommittedBy, HlcTimestamp Timestamp, bool IsSuccess, ulong ResultHash, string ErrorCode)
+{
+    /// <summary>The task's home, where the executor took it from there; else none.</summary>
+    public NodeId StolenFrom { get; init; }
+}
 
 /// <summary>Why one run wins over another: the first of these in which they differ.</summary>
 public enum WinReason : byte

@@ -36,6 +36,12 @@ public sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, Ta
 /// <param name="Executor">Who ran it.</param>
 public sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;
 
+/// <summary>An attempt gave its slot to a task of a higher priority: its task waits again.</summary>
+public sealed record AttemptPreempted(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;
+
+/// <summary>An attempt went to another executor than its task's home.</summary>
+public sealed record TaskStolen(WorkflowId Workflow, string Task, int Attempt, NodeId Executor, NodeId Home) : Notice;
+
 /// <summary>After a split two workflows had one idempotency key: this one is cancelled.</summary>
 /// <param name="Workflow">Which one is cancelled.</param>
 /// <param name="Holder">Which one keeps the key.</param>

@@ -1,6 +1,8 @@
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution;
@@ -12,6 +14,16 @@ internal readonly record struct ExecutorCall(Now Now, Placement Placement, Outbo
     public void Send(NodeId to, PeerMessage message)
     {
         if (to != NodeId.None) Outbox.Add(new SendToPeer(to, message));
+    }
+
+    /// <summary>Sends the grants of a group's slots, each as its planner reads it.</summary>
+    public void Grant(IEnumerable<(NodeId Planner, CreditGrant Grant)> grants, long group = 0)
+    {
+        foreach (var (planner, grant) in grants)
+        {
+            var readable = Placement.LevelOf(planner) >= Scheduling.Level ? grant : grant with { Load = default, Keys = [] };
+            Send(planner, readable with { ExecutorEpoch = Placement.Epoch, Group = group });
+        }
     }
 
     /// <summary>The first active owner that knows of workers and logs, or none.</summary>

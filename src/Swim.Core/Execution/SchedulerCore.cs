@@ -32,6 +32,7 @@ public sealed class SchedulerCore
     private static readonly TimeSpan HeartbeatPeriod = WorkerTiming.PingPeriod;
 
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
+    private readonly HashSet<AttemptId> _preempted = [];
     private readonly EndReports _ended = new();
     private readonly NoteBook _notes = new();
     private readonly SlotLedger _ledger;
@@ -104,6 +105,7 @@ public sealed class SchedulerCore
             case Dispatch m: OnDispatch(call, from, m); break;
             case LeaseExtended m: _leases.Extend(now, m); _workers.Attempts.OnLeases(call, m); break;
             case StopAttempt m: OnStop(call, from, m.Attempt); break;
+            case Preempt m when m.ExecutorEpoch == _placement.Epoch: OnPreempt(call, from, m); break;
             case AttemptEndedAck m: _ended.OnAck(m.Attempt); _workers.Attempts.OnStored(call, m.Attempt); break;
             case AttemptNotesAck m: _notes.OnAck(m); break;
             case WorkerCatalogAck m: _workers.Catalog.OnAck(from, m); break;
@@ -131,6 +133,9 @@ public sealed class SchedulerCore
     {
         if (!_running.Remove(attempt, out var planner)) return;
         _leases.Remove(attempt);
+        _ledger.Preemptibles.Remove(attempt);
+        if (_preempted.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
+            outcome = outcome with { Failure = Losses.Preemption };
         // What a short program wrote is in its outcome, and is not stored twice.
         var notes = _notes.Take(attempt) is { WasSent: true } begun ? begun.Rest : null;
         _ended.Add(CallOf(now, outbox), new AttemptEnded(attempt, outcome) { Notes = notes }, planner);
@@ -183,6 +188,7 @@ public sealed class SchedulerCore
     {
         if (_running.Count >= Slots) return false;
         _running[dispatch.Attempt] = from;
+        _ledger.Preemptibles.Add(dispatch);
         if (dispatch.LeaseUntilUnixMs > 0)
         {
             _leases.Begin(call.Now, dispatch.Attempt, dispatch.LeaseUntilUnixMs);
@@ -218,6 +224,14 @@ public sealed class SchedulerCore
         call.Send(from, new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, default, why, 0, 0)));
     }
 
+    private void OnPreempt(ExecutorCall call, NodeId from, Preempt preempt)
+    {
+        var group = _workers.Groups.Find(preempt.Group);
+        if ((preempt.Group == 0 ? _ledger : group?.Ledger)?.OnPreempt(from, preempt) is not { } attempt) return;
+        if (group is not null) _workers.Attempts.TryStop(call, attempt, Losses.Preemption);
+        else if (_preempted.Add(attempt)) call.Outbox.Add(new StopTask(attempt));
+    }
+
     private void Heartbeat(Now now, Outbox outbox)
     {
         _heartbeatDue = now.After(HeartbeatPeriod);
@@ -235,8 +249,6 @@ public sealed class SchedulerCore
 
     private void TellGrants(Outbox outbox)
     {
-        if (_placement is null) return;
-        foreach (var (planner, epoch, granted, recall) in _ledger.Grant(_running.Count))
-            outbox.Add(new SendToPeer(planner, new CreditGrant(_placement.Epoch, epoch, granted, recall)));
+        if (_placement is not null) CallOf(default, outbox).Grant(_ledger.Grant(_running.Count));
     }
 }

@@ -1,11 +1,14 @@
+using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// An executor's account of its slots: each free one is granted as a credit to one planner at a time, in turn. Both sides count
+/// An executor's account of its slots: each free one is granted as a credit to one planner at a time. Both sides count
 /// what was ever granted, used and given back, so a lost, doubled or late message is mended by the next.
 /// </summary>
 public sealed class SlotLedger(int slots)
@@ -13,7 +16,8 @@ public sealed class SlotLedger(int slots)
     /// <summary>Whoever did not answer a recall after so many calls of <see cref="RecallAgain"/> loses what it holds.</summary>
     public const int SilentMax = 8;
 
-    private readonly SortedDictionary<NodeId, Account> _accounts = [];
+    private readonly SortedList<NodeId, Account> _accounts = [];
+    private readonly Turns _turns = new();
     private NodeId _lastServed;
 
     /// <summary>True while nothing is granted and everything is recalled.</summary>
@@ -28,6 +32,9 @@ public sealed class SlotLedger(int slots)
     /// <summary>Credits that planners need for waiting tasks, and were not granted.</summary>
     public long Unmet => _accounts.Values.Sum(static account => Math.Max(0, account.Demand - account.Outstanding));
 
+    /// <summary>The attempts in these slots that may be preempted.</summary>
+    internal Preemptibles Preemptibles { get; } = new();
+
     /// <summary>Takes in what a planner says; a newer epoch of it starts a new account, an older one is ignored.</summary>
     public void OnDemand(NodeId planner, CreditDemand demand)
     {
@@ -38,6 +45,8 @@ public sealed class SlotLedger(int slots)
         account.Returned = Math.Max(account.Returned, demand.Returned);
         account.Granted = Math.Max(account.Granted, account.Used + account.Returned);
         (account.IsDirty, account.Silent) = (true, 0);
+        if (account.Demand > 0) account.Bids.Renew(demand.Bids, account.Outstanding);
+        else account.Bids.Clear();
     }
 
     /// <summary>A dispatch took one of the planner's credits.</summary>
@@ -48,35 +57,38 @@ public sealed class SlotLedger(int slots)
         account.Granted = Math.Max(account.Granted, account.Used + account.Returned);
     }
 
+    /// <summary>The attempt to stop for a planner's task; null where there is none, or the planner needs no slot any more.</summary>
+    internal AttemptId? OnPreempt(NodeId planner, Preempt preempt)
+    {
+        if (IsClosed || _accounts.GetValueOrDefault(planner) is not { Needs: true } account) return null;
+        account.IsDirty = true;
+        return Preemptibles.TakeBelow(preempt.Priority);
+    }
+
     /// <summary>Closes the accounts of planners that are gone, or gone and back with a new epoch: what they held is free again.</summary>
     public void Keep(Placement placement)
     {
         foreach (var (planner, account) in _accounts.ToList())
         {
-            if (placement.IsDown(planner) || placement.EpochOf(planner) > account.Epoch) _accounts.Remove(planner);
+            if (placement.IsDown(planner) || placement.EpochOf(planner) > account.Epoch) Remove(planner);
         }
     }
 
     /// <summary>
-    /// Grants free slots in turn, to those that need one before those that would like one in reserve, and gives the accounts to tell:
-    /// planner, its epoch, granted so far, and whether it should give back what it does not need.
+    /// Grants free slots to the planners whose tasks come first, then in turn to those that would like one in reserve. Gives what to tell
+    /// whom, without the executor's epoch.
     /// </summary>
-    public IEnumerable<(NodeId Planner, ulong Epoch, long Granted, bool Recall)> Grant(int running) => GrantOf(slots - running);
+    public IEnumerable<(NodeId Planner, CreditGrant Grant)> Grant(int running) => GrantOf(slots - running);
 
     /// <summary>The same where slots come and go: so many are <paramref name="idle"/> now.</summary>
-    public IEnumerable<(NodeId Planner, ulong Epoch, long Granted, bool Recall)> GrantOf(int idle)
+    public IEnumerable<(NodeId Planner, CreditGrant Grant)> GrantOf(int idle)
     {
-        if (IsClosed) return Tell(recall: true);
+        if (IsClosed) return Tell(recall: true, spare: 0, null);
         var free = idle - (InjectedBugs.Is(Mutant.CreditsTwice) ? 0 : (int)Math.Min(slots, Outstanding));
-        while (free > 0 && (NextInTurn(static account => account.Needs) ?? NextInTurn(static account => account.Wishes)) is { } next)
-        {
-            next.Account.Granted++;
-            next.Account.IsDirty = true;
-            _lastServed = next.Planner;
-            free--;
-        }
-
-        return Tell(free <= 0 && _accounts.Values.Any(static account => account.Needs));
+        for (; free > 0 && (ServeNeed() ?? ServeWish()) is { } next; free--) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
+        var (first, spare) = (FirstInNeed(), (long)free);
+        for (var at = 0; at < _accounts.Count; at++) spare += _accounts.GetValueAtIndex(at).Surplus;
+        return Tell(recall: first is not null, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
     }
 
     /// <summary>Grants nothing from now on and asks for all credits back, or grants again.</summary>
@@ -101,45 +113,69 @@ public sealed class SlotLedger(int slots)
 
     // Recalls only for somebody in need, or when closed: two that both like a reserve would else take it from each other for ever.
     // A planner gives back what it has no task for, and says how it stands.
-    private List<(NodeId Planner, ulong Epoch, long Granted, bool Recall)> Tell(bool recall)
+    private List<(NodeId Planner, CreditGrant Grant)> Tell(bool recall, long spare, Priority? waiting)
     {
-        var told = new List<(NodeId, ulong, long, bool)>();
+        var told = new List<(NodeId, CreditGrant)>();
+        var common = Preemptibles.Load with { Waiting = InjectedBugs.Is(Mutant.BidsIgnored) ? null : waiting };
         foreach (var (planner, account) in _accounts)
         {
             var isRecalled = recall && account.CanSpare;
-            if (!account.IsDirty && !isRecalled) continue;
-            account.IsDirty = false;
+            var load = common with { Spare = (int)Math.Clamp(spare - account.Surplus, 0, slots) };
+            if (!account.IsDirty && !isRecalled && !account.WaitsToHear(load)) continue;
+            (account.IsDirty, account.Told) = (false, load);
             if (isRecalled) account.NoteRecall();
-            told.Add((planner, account.Epoch, account.Granted, isRecalled));
+            var grant = new CreditGrant(0, account.Epoch, account.Granted, isRecalled) { Load = load, Keys = account.Bids.TakeServed() };
+            told.Add((planner, grant));
         }
 
         return told;
     }
 
-    private (NodeId Planner, Account Account)? NextInTurn(Func<Account, bool> wants)
+    private Account? FirstInNeed()
     {
-        (NodeId, Account)? first = null;
-        foreach (var (planner, account) in _accounts)
+        Account? first = null;
+        for (var at = 0; at < _accounts.Count; at++)
         {
-            if (!wants(account)) continue;
-            if (planner > _lastServed) return (planner, account);
-            first ??= (planner, account);
+            if (_accounts.GetValueAtIndex(at) is { Needs: true } account && (first is null || account.Precedes(first))) first = account;
         }
 
         return first;
     }
 
+    private Account? ServeNeed()
+    {
+        var first = FirstInNeed();
+        first?.Bids.Serve();
+        return first;
+    }
+
+    private Account? ServeWish()
+    {
+        var wishing = _accounts.Where(static entry => entry.Value.Wishes);
+        var (planner, next) = wishing.DefaultIfEmpty().MinBy(entry => entry.Key <= _lastServed);
+        if (next is not null) _lastServed = planner;
+        return next;
+    }
+
     private Account? Open(NodeId planner, ulong epoch)
     {
         if (_accounts.TryGetValue(planner, out var account) && account.Epoch >= epoch) return account.Epoch == epoch ? account : null;
-        return _accounts[planner] = new Account(epoch);
+        Remove(planner);
+        return _accounts[planner] = new Account(epoch, new PlannerBids(planner, _turns));
     }
 
-    private sealed class Account(ulong epoch)
+    private void Remove(NodeId planner)
+    {
+        if (_accounts.Remove(planner, out var account)) account.Bids.Clear();
+    }
+
+    private sealed class Account(ulong epoch, PlannerBids bids)
     {
         private (long Granted, int Demand) _recalled;
 
         public ulong Epoch => epoch;
+        public PlannerBids Bids => bids;
+        public SlotLoad Told { get; set; }
         public int Demand { get; set; }
         public int Reserve { get; set; }
         public long Granted { get; set; }
@@ -148,6 +184,7 @@ public sealed class SlotLedger(int slots)
         public bool IsDirty { get; set; }
         public bool IsAskedAnew { get; set; } = true;
         public long Outstanding => Granted - Used - Returned;
+        public long Surplus => Math.Max(0, Outstanding - Demand);
 
         // Asked once for the same: who keeps it has set it aside.
         public bool CanSpare => Outstanding > 0 && (IsAskedAnew || (Outstanding > Demand && _recalled != (Granted, Demand)));
@@ -157,9 +194,18 @@ public sealed class SlotLedger(int slots)
         // 0 while no recall is unanswered.
         public int Silent { get; set; }
 
+        // It may stand still, so it comes last.
+        public bool IsSlow => Silent > 2;
+
+        public bool Precedes(Account other) => IsSlow == other.IsSlow ? bids.Order.CompareTo(other.Bids.Order) < 0 : other.IsSlow;
+
+        // The slots that it hopes for went to others, or there is something to preempt.
+        public bool WaitsToHear(SlotLoad load) =>
+            Needs && ((Told.Spare > 0 && load.Spare == 0) || (load.Lowest != Told.Lowest && load.YieldsTo(bids.Order.Priority)));
+
         public void NoteRecall() => (_recalled, IsAskedAnew, Silent) = ((Granted, Demand), false, Math.Max(1, Silent));
 
         // Its planner stands still. What it dispatches all the same runs if a slot is free, or goes back, once for each credit.
-        public void WriteOff() => (Granted, Silent) = (Used + Returned, 0);
+        public void WriteOff() => (Granted, Demand, Silent) = (Used + Returned, 0, 0);
     }
 }

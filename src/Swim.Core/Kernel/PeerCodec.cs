@@ -5,6 +5,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
@@ -15,6 +16,7 @@ using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 
@@ -93,23 +95,27 @@ public static class PeerCodec
                 writer.Write(m.CatalogEpoch);
                 writer.Write(m.Version);
                 break;
-            case CreditDemand { Group: not 0 } m: WriteOfGroup(ref writer, m.Group, m with { Group = 0 }); break;
-            case CreditGrant { Group: not 0 } m: WriteOfGroup(ref writer, m.Group, m with { Group = 0 }); break;
+            case CreditDemand { IsPlain: true } m: Head(ref writer, 9, 6); SchedulingCodec.Write(ref writer, m); break;
+            case CreditGrant { IsPlain: true } m: Head(ref writer, 10, 4); SchedulingCodec.Write(ref writer, m); break;
+            case CreditDemand m: Head(ref writer, 43, 8); SchedulingCodec.Write(ref writer, m); break;
+            case CreditGrant m: Head(ref writer, 49, 10); SchedulingCodec.Write(ref writer, m); break;
+            case Dispatch { Preemptible: { } priority } m: WritePreemptible(ref writer, priority, m); break;
+            case Preempt m: Head(ref writer, 51, 3); SchedulingCodec.Write(ref writer, m); break;
+            case PermitAsks m:
+                Head(ref writer, 52, 2);
+                writer.Write(m.SentTicks);
+                writer.WriteList(m.Asks, SchedulingCodec.WriteAsk);
+                break;
+            case PermitAnswers m: Head(ref writer, 53, 1); writer.WriteList(m.Answers, SchedulingCodec.WriteAnswer); break;
             case Dispatch { ForWorker: { } terms } m: Head(ref writer, 44, 14); WorkerCodec.Write(ref writer, m, terms); break;
             case AttemptsHeld m: Head(ref writer, 45, 2); writer.Write(m.ExecutorEpoch); writer.WriteList(m.Attempts, WorkerCodec.WriteHeld); break;
             case AttemptNotes m: Head(ref writer, 46, 2); m.Attempt.Write(ref writer); WorkerCodec.Write(ref writer, m); break;
             case AttemptNotesAck m: Head(ref writer, 47, 5); WorkerCodec.Write(ref writer, m); break;
-            case AttemptEnded
-            {
-                IsPlain:
-                false
-            } m:
+            case AttemptEnded { IsPlain: false } m:
                 Head(ref writer, 48, 5);
                 WriteEnd(ref writer, m);
                 WorkerCodec.WriteRest(ref writer, m);
                 break;
-            case CreditDemand m: Head(ref writer, 9, 6); writer.Write(m.PlannerEpoch); writer.Write(m.ExecutorEpoch); writer.Write(m.Demand); writer.Write(m.Reserve); writer.Write(m.Used); writer.Write(m.Returned); break;
-            case CreditGrant m: Head(ref writer, 10, 4); writer.Write(m.ExecutorEpoch); writer.Write(m.PlannerEpoch); writer.Write(m.Granted); writer.Write(m.Recall); break;
             case Dispatch m: Head(ref writer, 11, m.LeaseUntilUnixMs == 0 ? 8 : 9); m.Attempt.Write(ref writer); writer.Write(m.PlannerEpoch); writer.Write(m.ExecutorEpoch); writer.Write(m.CreditsUsed); writer.Write(m.Tool); writer.Write(m.Arguments.Span); writer.Write(m.Timeout.Ticks); writer.Write(m.TaskName); if (m.LeaseUntilUnixMs != 0) writer.Write(m.LeaseUntilUnixMs); break;
             case StopAttempt m: Head(ref writer, 12, 1); m.Attempt.Write(ref writer); break;
             case AttemptHandedBack m: Head(ref writer, 13, 1); m.Attempt.Write(ref writer); break;
@@ -139,8 +145,8 @@ public static class PeerCodec
             (5, 5) => RepairCodec.ReadGroups(ref reader) with { Newest = reader.ReadUInt64() },
             (7, 2) => new Forward(reader.ReadInt64(), CommandCodec.Read(ref reader)),
             (8, 2) => new ForwardAnswer(reader.ReadInt64(), ReplyCodec.Read(ref reader)),
-            (9, 6) => new CreditDemand(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64()),
-            (10, 4) => new CreditGrant(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt64(), reader.ReadBoolean()),
+            (9, 6) or (43, 8) => SchedulingCodec.ReadDemand(ref reader, isPlain: type == 9),
+            (10, 4) or (49, 10) => SchedulingCodec.ReadGrant(ref reader, isPlain: type == 10),
             (11, 8) => ReadDispatch(ref reader),
             (11, 9) => ReadDispatch(ref reader) with { LeaseUntilUnixMs = ReadUntil(ref reader) },
             (12, 1) => new StopAttempt(AttemptId.Read(ref reader)),
@@ -169,29 +175,30 @@ public static class PeerCodec
             (37, 1) => new ClockAhead(ReadWallMs(ref reader)),
             (41, 3) => new WorkerCatalog(reader.ReadUInt64(), reader.ReadCount(), reader.ReadList(WorkerGroup.Read)),
             (42, 3) => new WorkerCatalogAck(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadCount()),
-            (43, 2) when !isPart => ReadOfGroup(reader.ReadCount(), ref reader),
             (44, 14) => WorkerCodec.ReadDispatch(ref reader),
             (45, 2) => new AttemptsHeld(reader.ReadUInt64(), reader.ReadList(WorkerCodec.ReadHeld)),
             (46, 2) => WorkerCodec.ReadNotes(AttemptId.Read(ref reader), ref reader),
             (47, 5) => WorkerCodec.ReadNotesAck(ref reader),
             (48, 5) => WorkerCodec.ReadRest(new AttemptEnded(AttemptId.Read(ref reader), ReadOutcome(ref reader)), ref reader),
+            (50, 2) when !isPart => ReadPreemptible(SchedulingCodec.ReadPriority(ref reader), ref reader),
+            (51, 3) => new Preempt(reader.ReadUInt64(), reader.ReadCount(), SchedulingCodec.ReadPriority(ref reader)),
+            (52, 2) => new PermitAsks(reader.ReadInt64(), reader.ReadList(SchedulingCodec.ReadAsk)),
+            (53, 1) => new PermitAnswers(reader.ReadList(SchedulingCodec.ReadAnswer)),
             _ => throw new MessagePackSerializationException("This version does not know the message."),
         };
     }
 
-    private static void WriteOfGroup(ref MessagePackWriter writer, long group, PeerMessage credits)
+    private static void WritePreemptible(ref MessagePackWriter writer, Priority priority, Dispatch dispatch)
     {
-        Head(ref writer, 43, 2);
-        writer.Write(group);
-        Write(ref writer, credits);
+        Head(ref writer, 50, 2);
+        writer.Write((byte)priority);
+        Write(ref writer, dispatch with { Preemptible = null });
     }
 
-    private static PeerMessage ReadOfGroup(long group, ref MessagePackReader reader) => Read(ref reader, isPart: true) switch
-    {
-        CreditDemand demand => demand with { Group = group },
-        CreditGrant grant => grant with { Group = group },
-        _ => throw new MessagePackSerializationException("Only credits belong to a group."),
-    };
+    private static Dispatch ReadPreemptible(Priority priority, ref MessagePackReader reader) =>
+        Read(ref reader, isPart: true) is Dispatch dispatch
+            ? dispatch with { Preemptible = priority }
+            : throw new MessagePackSerializationException("Only a dispatch can be preemptible.");
 
     private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end)
     {

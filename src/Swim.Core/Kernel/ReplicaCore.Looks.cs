@@ -41,10 +41,13 @@ public sealed partial class ReplicaCore
     public long MalformedCount => _intake.MalformedCount;
 
     /// <summary>How many tasks planned here could run and wait for a slot.</summary>
-    public int WaitingCount => _planner.Queue.Count;
+    public int WaitingCount => _planner.Waiting.Queue.Tasks.Count;
+
+    /// <summary>How many tasks planned here have not started, ready or not.</summary>
+    public long BacklogCount => _planner.Waiting.Backlog.Count;
 
     /// <summary>Which workers the members have.</summary>
-    public PoolDirectory Pools => _planner.Credits.Pools.Offers.Directory;
+    public PoolDirectory Pools => _planner.Waiting.Offers.Directory;
 
     /// <summary>How many frames wait because a stamp is 0.5 s to 10 s ahead of this node's clock.</summary>
     public int HeldFrameCount => _intake.HeldCount;

@@ -1,6 +1,7 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
@@ -49,7 +50,9 @@ public sealed partial class ReplicaCore
             case ForwardAnswer { Reply: Listed listed } m: _lists.OnAnswer(from, m.Request, listed); break;
             case Forward m: _commands.OnForward(from, m); break;
             case ForwardAnswer m: _commands.OnAnswer(from, m); break;
-            case CreditGrant m: _planner.Credits.OnGrant(from, _state.Placement.Epoch, m); break;
+            case CreditGrant m: _planner.Waiting.Credits.OnGrant(from, m); break;
+            case PermitAsks m: _planner.Waiting.Limits.OnAsks(from, m); break;
+            case PermitAnswers m: _planner.Waiting.Gates.OnAnswers(from, m); break;
             case MajorityAsk m: _planner.Voter.OnAsk(from, m); break;
             case MajorityVotes m: _dirty.UnionWith(_planner.OnVotes(from, m)); break;
             case AttemptHandedBack m: _planner.Claims.OnHandedBack(m.Attempt); _dirty.Add(m.Attempt.Workflow); break;
@@ -87,7 +90,7 @@ public sealed partial class ReplicaCore
 
     private void OnCatalog(NodeId from, WorkerCatalog catalog)
     {
-        _planner.Credits.Pools.Offers.OnCatalog(from, catalog);
+        _planner.Waiting.Offers.OnCatalog(from, catalog);
         _state.Send(from, new WorkerCatalogAck(_state.Placement.Epoch, catalog.Epoch, catalog.Version));
     }
 

@@ -89,9 +89,14 @@ public sealed partial class ReplicaCore
         _replaced = new ReplacedMembers(_state);
         _lost = new UnreplicatedData(_state);
         var explainer = new Explainer(_state, _planner, _duties);
-        _commands = new CommandHandler(_state, _acks, _readiness,
-            _initialSync)
-        { Cap = _cap, System = _system, Explainer = explainer, Planner = _planner, Duties = _duties };
+        _commands = new CommandHandler(_state, _acks, _readiness, _initialSync)
+        {
+            Cap = _cap,
+            System = _system,
+            Explainer = explainer,
+            Planner = _planner,
+            Duties = _duties,
+        };
         _lists = new ListHandler(_state, _readiness, new WorkflowLister(_state, _acks, _initialSync, _table));
     }
 
@@ -138,6 +143,9 @@ public sealed partial class ReplicaCore
         End(outbox);
     }
 
+    /// <summary>A probe of that member was answered after so long.</summary>
+    public void OnRoundTrip(NodeId node, TimeSpan took) => _planner.Waiting.Offers.OnRoundTrip(node, took);
+
     /// <summary>Someone outside asks something; answered exactly once. Not before the first placement.</summary>
     public void OnCommand(Now now, long commandId, Command command, Outbox outbox)
     {
@@ -163,7 +171,6 @@ public sealed partial class ReplicaCore
         {
             if (timer.Kind == TickTimer) Tick();
             else if (timer.Kind == GossipHandler.TimerKind) _gossip.OnTimer();
-            else _dirty.UnionWith(_runs.RetryingOf((int)timer.Subject));
         });
     }
 
@@ -200,7 +207,7 @@ public sealed partial class ReplicaCore
         for (var at = 0; at < gossip.Count; at++) _gossip.OnWritten(gossip[at]);
         _gossip.Settle();
         TellOfSystem(outbox);
-        _planner.Credits.Tell(_state.Now, _planner.Queue, outbox);
+        _planner.Waiting.Tell();
     }
 
     private void TellFlips(Outbox outbox)
@@ -246,6 +253,7 @@ public sealed partial class ReplicaCore
         _answers.Tend();
         foreach (var (bucket, peer) in _acks.TakeOverdue()) _repairer.Mend(peer, bucket);
         if (_readiness.IsReady) _dirty.UnionWith(_planner.Tend(_duties.Plans));
+        _planner.Waiting.Tend();
         _commands.Tend();
         _system.Review();
         if (_readiness.IsReady) _replaced.Tend();

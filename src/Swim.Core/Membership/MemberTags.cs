@@ -1,8 +1,8 @@
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// What an operator says of a member beside what the cluster must know: <c>KEY=VALUE</c>, several apart by commas. For people and their programs; no node acts on it.
-/// One text has one form, ascending by key, so that nodes can compare it.
+/// What an operator says of a member beside what the cluster must know: <c>KEY=VALUE</c>, several apart by commas.
+/// Nodes act only on <c>region</c>. One text has one form, ascending by key, so that nodes can compare it.
 /// </summary>
 public static class MemberTags
 {
@@ -24,6 +24,10 @@ public static class MemberTags
 
     /// <summary>The one form of <paramref name="tags"/>, in which <see cref="FaultIn"/> finds no fault.</summary>
     public static string Ordered(string tags) => string.Join(',', Items(tags).OrderBy(KeyOf, StringComparer.Ordinal));
+
+    /// <summary>The value of <c>region</c>; null where there is none.</summary>
+    public static string? RegionOf(string tags) =>
+        PairsOf(tags).FirstOrDefault(static tag => tag.Key.Equals("region", StringComparison.OrdinalIgnoreCase)).Value;
 
     /// <summary>Each key with its value.</summary>
     public static IEnumerable<KeyValuePair<string, string>> PairsOf(string tags) =>

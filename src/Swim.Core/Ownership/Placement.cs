@@ -1,6 +1,7 @@
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Ownership;
@@ -162,19 +163,24 @@ public sealed class Placement
     /// <summary>The language level that the member understands; 0 for a stranger.</summary>
     public int LevelOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Meta.Level : 0;
 
-    /// <summary>The ring's choice of executor for a task of that tool: the first member that can run it and does not flap, else the first that can, else none.</summary>
-    public NodeId ExecutorFor(ulong taskHash, string tool) => Map.Next(taskHash, node => MayRun(node, tool));
-
-    /// <summary>True when the member can run the tool, and does not flap unless all who can do.</summary>
-    public bool MayRun(NodeId node, string tool)
+    /// <summary>True when the member meets the need, and does not flap unless all who meet it do.</summary>
+    public bool MayRun(NodeId node, TaskNeed need)
     {
-        var (capability, level) = (ToolCatalog.CapabilityFor(tool), ToolCatalog.Find(tool)?.Level ?? 0);
+        var (capabilities, level) = (ToolCatalog.CapabilitiesFor(need), ToolCatalog.Find(need.Tool)?.Level ?? 0);
         return Can(node) && (!IsFlapping(node) || !_members.Members.Keys.Any(other => !IsFlapping(other) && Can(other)));
 
-        bool Can(NodeId member) =>
-            CanRun(member) && Understands(member) && (capability is null || _members.Members[member].Meta.Has(capability));
+        bool Can(NodeId member) => CanRun(member) && Understands(member) && capabilities.All(_members.Members[member].Meta.Has);
 
         bool Understands(NodeId member) => level == 0 || LevelOf(member) >= level || InjectedBugs.Is(Mutant.ExecutorLevelIgnored);
+    }
+
+    /// <summary>How far two members are apart. Those that name no zone, or no region, share one.</summary>
+    public Locality Between(NodeId one, NodeId other)
+    {
+        if (one == other) return Locality.Node;
+        if (Find(one)?.Meta is not { } here || Find(other)?.Meta is not { } there) return Locality.Any;
+        if (here.Tags != there.Tags && MemberTags.RegionOf(here.Tags) != MemberTags.RegionOf(there.Tags)) return Locality.Any;
+        return here.Zone == there.Zone ? Locality.Zone : Locality.Region;
     }
 
     /// <summary>Every member that <see cref="CanRun"/>, ascending.</summary>

@@ -86,31 +86,9 @@ internal sealed class AttemptCommits(
 
     private void CommitFailure(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report, TaskStatus? status)
     {
-        var (attempt, outcome) = report;
+        var attempt = report.Attempt;
         if (status is not null && (status.State.IsTerminal() || status.Attempt > attempt.Attempt || cells.HasEnded(task.Index, attempt.Generation, attempt.Attempt))) return;
-        var failure = outcome.Failure with
-        {
-            Message = CellPayloads.Clip(outcome.Failure.Message,
-            TaskEnds.ErrorMessageBytesMax),
-            RetryAfter = default
-        };
-        var end = new AttemptEndValue(false, failure);
-        var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
-        var stamp = state.Clock.Tick(state.Now);
-        state.Store.Write(state.Self, stamp, new CellKey(attempt.Workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
-        var failures = cells.EndsOf(task.Index, attempt.Generation).Count(static ended => !ended.End.Lost);
-        var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
-        var again = failure.Retryable && failures < allowed && cells.Phase == WorkflowPhase.Active;
-        var detail = TaskStatusDetail.Empty with
-        {
-            Executor = executor,
-            Failure = failure,
-            Token = attempt.Token,
-            StartedUnixMs = outcome.StartedUnixMs,
-            RetryAtUnixMs = again ? state.Now.WallMs + (long)task.Retry.WaitAfter(failures, (long)outcome.Failure.RetryAfter.TotalMilliseconds).TotalMilliseconds : 0,
-        };
-        var next = again ? TaskState.RetryWait : TaskState.Failed;
-        state.WriteStatus(attempt.Workflow, task.Index, stamp, new TaskStatus(attempt.Generation, next, attempt.Attempt, stamp, state.Self, detail));
+        ends.FailAttempt(executor, cells, task, report);
     }
 
     private void CommitStop(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
@@ -119,11 +97,12 @@ internal sealed class AttemptCommits(
         // A worker that returns too late is told to stop. Why its attempt had ended stays as it is.
         if (cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt))
             return;
-        var why = ended.Outcome.Failure is { Code: Losses.WorkerLost } lost
+        var why = ended.Outcome.Failure is { Code: Losses.WorkerLost or Losses.Preempted } lost
             ? lost with { Message = CellPayloads.Clip(lost.Message, TaskEnds.ErrorMessageBytesMax) }
             : new TaskFailure("STOPPED", "The executor stopped.", true);
         if (status is null || status.State.IsTerminal() || status.Attempt != attempt.Attempt) return;
-        if (cells.Phase >= WorkflowPhase.Cancelling) ends.Cancel(cells, attempt.Task, status);
+        var cancellation = claims.Find(attempt)?.Cancellation;
+        if (cells.Phase >= WorkflowPhase.Cancelling || cancellation is not null) ends.Cancel(cells, attempt.Task, status, cancellation);
         else ends.Lose(attempt.Workflow, attempt.Task, status, executor, new AttemptEndValue(true, why));
     }
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
@@ -22,6 +23,9 @@ public sealed record Dispatch(
 
     /// <summary>What a worker needs besides; null for a tool of the node. With it, a timeout of zero is the handler's.</summary>
     public WorkerTerms? ForWorker { get; init; }
+
+    /// <summary>Its priority, where a task of a higher one may stop it; else null.</summary>
+    public Priority? Preemptible { get; init; }
 
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
@@ -15,17 +16,32 @@ internal static class Losses
     /// <summary>The code of an attempt whose worker's lease has ended. Its message names the worker.</summary>
     public const string WorkerLost = "WORKER_LOST";
 
+    /// <summary>The code of an attempt that gave its slot to a task of a higher priority.</summary>
+    public const string Preempted = "PREEMPTED";
+
+    /// <summary>A task is preempted at most so often.</summary>
+    public const int PreemptionsMax = 3;
+
     /// <summary>A task that lost so many different nodes or workers is POISONED.</summary>
     public const int PlacesMax = 3;
 
     // A worker may have the same ID after each crash.
     private const int OfWorkersMax = 10;
 
+    /// <summary>How a preempted attempt ends.</summary>
+    public static readonly TaskFailure Preemption = new(Preempted, "Stopped for a task of a higher priority.", true);
+
+    /// <summary>True where the task's next attempt may be preempted.</summary>
+    public static bool MayBePreempted(WorkflowCells cells, TaskDefinition task, int generation) =>
+        (task.Scheduling.IsPreemptible || InjectedBugs.Is(Mutant.PreemptsAnybody))
+        && (cells.EndsOf(task.Index, generation).Count(static end => end.End is { Lost: true, Failure.Code: Preempted }) < PreemptionsMax
+            || InjectedBugs.Is(Mutant.PreemptsForEver));
+
     /// <summary>Why the task is taken for the cause of its losses; null where it is not.</summary>
     public static string? WhyPoisoned(WorkflowCells cells, TaskDefinition task, int generation)
     {
         var places = cells.EndsOf(task.Index, generation)
-            .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun) })
+            .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun or Preempted) })
             .Select(static end => end.End.Failure is { Code: WorkerLost } lost ? lost.Message : end.Executor.ToString()).ToList();
         var different = places.Distinct().Count();
         if (!task.Need.IsForWorker) return different >= PlacesMax ? $"The task lost its executor on {different} different nodes." : null;

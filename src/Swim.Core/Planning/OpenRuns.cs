@@ -17,22 +17,6 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
     /// <summary>Those of a bucket, each to be looked at as a whole.</summary>
     public List<WorkflowId> Of(int bucket) => ToLookAt(runs.OpenOf(bucket));
 
-    /// <summary>Those of a bucket with tasks that wait for their retry; these are to be looked at.</summary>
-    public List<WorkflowId> RetryingOf(int bucket)
-    {
-        var retrying = new List<WorkflowId>();
-        if (!state.PlansSomeOf(bucket)) return retrying;
-        foreach (var id in runs.OpenOf(bucket))
-        {
-            if (state.Store.Find(id) is not { } workflow || !DerivedRun.Of(workflow).IsOpen
-                || workflow.Run is not { } run || !state.Plans(workflow) || run.CountOf(TaskState.RetryWait) == 0) continue;
-            run.TouchRetrying();
-            retrying.Add(id);
-        }
-
-        return retrying;
-    }
-
     /// <summary>Whatever is held of a bucket, ended or not.</summary>
     public IEnumerable<WorkflowId> AllOf(int bucket) => state.Store.Find(bucket)?.Workflows.Select(static workflow => workflow.Id) ?? [];
 

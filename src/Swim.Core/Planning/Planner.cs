@@ -19,11 +19,11 @@ namespace Swim.Core.Planning;
 /// </summary>
 internal sealed class Planner
 {
-    /// <summary>The kind of the timer that is due when tasks of a bucket, its subject, may be tried again.</summary>
-    public const int WakeTimer = 2;
-
     // Nobody is found dead so quickly: the executor was taken for dead before, rightly or not, by somebody else than who claimed.
     private const long UnbegunMs = 250;
+
+    // A turn may write a failure without using a slot, and the record of one call must stay small.
+    private const int TurnsMax = 1_000;
 
     private readonly ReplicaState _state;
     private readonly TaskEnds _ends;
@@ -35,22 +35,20 @@ internal sealed class Planner
     {
         _state = state;
         _ends = new TaskEnds(state);
-        Claims = new ClaimBook(state, Credits.Pools.Offers);
+        Waiting = new WaitingRoom(state);
+        Claims = new ClaimBook(state, Waiting.Offers);
         Moves = new ClaimMoves(state, Claims);
         Notes = new NoteCommits(state);
-        Majority = new MajorityClaims(state, acks, Credits, Claims);
+        Majority = new MajorityClaims(state, acks, Waiting.Credits, Claims);
         Voter = new MajorityVoter(state);
         Renewals = new MajorityRenewals(state, Claims, Majority.IsUndurable);
-        _grants = new ClaimGrants(state, Queue, Credits, Claims, Majority, _ends);
+        _grants = new ClaimGrants(state, Waiting, Claims, Majority, _ends);
         _flips = new ReplacedResults(state, Claims, Majority);
         Commits = new AttemptCommits(state, Claims, Majority, _ends, Moves, Notes);
     }
 
-    /// <summary>Ready tasks that wait for a slot.</summary>
-    public ReadyQueue Queue { get; } = new();
-
-    /// <summary>Slots in hand.</summary>
-    public CreditBook Credits { get; } = new();
+    /// <summary>Where ready tasks wait.</summary>
+    public WaitingRoom Waiting { get; }
 
     /// <summary>The claims it looks after.</summary>
     public ClaimBook Claims { get; }
@@ -77,6 +75,7 @@ internal sealed class Planner
     public void Plan(WorkflowId id)
     {
         if (_state.Store.Find(id) is not { Run: not null } cells) return;
+        Waiting.Follow();
         foreach (var rival in cells.Rivals) YieldKey(rival);
         YieldKey(cells);
         Advance(cells);
@@ -103,8 +102,21 @@ internal sealed class Planner
     private void Look(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(run.Definition, cells.Id, task.Index);
-        else if (run.Phase >= WorkflowPhase.Cancelling) Cancel(cells, run, task);
+        else if (run.Phase >= WorkflowPhase.Cancelling) Cancel(cells, run, task, null);
+        else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
         else Advance(cells, run, task);
+        if (run.Definition.Level >= Scheduling.Level) FollowLimits(cells, run, task);
+    }
+
+    // An attempt holds its limits from its claim to its end. Between two attempts the task holds nothing.
+    private void FollowLimits(WorkflowCells cells, RunState run, TaskDefinition task)
+    {
+        var (status, self) = (cells.StatusOf(task.Index), new TaskRef(cells.Id, task.Index));
+        if (run[task.Index].IsTerminal()) Waiting.Leave(self);
+        else if (status is { State: TaskState.Claimed or TaskState.Running }
+            && !cells.HasEnded(task.Index, status.Generation, status.Attempt))
+            Waiting.Gates.Hold(cells, task, status.Generation, status.Attempt);
+        else if (!run.IsReady(task)) Waiting.Leave(self);
     }
 
     /// <summary>The members changed: others may plan what this node planned, and may vote.</summary>
@@ -112,7 +124,6 @@ internal sealed class Planner
     {
         Voter.OnPlacement();
         Claims.OnPlacement();
-        Queue.Keep(workflow => _state.Store.Find(workflow) is { } cells && _state.Plans(cells));
     }
 
     /// <summary>A voter answered; gives the workflows to plan anew.</summary>
@@ -142,24 +153,29 @@ internal sealed class Planner
     /// <summary>Claims waiting tasks, in their order, while there are slots in hand for them.</summary>
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
-        Credits.Follow(_state.Placement);
-        while (_grants.NextTurn() is { } next)
+        Waiting.Follow();
+        for (var turn = 0; turn < TurnsMax; turn++)
         {
+            if (_grants.NextTurn() is not { } next) return;
             if (!plans(next.Workflow) || _state.Store.Find(next.Workflow) is not { Run: { } run } cells) continue;
             Look(cells, run, run.Definition.Tasks[next.Task]);
             TellOfEnd(cells, run);
         }
+
+        _grants.EndTurn();
+        Waiting.CallSoon();
     }
 
     private void Forget(WorkflowDefinition definition, WorkflowId id, int task)
     {
-        Queue.Leave(id, task);
+        Waiting.Leave(new TaskRef(id, task));
         Claims.Forget(id, task);
         if (definition.Consistency == WorkflowConsistency.Majority) Majority.Forget(id, task);
     }
 
     private void TellOfEnd(WorkflowCells cells, RunState run)
     {
+        Waiting.Backlog.Follow(cells.Id, run);
         var outcome = run.Outcome;
         if (outcome.IsTerminal() && cells.WasSeenOpen) _state.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
         cells.WasSeenOpen = !outcome.IsTerminal();
@@ -178,7 +194,7 @@ internal sealed class Planner
             case TaskState.RetryWait:
                 var wait = TimeSpan.FromMilliseconds(Math.Clamp(status!.Detail.RetryAtUnixMs - _state.Now.WallMs, 0, (long)task.Retry.MaxBackoff.TotalMilliseconds));
                 if (wait <= TimeSpan.Zero) _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
-                else _state.Outbox.SetTimer(new NodeTimer(WakeTimer, (ulong)cells.Bucket, 0), _state.Now.After(wait));
+                else _grants.Pause(cells, task, wait);
                 break;
             case TaskState.Claimed or TaskState.Running:
                 Watch(cells, task, status!);
@@ -236,8 +252,8 @@ internal sealed class Planner
     private void ClaimNext(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var pause = Losses.PauseOf(cells, task, status.Generation);
-        // Votes and workers may be long in coming: meanwhile it is not shown as running.
-        if (task.Need.IsForWorker || cells.Definition!.Consistency == WorkflowConsistency.Majority)
+        // Votes, workers and turns may be long in coming: meanwhile it is not shown as running.
+        if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
             var (stamp, dueMs) = (_state.Clock.Tick(_state.Now), _state.Now.WallMs + (long)pause.TotalMilliseconds);
             var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
@@ -246,16 +262,17 @@ internal sealed class Planner
         }
 
         if (pause == TimeSpan.Zero) _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
-        else _state.Outbox.SetTimer(new NodeTimer(WakeTimer, (ulong)cells.Bucket, 0), _state.Now.After(pause));
+        else _grants.Pause(cells, task, pause);
     }
 
-    private void Cancel(WorkflowCells cells, RunState run, TaskDefinition task)
+    // The reason is null where the whole workflow is cancelled.
+    private void Cancel(WorkflowCells cells, RunState run, TaskDefinition task, TaskFailure? why)
     {
         var status = cells.StatusOf(task.Index);
         if (run[task.Index] is TaskState.Pending or TaskState.RetryWait)
         {
-            Queue.Leave(cells.Id, task.Index);
-            _ends.Cancel(cells, task.Index, status);
+            Forget(run.Definition, cells.Id, task.Index);
+            _ends.Cancel(cells, task.Index, status, why);
             return;
         }
 
@@ -263,12 +280,12 @@ internal sealed class Planner
         var claim = Claims.Watch(attempt, status!);
         if (claim.HandedBack || Claims.IsLost(claim) || cells.HasEnded(task.Index, status!.Generation, status.Attempt))
         {
-            _ends.Cancel(cells, task.Index, status);
+            _ends.Cancel(cells, task.Index, status, why);
             Claims.Forget(cells.Id, task.Index);
         }
         else if (!claim.StopSent && !InjectedBugs.Is(Mutant.StopForgotten))
         {
-            (claim.StopSent, claim.SentTicks) = (true, _state.Now.Ticks);
+            (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, why, _state.Now.Ticks);
             _state.Send(claim.Executor, new StopAttempt(attempt));
         }
     }

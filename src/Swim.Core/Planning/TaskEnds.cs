@@ -4,20 +4,22 @@ using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
-/// <summary>Writes how tasks and attempts end where no executor reported it.</summary>
+/// <summary>Writes how tasks and attempts end  without a result.</summary>
 internal sealed class TaskEnds(ReplicaState state)
 {
     /// <summary>Most bytes of an error's message in a cell; it is cut there.</summary>
     public const int ErrorMessageBytesMax = 4_096;
 
-    /// <summary>The task ends as CANCELLED.</summary>
-    public void Cancel(WorkflowCells cells, int task, TaskStatus? status)
+    /// <summary>The task ends as CANCELLED: with its workflow, unless there is another reason.</summary>
+    public void Cancel(WorkflowCells cells, int task, TaskStatus? status, TaskFailure? why)
     {
         var stamp = state.Clock.Tick(state.Now);
-        var (code, message) = cells.SupersededBy is { } holder
+        var (code, message) = why is not null ? (why.Code, CellPayloads.Clip(why.Message, ErrorMessageBytesMax))
+            : cells.SupersededBy is { } holder
             ? ("SUPERSEDED", $"Workflow {holder} has the same idempotency key: both were submitted during a split.")
             : ("CANCELLED", "The workflow was cancelled.");
         var detail = TaskStatusDetail.Empty with { Executor = status?.Detail.Executor ?? NodeId.None, Failure = new TaskFailure(code, message, false) };
@@ -32,6 +34,39 @@ internal sealed class TaskEnds(ReplicaState state)
         state.WriteStatus(workflow, task, stamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, stamp, state.Self, detail));
     }
 
+    /// <summary>An attempt has failed. Gives how long the task waits for its retry; null where it is FAILED.</summary>
+    public TimeSpan? FailAttempt(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report)
+    {
+        var (attempt, outcome) = report;
+        var failure =
+            outcome.Failure with { Message = CellPayloads.Clip(outcome.Failure.Message, ErrorMessageBytesMax), RetryAfter = default };
+        var key = new CellKey(
+            cells.Id, CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor));
+        var stamp = state.Clock.Tick(state.Now);
+        state.Store.Write(state.Self, stamp, key, CellPayloads.Encode(new AttemptEndValue(false, failure)));
+        var wait = RetryWaitOf(cells, task, report);
+        var detail = TaskStatusDetail.Empty with
+        {
+            Executor = executor,
+            Failure = failure,
+            Token = attempt.Token,
+            StartedUnixMs = outcome.StartedUnixMs,
+            RetryAtUnixMs = wait is null ? 0 : state.Now.WallMs + (long)wait.Value.TotalMilliseconds,
+        };
+        var next = wait is null ? TaskState.Failed : TaskState.RetryWait;
+        state.WriteStatus(
+            cells.Id, task.Index, stamp, new TaskStatus(attempt.Generation, next, attempt.Attempt, stamp, state.Self, detail));
+        return wait;
+    }
+
+    private static TimeSpan? RetryWaitOf(WorkflowCells cells, TaskDefinition task, AttemptEnded report)
+    {
+        var failures = cells.EndsOf(task.Index, report.Attempt.Generation).Count(static ended => !ended.End.Lost);
+        var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
+        if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Phase != WorkflowPhase.Active) return null;
+        return task.Retry.WaitAfter(failures, (long)report.Outcome.Failure.RetryAfter.TotalMilliseconds);
+    }
+
     // What the attempt was given is found by its token.
     private static ulong TokenOf(WorkflowId workflow, int task, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running ? ClaimedAttempt.Of(workflow, task, status).Token : 0;
@@ -40,7 +75,9 @@ internal sealed class TaskEnds(ReplicaState state)
     public void Lose(WorkflowId workflow, int task, TaskStatus status, NodeId executor, AttemptEndValue end)
     {
         var key = CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, executor);
-        state.Outbox.Notify(new AttemptLost(workflow, state.NameOf(workflow, task), status.Attempt, executor));
+        var name = state.NameOf(workflow, task);
+        if (end.Failure.Code == Losses.Preempted) state.Outbox.Notify(new AttemptPreempted(workflow, name, status.Attempt, executor));
+        else state.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor));
         state.Write(new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
     }
 }

@@ -7,4 +7,8 @@ public static class EnumName
     public static string Of<T>(T value)
         where T : struct, Enum =>
         string.Concat(value.ToString().Select((c, i) => i > 0 && char.IsUpper(c) ? $"_{c}" : $"{char.ToUpperInvariant(c)}"));
+
+    /// <summary>The same as documents write it: <c>least_busy</c>.</summary>
+    public static string Lower<T>(T value)
+        where T : struct, Enum => Of(value).ToLowerInvariant();
 }

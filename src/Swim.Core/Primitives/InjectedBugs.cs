@@ -204,6 +204,54 @@ internal enum Mutant : byte
     /// <summary>Log entries that are sent again are stored again.</summary>
     LogStoredAgain,
 
+    /// <summary>Only the nearest nodes are asked for slots.</summary>
+    NoStealing,
+
+    /// <summary>Any free slot is as good as one near the home of a task.</summary>
+    StealsFromAfar,
+
+    /// <summary>All nodes are asked for slots at once.</summary>
+    AsksEverybody,
+
+    /// <summary>A task is stolen beyond its locality.</summary>
+    LocalityIgnored,
+
+    /// <summary>An executor serves planners in turn, whatever waits there.</summary>
+    BidsIgnored,
+
+    /// <summary>Waiting raises no priority.</summary>
+    NoAging,
+
+    /// <summary>Waiting makes a task critical.</summary>
+    AgesToCritical,
+
+    /// <summary>All fairness keys get equal turns.</summary>
+    WeightsIgnored,
+
+    /// <summary>A task is preempted that does not allow it.</summary>
+    PreemptsAnybody,
+
+    /// <summary>A task is preempted any number of times.</summary>
+    PreemptsForEver,
+
+    /// <summary>A task preempts by the priority that it got by waiting.</summary>
+    PreemptsByAge,
+
+    /// <summary>Concurrency keys are taken in the order of the document.</summary>
+    KeysInAnyOrder,
+
+    /// <summary>The permits of running attempts are not renewed.</summary>
+    PermitNotRenewed,
+
+    /// <summary>The new owner of a limit does not wait for its holders.</summary>
+    NewOwnerGrantsAtOnce,
+
+    /// <summary>A new planner does not count running attempts against their limits.</summary>
+    TakeoverForgetsLimits,
+
+    /// <summary>A start counts against a rate only while its attempt runs.</summary>
+    RateFreedAtEnd,
+
     /// <summary>A mistake about a member lengthens no timeout.</summary>
     PenaltyForgotten,
 

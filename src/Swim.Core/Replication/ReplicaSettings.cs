@@ -17,6 +17,12 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// <summary>As <see cref="Replicas"/>: every member is a home owner of every bucket.</summary>
     public const int AllMembers = int.MaxValue;
 
+    /// <summary>The default of <see cref="BacklogMax"/>.</summary>
+    public const int UsualBacklogMax = 500_000;
+
+    /// <summary>The default of <see cref="Aging"/>.</summary>
+    public static readonly TimeSpan UsualAging = TimeSpan.FromMinutes(1);
+
     /// <summary>Time between two rounds of gossip while there is news: 3 ms.</summary>
     public TimeSpan GossipPeriod { get; init; } = TimeSpan.FromMilliseconds(3);
 
@@ -25,6 +31,12 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
 
     /// <summary>How long workflows are kept.</summary>
     public ForgettingOptions Forgetting { get; init; } = new();
+
+    /// <summary>A task that waits rises by one priority after each such time: 1 minute.</summary>
+    public TimeSpan Aging { get; init; } = UsualAging;
+
+    /// <summary>A planner with so many tasks that have not started refuses submissions: 500,000.</summary>
+    public int BacklogMax { get; init; } = UsualBacklogMax;
 
     /// <summary>The language level that this node understands. Only tests and the simulator have another than this program's.</summary>
     internal int Level { get; init; } = Swim.Core.Workflows.LanguageLevel.Spoken;

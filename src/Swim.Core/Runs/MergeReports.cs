@@ -79,9 +79,12 @@ internal static class MergeReports
             // So is one whose worker reported it through two nodes.
             var mayRepeat = definition.Tasks[place.Item1].Need.IsForWorker && found.Run.Told.IsSuccess;
             if (!mayRepeat || !of.Exists(run => run.Token == found.Run.Token && run.Told.ResultHash == found.Run.Told.ResultHash))
-                of.Add(found.Run);
+                of.Add(found.Run with { Told = WithHome(cells, place.Item1, found.Generation, found.Run.Told) });
         }
     }
+
+    private static TaskRun WithHome(WorkflowCells cells, int task, int generation, TaskRun run) =>
+        run with { StolenFrom = Steals.From(cells, task, generation, run.Attempt, run.Executor) };
 
     private static (int, Run)? EndOf(Cell cell)
     {

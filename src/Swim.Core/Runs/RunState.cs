@@ -23,7 +23,6 @@ public sealed class RunState
     private readonly int[] _unmet;
     private readonly int[] _failed;
     private readonly int[] _counts = new int[StateCount];
-    private readonly SortedSet<int> _retrying = [];
     private readonly SortedSet<int> _withoutResult = [];
     private readonly Stack<int> _toDerive = [];
     private SortedSet<int> _touched = [];
@@ -51,6 +50,9 @@ public sealed class RunState
 
     /// <summary>What those who follow it were shown; null while nobody does.</summary>
     internal ShownTasks? Shown { get; set; }
+
+    /// <summary>What its keys refer to; null until one does.</summary>
+    internal RunKeys? Keys { get; set; }
 
     /// <summary>How far attempts are, by task, each with its token. Null until one has said so.</summary>
     internal Dictionary<int, (ulong Token, TaskProgress Progress)>? Progress { get; set; }
@@ -127,12 +129,6 @@ public sealed class RunState
     /// <summary>Has the planner look at every task.</summary>
     public void TouchAll() => _isAllTouched = true;
 
-    /// <summary>Has the planner look at the tasks that wait for their retry.</summary>
-    public void TouchRetrying()
-    {
-        foreach (var task in _retrying) Touch(task);
-    }
-
     /// <summary>A cell under that key was put or taken out.</summary>
     internal void OnCell(in CellKey key)
     {
@@ -181,8 +177,6 @@ public sealed class RunState
         _counts[(int)before]--;
         _counts[(int)after]++;
         Touch(task);
-        if (after == TaskState.RetryWait) _retrying.Add(task);
-        else if (before == TaskState.RetryWait) _retrying.Remove(task);
         var met = (after == TaskState.Succeeded ? 1 : 0) - (before == TaskState.Succeeded ? 1 : 0);
         var failed = (IsFailed(after) ? 1 : 0) - (IsFailed(before) ? 1 : 0);
         if (met == 0 && failed == 0) return;

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
@@ -27,6 +28,7 @@ public static class CanonicalWorkflow
             buffer.Name("consistency");
             buffer.Text("majority");
         }
+        if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
         if (definition.Name != WorkflowDefaults.Name)
         {
             buffer.Name("name");
@@ -110,9 +112,15 @@ public static class CanonicalWorkflow
             buffer.Raw("true");
         }
         WriteList(buffer, "capabilities", task.Need.CapabilityList());
+        WriteField(buffer, "concurrency", CanonicalScheduling.Of(task.Scheduling.Limits, rates: false));
         WriteDependsOn(buffer, definition, task);
+        WriteField(buffer, "fairness", CanonicalScheduling.Of(task.Scheduling.Fairness));
         buffer.Name("id");
         buffer.Text(task.Id);
+        WriteField(buffer, "placement", CanonicalScheduling.Of(task.Scheduling.Placement));
+        if (task.Scheduling.IsPreemptible) WriteField(buffer, "preemptible", true);
+        WriteField(buffer, "priority", CanonicalScheduling.Of(task.Scheduling.Priority));
+        WriteField(buffer, "rate", CanonicalScheduling.Of(task.Scheduling.Limits, rates: true));
         if (!IsDefault(task.Retry, task.Need)) WriteRetry(buffer, task.Retry);
         if (task.StrictFencing)
         {
@@ -130,6 +138,13 @@ public static class CanonicalWorkflow
         var implied = ValueTemplate.ReferencesIn(task.Arguments).Where(static reference => !reference.IsInput).Select(reference => reference.Task).ToHashSet(StringComparer.Ordinal);
         var named = task.DependsOn.Select(index => definition.Tasks[index].Id).Where(id => !implied.Contains(id)).ToList();
         WriteList(buffer, "depends_on", named);
+    }
+
+    private static void WriteField(CanonicalBuffer buffer, string name, JsonNode? value)
+    {
+        if (value is null) return;
+        buffer.Name(name);
+        CanonicalJson.Write(buffer, value);
     }
 
     private static void WriteList(CanonicalBuffer buffer, string name, IReadOnlyList<string> texts)

@@ -6,7 +6,7 @@ namespace Swim.Core.Workflows;
 /// </summary>
 public static class LanguageLevel
 {
-    /// <summary>What this program understands. The first release counts as 0; 1 adds tasks that workers run.</summary>
+    /// <summary>What this program understands. The first release counts as 0; 1 adds workers and scheduling.</summary>
     public const int Spoken = 1;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>

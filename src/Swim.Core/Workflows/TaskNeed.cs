@@ -4,7 +4,7 @@ namespace Swim.Core.Workflows;
 
 /// <summary>What a slot must offer to a task. Tasks with the same need wait for the same slots.</summary>
 /// <param name="Tool">The tool's name.</param>
-/// <param name="Capabilities">What a worker must have besides: words in ordinal order, separated by spaces.</param>
+/// <param name="Capabilities">What the node or worker must have besides: words in ordinal order, separated by spaces.</param>
 public sealed record TaskNeed(string Tool, string Capabilities = "")
 {
     /// <summary>By tool, then capabilities.</summary>

@@ -32,6 +32,9 @@ public sealed record WorkflowDefinition(
     /// <summary>How long the run is kept after its end; null where the document leaves it to the nodes.</summary>
     public TimeSpan? Retention { get; init; }
 
+    /// <summary>How many of its tasks may run at once; 0 for any number.</summary>
+    public int MaxConcurrency { get; init; }
+
     /// <summary>What happens to a task that was given a result which, after a split, another one displaces.</summary>
     public WinnerChangePolicy OnWinnerChange { get; init; }
 
@@ -86,6 +89,9 @@ public sealed record TaskDefinition(
 
     /// <summary>True: a success of an attempt that another has taken the place of is refused by whoever knows of that other.</summary>
     public bool StrictFencing { get; init; }
+
+    /// <summary>When and where it gets its slot.</summary>
+    public Scheduling Scheduling { get; init; } = Scheduling.Default;
 
     /// <summary>What runs: <c>pool:name</c>.</summary>
     public string Tool => Need.Tool;

@@ -13,7 +13,10 @@ public static class WorkflowReader
     private const int CycleShownMax = 16;
 
     private static readonly string[] Fields =
-        ["name", "tasks", "output", "error_handling", "consistency", "retention", "on_winner_change", "stages"];
+    [
+        "name", "tasks", "output", "error_handling", "consistency", "retention", "on_winner_change", "max_concurrency",
+        .. SchedulingReader.Fields, "stages",
+    ];
 
     /// <summary>The workflow, or all its faults up to <see cref="ReaderOptions.ErrorsMax"/>.</summary>
     public static WorkflowReading Read(DocumentNode document, ReaderOptions? options = null)
@@ -47,6 +50,8 @@ public static class WorkflowReader
         var retention = ReadRetention(context, fields);
         var consistency = ReadConsistency(context, fields);
         var retry = fields.TryGet("error_handling", out var handling) ? RetryReader.ReadErrorHandling(context, handling) : default;
+        var maxConcurrency = (int?)fields.Integer("max_concurrency", 1, WorkflowLimits.TasksMax) ?? 0;
+        if (maxConcurrency > 0) context.Need(Scheduling.Level);
         var drafts = ReadTasks(context, fields, retry);
         var outputWaits = new List<TaskWait>();
         var hasOutput = fields.TryGetEvenNull("output", out var output);
@@ -63,6 +68,7 @@ public static class WorkflowReader
                 HasOutput = hasOutput,
                 OnWinnerChange = onWinnerChange,
                 Retention = retention,
+                MaxConcurrency = maxConcurrency,
                 Consistency = consistency,
                 Level = context.Level,
             }
@@ -139,8 +145,8 @@ public static class WorkflowReader
 
     private static void CheckNeeds(ReadingContext context, List<TaskDraft> drafts)
     {
-        if (context.Level == 0
-            || drafts.DistinctBy(static draft => draft.Need).ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
+        var different = drafts.DistinctBy(static draft => (draft.Need, draft.Scheduling.Placement.Prefer));
+        if (context.Level == 0 || different.ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
         context.Report(DocumentErrorCode.ResourceExhausted, over.Place,
             $"A workflow can use {WorkflowLimits.NeedsMax} different tools and sets of capabilities. Put what differs into arguments.");
     }
@@ -166,7 +172,7 @@ public static class WorkflowReader
             return null;
         }
         if (!context.Options.IsStored) context.Known = new KnownValues(field.Node, context.Options.Input);
-        var reader = new TaskReader(context, retry);
+        var reader = new TaskReader(context, retry, SchedulingReader.OfWorkflow(context, fields));
         var drafts = new List<TaskDraft>(field.Node.Items.Count);
         for (var i = 0; i < field.Node.Items.Count && !context.IsFull; i++)
         {
@@ -196,6 +202,7 @@ public static class WorkflowReader
             index, draft.Id!, draft.Need, draft.Arguments, links[index], draft.Retry, draft.Timeout, draft.AtMostOnce)
         {
             StrictFencing = draft.StrictFencing,
+            Scheduling = draft.Scheduling,
             Inputs = InputsOf(draft) is { Count: > 0 } inputs ? [.. links[index].Where(task => inputs.Contains(drafts[task].Id!))] : [],
         }),
     ];

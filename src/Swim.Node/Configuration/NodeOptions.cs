@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Swim.Core.Membership;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
@@ -57,6 +58,15 @@ public sealed record NodeOptions
 
     /// <summary>How many tasks run here at once; 0 runs none. Default the greater of 16 and four for each core.</summary>
     public int Slots { get; init; } = Math.Max(16, 4 * Environment.ProcessorCount);
+
+    /// <summary>What this node has for tasks of the built-in tools that need or prefer it, such as <c>gpu</c>. None by default.</summary>
+    public IReadOnlyList<string> Capabilities { get; init; } = [];
+
+    /// <summary>A waiting task rises by one priority after each such time, up to high. At least 1 s; 1 minute by default.</summary>
+    public TimeSpan Aging { get; init; } = ReplicaSettings.UsualAging;
+
+    /// <summary>With so many tasks planned here that have not started, submissions are refused. 500,000 by default.</summary>
+    public int MaxQueued { get; init; } = ReplicaSettings.UsualBacklogMax;
 
     /// <summary>Whether <c>shell:exec</c> may run here. Default false.</summary>
     public bool AllowShell { get; init; }
@@ -124,4 +134,7 @@ public sealed record NodeOptions
 
     /// <summary>All that is wrong, each with the setting's name and what to do; nothing when the node may start.</summary>
     public IEnumerable<string> Validate() => OptionFaults.In(this);
+
+    internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) =>
+        new(self, clusterId, Replicas) { Forgetting = Forgetting, Aging = Aging, BacklogMax = MaxQueued };
 }

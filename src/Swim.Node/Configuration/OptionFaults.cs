@@ -4,6 +4,7 @@ using Swim.Core.Membership;
 using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
+using Swim.Core.Workflows.Tools;
 using Swim.Node.Hosting;
 using Swim.Node.Pools;
 using Swim.Node.Transport.Sealing;
@@ -20,7 +21,7 @@ internal static class OptionFaults
     public static IEnumerable<string> In(NodeOptions options) =>
     [
         .. Names(options), .. Tags(options), .. Keys(options), .. Addresses(options), .. Ports(options), .. Counts(options),
-        .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. new PoolFiles(options).Faults,
+        .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. Scheduling(options), .. new PoolFiles(options).Faults,
         .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(),
     ];
 
@@ -38,11 +39,26 @@ internal static class OptionFaults
     }
 
     // All nodes hold and pass on what one says of itself.
+    private static IEnumerable<string> Scheduling(NodeOptions options)
+    {
+        if (options.Aging < TimeSpan.FromSeconds(1)) yield return "--aging is too short: give 1s or more.";
+        if (options.MaxQueued < 1) yield return $"--max-queued {options.MaxQueued} is out of range: give 1 or more.";
+        foreach (var name in options.Capabilities)
+        {
+            if (!WorkerTool.IsName(name)) yield return $"--capabilities has '{name}': use {WorkerTool.NameRule}.";
+            if (name == ToolCatalog.ShellCapability) yield return $"--capabilities cannot have '{name}': use --allow-shell.";
+        }
+
+        if (Encoding.UTF8.GetByteCount(OwnMeta.CapabilitiesOf(options)) is > MemberMeta.StringBytesMax and var bytes)
+            yield return $"--capabilities has {bytes - MemberMeta.StringBytesMax} bytes too many: use fewer or shorter names.";
+    }
+
     private static IEnumerable<string> Tags(NodeOptions options)
     {
         if (MemberTags.FaultIn(options.Tags) is { } fault) yield return $"--tags {fault}";
         else if (OwnMeta.BytesAtMost(options) is > MemberMeta.BytesMax and var bytes)
-            yield return $"--tags, --name, --zone and --advertise have {bytes} bytes together; the limit is {MemberMeta.BytesMax}. Shorten them.";
+            yield return $"--tags, --capabilities, --name, --zone and --advertise have {bytes} bytes together; "
+                + $"the limit is {MemberMeta.BytesMax}. Shorten them.";
     }
 
     private static List<string> Keys(NodeOptions options)

@@ -66,6 +66,7 @@ internal static class MergeMapping
             Succeeded = run.IsSuccess,
             ResultHash = run.IsSuccess ? ProtoMapping.Hex(run.ResultHash) : "",
             ErrorCode = run.ErrorCode,
+            StolenFrom = run.StolenFrom == NodeId.None ? "" : run.StolenFrom.ToString(),
         }));
         return message;
     }

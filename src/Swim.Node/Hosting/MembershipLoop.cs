@@ -64,6 +64,9 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Inputs that wait for the loop.</summary>
     public int InputsWaiting => _loop.Waiting;
 
+    /// <summary>Told each round trip, on the loop.</summary>
+    public Action<NodeId, TimeSpan> Measured { get; set; } = static (_, _) => { };
+
     /// <summary>True once the node has joined, or has nobody to join.</summary>
     public bool IsReady => _isReady;
 
@@ -208,7 +211,7 @@ internal sealed class MembershipLoop : IDisposable
                 break;
             case Notice notice:
                 _metrics.Membership.On(notice);
-                if (notice is RoundTripMeasured trip) _roundTrips[trip.Id] = trip.Took;
+                if (notice is RoundTripMeasured trip) Measured(trip.Id, _roundTrips[trip.Id] = trip.Took);
                 // One a second while all is well: measured only.
                 if (notice is ProbeAnswered or RoundTripMeasured or StreamPingAnswered) break;
                 _counters.Add("notice_" + notice.GetType().Name);

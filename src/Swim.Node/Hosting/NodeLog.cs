@@ -26,10 +26,14 @@ internal sealed partial class NodeLog(ILogger logger)
         switch (notice)
         {
             case TaskClaimed m: Work.Claimed(m.Workflow, m.Task, m.Attempt, m.Executor, (long)m.Waited.TotalMilliseconds); break;
-            case TaskMoved { State: TaskState.RetryWait } m: Work.WillRetry(m.Workflow, m.Task, m.Attempt, m.Executor, m.ErrorCode); break;
+            case TaskMoved { State: TaskState.RetryWait, ErrorCode: not "" } m:
+                Work.WillRetry(m.Workflow, m.Task, m.Attempt, m.Executor, m.ErrorCode);
+                break;
             case TaskMoved { State: TaskState.Failed } m: Work.Failed(m.Workflow, m.Task, m.Attempt, m.Executor, m.ErrorCode); break;
             case TaskMoved m: Work.Moved(m.Workflow, m.Task, m.Attempt, m.State, m.Executor); break;
             case AttemptLost m: Work.Lost(m.Workflow, m.Task, m.Attempt, m.Executor); break;
+            case AttemptPreempted m: Work.Preempted(m.Workflow, m.Task, m.Attempt, m.Executor); break;
+            case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
             case KeyYielded m: Work.Yielded(m.Workflow, m.Holder); break;
             case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;

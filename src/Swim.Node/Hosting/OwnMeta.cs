@@ -16,12 +16,19 @@ internal static class OwnMeta
         var name = options.Name ?? string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}-{grpcPort}");
         return new MemberMeta(name, Advertised.HostOf(options), grpcPort, httpPort, udpPort, options.Zone, options.Slots)
         {
-            Capabilities = options.AllowShell ? $"{ToolCatalog.ShellCapability} {ToolCatalog.HttpCapability}" : ToolCatalog.HttpCapability,
+            Capabilities = CapabilitiesOf(options),
             Tags = MemberTags.Ordered(options.Tags),
             Weight = options.Weight,
             Versions = PacketVersions.Spoken,
             Level = LanguageLevel.Spoken,
         };
+    }
+
+    /// <summary>Those of its tools, and those that its operator names.</summary>
+    public static string CapabilitiesOf(NodeOptions options)
+    {
+        string[] ofTools = options.AllowShell ? [ToolCatalog.ShellCapability, ToolCatalog.HttpCapability] : [ToolCatalog.HttpCapability];
+        return string.Join(' ', ofTools.Union(options.Capabilities));
     }
 
     /// <summary>How many bytes it takes at most, whatever ports are free; 0 where the options do not say where it is reached.</summary>

@@ -176,6 +176,8 @@ internal sealed class StateLoop : IDisposable
         _kernel.OnMembers(now, members);
     });
 
+    public void OnRoundTrip(NodeId node, TimeSpan took) => _loop.TryPost(_ => _replica.OnRoundTrip(node, took));
+
     /// <summary>A frame of another node; waits for nothing, and drops it when too many wait.</summary>
     public void OnFrame(NodeId from, ReadOnlyMemory<byte> frame)
     {
@@ -271,6 +273,7 @@ internal sealed class StateLoop : IDisposable
         _replica.WorkflowCount, _replica.RunningCount, _replica.CellCount, _kernel.Durable, _disk!.LogBytes, _replica.RingFingerprint, _scheduler.Running, _scheduler.IsDraining)
     {
         TasksWaiting = _replica.WaitingCount,
+        TasksQueued = _replica.BacklogCount,
         WorkerAttempts = _scheduler.WorkerAttempts,
         OnOtherRings = _replica.OnOtherRings.Count,
         RingsAlone = _replica.Keeper.RoundsAlone,

@@ -21,6 +21,9 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// <summary>Tasks planned here that wait for a slot.</summary>
     public int TasksWaiting { get; init; }
 
+    /// <summary>Tasks planned here that have not started, ready or not.</summary>
+    public long TasksQueued { get; init; }
+
     /// <summary>Members that are up and said last that they have another ring.</summary>
     public int OnOtherRings { get; init; }
 

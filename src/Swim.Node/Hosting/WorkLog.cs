@@ -40,6 +40,12 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1114, LogLevel.Warning, "Attempt {Attempt} of task {Task} of workflow {Workflow} was lost with {Executor}")]
     public partial void Lost(WorkflowId workflow, string task, int attempt, NodeId executor);
 
+    [LoggerMessage(1115, LogLevel.Information, "Attempt {Attempt} of task {Task} of workflow {Workflow} was preempted on {Executor}")]
+    public partial void Preempted(WorkflowId workflow, string task, int attempt, NodeId executor);
+
+    [LoggerMessage(1116, LogLevel.Debug, "{Executor} took attempt {Attempt} of task {Task} of workflow {Workflow} from {Home}")]
+    public partial void Stolen(WorkflowId workflow, string task, int attempt, NodeId executor, NodeId home);
+
     [LoggerMessage(1130, LogLevel.Debug, "Workflow {Workflow} ({State}) is deleted after its retention period")]
     public partial void Collected(WorkflowId workflow, WorkflowState state);
 

@@ -16,6 +16,10 @@ internal sealed class TaskMetrics(Meter meter)
     private readonly Histogram<double> _queue = meter.CreateHistogram<double>("swim_task_queue_seconds", description: "Time that ready tasks waited for a slot.");
     private readonly Counter<long> _retries = meter.CreateCounter<long>("swim_task_retries_total", description: "Failed attempts that are retried, planned here.");
     private readonly Counter<long> _lost = meter.CreateCounter<long>("swim_attempts_lost_total", description: "Attempts lost with their executor, planned here.");
+    private readonly Counter<long> _stolen =
+        meter.CreateCounter<long>("swim_tasks_stolen_total", description: "Attempts that ran away from their home, planned here.");
+    private readonly Counter<long> _preempted =
+        meter.CreateCounter<long>("swim_attempts_preempted_total", description: "Attempts stopped for a higher priority, planned here.");
     private readonly Counter<long> _flips = meter.CreateCounter<long>("swim_winner_flips_total", description: "Results of tasks that were replaced by another result after this node had recorded them.");
     private readonly Counter<long> _workflowsEnded = meter.CreateCounter<long>("swim_workflows_ended_total", description: "Workflows that ended while this node planned them, by state.");
     private readonly Counter<long> _started = meter.CreateCounter<long>("swim_tasks_started_total", description: "Attempts started on this node.");
@@ -31,7 +35,7 @@ internal sealed class TaskMetrics(Meter meter)
             foreach (var outcome in Enum.GetNames<AttemptOutcomeKind>()) _ended.Add(0, NodeMetrics.Label("outcome", outcome), NodeMetrics.Label("tool", tool));
         }
 
-        foreach (var counter in new[] { _claims, _retries, _lost, _flips, _started }) counter.Add(0);
+        foreach (var counter in new[] { _claims, _retries, _lost, _stolen, _preempted, _flips, _started }) counter.Add(0);
     }
 
     /// <summary>A command was answered; null when the node had too much to do.</summary>
@@ -51,8 +55,10 @@ internal sealed class TaskMetrics(Meter meter)
                 _claims.Add(1);
                 _queue.Record(claimed.Waited.TotalSeconds);
                 break;
-            case TaskMoved { State: TaskState.RetryWait }: _retries.Add(1); break;
+            case TaskMoved { State: TaskState.RetryWait, ErrorCode: not "" }: _retries.Add(1); break;
             case AttemptLost: _lost.Add(1); break;
+            case TaskStolen: _stolen.Add(1); break;
+            case AttemptPreempted: _preempted.Add(1); break;
             case WinnerFlipped: _flips.Add(1); break;
             case WorkflowEnded ended: _workflowsEnded.Add(1, NodeMetrics.Label("state", ended.State.ToString())); break;
             default: break;

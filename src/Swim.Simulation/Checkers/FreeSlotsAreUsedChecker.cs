@@ -21,6 +21,9 @@ internal sealed class FreeSlotsAreUsedChecker : IChecker, IWatcher, IObserver
     /// <inheritdoc/>
     public bool IsEventual => false;
 
+    /// <summary>The longest such time so far, to within two looks.</summary>
+    public TimeSpan Longest { get; private set; }
+
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
 
@@ -45,7 +48,8 @@ internal sealed class FreeSlotsAreUsedChecker : IChecker, IWatcher, IObserver
         var (pair, waiting) = ((executor.Index, planner.Index), planner.Replica!.WaitingCount);
         var isFree = executor.Scheduler is { } scheduler && scheduler.Running < scheduler.Slots;
         if (!isFree || waiting == 0) _sinceTicks.Remove(pair);
-        else if (!_sinceTicks.TryAdd(pair, ticks) && new TimeSpan(ticks - _sinceTicks[pair]) is var free && free > FreeMax)
+        else if (!_sinceTicks.TryAdd(pair, ticks) && new TimeSpan(ticks - _sinceTicks[pair]) is var free && free > Longest
+            && (Longest = free) > FreeMax)
             _violation =
                 $"n{executor.Index} has a free slot for {free} until {new TimeSpan(ticks)}, and {waiting} tasks wait at n{planner.Index}";
     }

@@ -73,7 +73,7 @@ internal sealed class MergesAreToldChecker(Workload work) : IChecker, IObserver
     {
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
-        MergeReportCodec.Write(ref writer, report);
+        MergeReportCodec.Write(ref writer, report, withSteals: true);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }

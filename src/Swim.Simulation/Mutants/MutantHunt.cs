@@ -50,6 +50,17 @@ internal static class MutantHunt
         Mutant.CheckpointNotPassedOn, Mutant.LogStoredAgain,
     ];
 
+    // In the others all tasks are scheduled alike.
+    private static readonly (string Scenario, Mutant[] Mutants)[] OfScheduling =
+    [
+        ("steal", [Mutant.NoStealing, Mutant.StealsFromAfar, Mutant.AsksEverybody]),
+        ("scheduling", [Mutant.LocalityIgnored]),
+        ("priorities", [Mutant.BidsIgnored, Mutant.NoAging, Mutant.AgesToCritical, Mutant.WeightsIgnored]),
+        ("preempt", [Mutant.PreemptsAnybody, Mutant.PreemptsForEver, Mutant.PreemptsByAge]),
+        ("limits", [Mutant.KeysInAnyOrder, Mutant.PermitNotRenewed, Mutant.NewOwnerGrantsAtOnce, Mutant.TakeoverForgetsLimits]),
+        ("limits", [Mutant.RateFreedAtEnd]),
+    ];
+
     // These meet the cores of membership alone, where the faults that they are about happen.
     private static readonly SortedDictionary<Mutant, (FleetScenario Scenario, int Nodes)> OfMembership = new()
     {
@@ -92,7 +103,7 @@ internal static class MutantHunt
     private static List<KeyValuePair<string, string>> BrokenBy(Mutant planted, Mutant mutant, ulong seed)
     {
         if (OfMembership.TryGetValue(mutant, out var fleet)) return BrokenIn(fleet.Scenario, fleet.Nodes, planted, seed);
-        var run = ScenarioRunner.Run(new RunSpec(ScenarioOf(mutant, seed), NodesOf(seed), seed) { Bug = planted });
+        var run = ScenarioRunner.Run(new RunSpec(ScenarioOf(mutant, seed), NodesOf(mutant, seed), seed) { Bug = planted });
         return [.. run.Broken];
     }
 
@@ -105,7 +116,8 @@ internal static class MutantHunt
 
     private static MutantVerdict VerdictOf(Mutant mutant, ulong first, ulong seed, IReadOnlyList<KeyValuePair<string, string>> broken)
     {
-        var (scenario, nodes) = OfMembership.TryGetValue(mutant, out var fleet) ? (fleet.Scenario.Name, fleet.Nodes) : (ScenarioOf(mutant, seed).Name, NodesOf(seed));
+        var (scenario, nodes) = OfMembership.TryGetValue(mutant, out var fleet) ? (fleet.Scenario.Name, fleet.Nodes)
+            : (ScenarioOf(mutant, seed).Name, NodesOf(mutant, seed));
         return new MutantVerdict(mutant, broken, (int)(seed - first + 1), scenario, nodes, seed);
     }
 
@@ -120,12 +132,14 @@ internal static class MutantHunt
             : mutant == Mutant.RollbackUnseen ? "backup"
             : mutant == Mutant.NoStreamProbes ? "no-udp"
             : OfWorkers.Contains(mutant) ? "worker-moves"
+            : Array.Find(OfScheduling, of => of.Mutants.Contains(mutant)).Scenario is { } own ? own
             : OfFlips.Contains(mutant) ? "flips"
             : OfLevels.Contains(mutant) ? (seed % 2 == 0 ? "upgrade" : "upgrade-split")
             : OfOwnership.Contains(mutant) ? (seed % 2 == 0 ? "leave" : "grow")
             : ScenarioNames[seed % (ulong)ScenarioNames.Length])!;
 
-    private static int NodesOf(ulong seed) => 5 + (int)(seed % 4);
+    // Among few nodes, asking all of them costs little.
+    private static int NodesOf(Mutant mutant, ulong seed) => mutant == Mutant.AsksEverybody ? 40 : 5 + (int)(seed % 4);
 }
 
 /// <summary>What became of one planted bug.</summary>

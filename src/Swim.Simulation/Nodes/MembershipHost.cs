@@ -52,6 +52,9 @@ internal sealed class MembershipHost
     /// <summary>Told of every change of the members.</summary>
     public Action<MembersSnapshot>? OnMembers { get; set; }
 
+    /// <summary>Told each round trip.</summary>
+    public Action<NodeId, TimeSpan>? OnRoundTrip { get; set; }
+
     /// <summary>Told when the others hold that this node was removed, up to which epoch.</summary>
     public Action<ulong>? OnDeclaredLeft { get; set; }
 
@@ -148,6 +151,7 @@ internal sealed class MembershipHost
                 WriteEpoch(epoch.Epoch);
                 break;
             case Notice notice:
+                if (notice is RoundTripMeasured trip) OnRoundTrip?.Invoke(trip.Id, trip.Took);
                 _world.Notices.Count(_setup.Index, notice);
                 break;
         }

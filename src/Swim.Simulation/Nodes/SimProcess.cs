@@ -19,6 +19,7 @@ internal sealed class SimProcess
         Membership = new MembershipHost(setup, number, Life, clock, world, disk);
         State = new StateHost(setup, number, Life, clock, world, disk, acceptsDamage);
         Membership.OnMembers = State.OnMembers;
+        Membership.OnRoundTrip = State.Replica.OnRoundTrip;
         State.OnRemovals = Membership.OnRemovals;
         State.OnLevelRaised = Membership.OnLevelRaised;
     }

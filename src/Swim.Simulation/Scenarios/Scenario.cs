@@ -44,6 +44,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         ClockScenario.Scenario,
         NoUdpScenario.Scenario,
         QueueScenario.Scenario,
+        .. SchedulingScenarios.All,
         WorkersScenario.Mixed,
         WorkersScenario.Moves,
         MixedScenario.Scenario,

@@ -21,6 +21,9 @@ public sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> 
     /// <summary>True when its claims need most home owners.</summary>
     public bool IsMajority { get; } = CanonicalWorkflow.IsMajority(Definition);
 
+    /// <summary>The definition as the nodes read it.</summary>
+    public WorkflowDefinition Read => field ??= WorkflowReader.FromCanonical(Definition).Definition!;
+
     private static WorkflowState StateOf(IReadOnlyList<ExpectedTask> tasks)
     {
         var succeeded = tasks.Count(task => task.State == TaskState.Succeeded);

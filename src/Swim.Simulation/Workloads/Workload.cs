@@ -47,6 +47,9 @@ public sealed record WorkloadPlan(int Submissions, TimeSpan From, TimeSpan Until
 
     /// <summary>True: workers run the tasks. Default: the nodes do.</summary>
     public bool UsesWorkers { get; init; }
+
+    /// <summary>Changes each document that was drawn, or puts another in its place. Default: none.</summary>
+    public Func<ExpectedRun, Prng, ExpectedRun>? Rewrite { get; init; }
 }
 
 /// <summary>
@@ -164,6 +167,7 @@ public sealed class Workload
         var expected = generate(tasksMax, _consistency.Chance(_plan.MajorityPerMille));
         if (_language.Chance(_plan.NextLevelPerMille)) expected = NextLanguage.Of(expected);
         if (_plan.UsesWorkers) expected = SimPool.Of(expected);
+        expected = _plan.Rewrite?.Invoke(expected, _language) ?? expected;
         if (isRival) return Rival(again!, expected);
         var key = _prng.Chance(600) && _plan.Buckets == 0 ? string.Create(CultureInfo.InvariantCulture, $"key-{_submissions.Count}") : "";
         var id = key.Length > 0 ? WorkflowId.FromKey(Namespace, key, expected.Definition, []) : WorkflowId.FromRandom(DrawPlace(), expected.Definition, []);

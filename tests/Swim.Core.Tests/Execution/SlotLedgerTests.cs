@@ -89,5 +89,5 @@ public sealed class SlotLedgerTests
         _ledger.OnDemand(planner, new CreditDemand(1, 1, demand, reserve, used, returned));
 
     private List<(NodeId Planner, long Granted, bool Recall)> Grant(int running = 0) =>
-        [.. _ledger.Grant(running).Select(static told => (told.Planner, told.Granted, told.Recall))];
+        [.. _ledger.Grant(running).Select(static told => (told.Planner, told.Grant.Granted, told.Grant.Recall))];
 }

@@ -111,6 +111,24 @@ public sealed class WorkerAttemptTests
     }
 
     [Fact]
+    public void A_preempted_attempt_saves_a_checkpoint_and_continues_after_the_urgent_task()
+    {
+        _node.Connect();
+        _node.Ask(_node.Submission(fields: ",\"preemptible\":true"));
+        _node.Pass(500);
+        var first = _node.Assigned.Dequeue();
+        _node.Ask(_node.Submission(fields: ",\"priority\":\"high\""));
+        _node.Pass(200);
+        Assert.Equal(new CancelAtWorker(first.Connection, first.Token, "PREEMPTED"), Assert.Single(_node.Cancelled));
+        _node.Say(first.Connection, new CheckpointInput(first.Token, "7"u8.ToArray()));
+        _node.End(first, hasFailed: true);
+        _node.End(_node.Assigned.Dequeue());
+        var again = _node.Assigned.Dequeue().Dispatch;
+        Assert.Equal((first.Dispatch.Attempt.Workflow, 2), (again.Attempt.Workflow, again.Attempt.Attempt));
+        Assert.Equal("7"u8, again.ForWorker!.Checkpoint.Span);
+    }
+
+    [Fact]
     public void So_is_one_whose_worker_always_returns_under_the_same_id()
     {
         _node.SameId = "pod";

@@ -35,6 +35,9 @@ internal sealed class WorkerKernel
     /// <summary>What workers were given, and the caller has not taken.</summary>
     public Queue<AssignToWorker> Assigned { get; } = new();
 
+    /// <summary>What workers were told to stop.</summary>
+    public List<CancelAtWorker> Cancelled { get; } = [];
+
     /// <summary>Records written to the log.</summary>
     public long Records => _kernel.Appended;
 
@@ -52,9 +55,10 @@ internal sealed class WorkerKernel
     }
 
     /// <summary>A workflow of so many tasks a:b, named t0, t1 and so on.</summary>
-    public SubmitCommand Submission(int tasks = 1, string capabilities = "[]")
+    public SubmitCommand Submission(int tasks = 1, string capabilities = "[]", string fields = "")
     {
-        var list = Enumerable.Range(0, tasks).Select(at => $$"""{"id":"t{{at}}","tool":"a:b","capabilities":{{capabilities}}}""");
+        var list = Enumerable.Range(0, tasks)
+            .Select(at => $$"""{"id":"t{{at}}","tool":"a:b","capabilities":{{capabilities}}{{fields}}}""");
         var read = WorkflowReader.FromCanonical(Encoding.UTF8.GetBytes($$"""{"tasks":[{{string.Join(',', list)}}]}"""));
         var definition = CanonicalWorkflow.Write(read.Definition!);
         return new SubmitCommand(
@@ -102,6 +106,7 @@ internal sealed class WorkerKernel
                 case SetTimer timer: _timers.Enqueue(timer.Timer, timer.DueTicks); break;
                 case PingWorker ping: _kernel.OnWorker(Now, ping.Connection, new WorkerHeartbeat()); break;
                 case AssignToWorker assignment: Assigned.Enqueue(assignment); break;
+                case CancelAtWorker cancel: Cancelled.Add(cancel); break;
                 case Answer answer: _reply = answer.Reply; break;
             }
         }

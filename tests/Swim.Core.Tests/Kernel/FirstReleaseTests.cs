@@ -21,8 +21,7 @@ public sealed class FirstReleaseTests
     private static readonly string[] Later =
     [
         nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan),
-        nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage),
-    ];
+        nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen"];
 
     public static TheoryData<string> Kinds => [.. Then.Select(static sample => sample.Key)];
 

@@ -23,6 +23,7 @@ internal sealed class KernelCluster
 {
     private readonly SortedDictionary<NodeId, StateKernel> _kernels = [];
     private readonly Func<int, int> _levelOf;
+    private readonly Func<int, MemberMeta, MemberMeta> _metaOf;
     private readonly PriorityQueue<Action, (long Due, long Order)> _events = new();
     private readonly Dictionary<long, Reply> _answers = [];
     private readonly SortedDictionary<NodeId, List<ReadOnlyMemory<byte>>> _logs = [];
@@ -40,8 +41,11 @@ internal sealed class KernelCluster
     private long _command;
 
     /// <summary>A cluster of so many nodes, the last of which join only when they are told to.</summary>
-    public KernelCluster(int nodes, int slots = 16, int replicas = 3, int absent = 0, ForgettingOptions? forgetting = null, int membersMax = 5_000, Func<int, int>? levels = null)
+    public KernelCluster(
+        int nodes, int slots = 16, int replicas = 3, int absent = 0, ForgettingOptions? forgetting = null, int membersMax = 5_000,
+        Func<int, int>? levels = null, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = ReplicaSettings.UsualBacklogMax)
     {
+        _metaOf = meta ?? (static (_, usual) => usual);
         _levelOf = levels ?? (static _ => LanguageLevel.Spoken);
         for (var i = nodes - absent + 1; i <= nodes; i++) _absent.Add(new NodeId((ulong)i));
         for (var i = 1; i <= nodes; i++)
@@ -52,12 +56,13 @@ internal sealed class KernelCluster
                 Forgetting = forgetting ?? new(),
                 Ring = new RingSettings { Quiet = TimeSpan.Zero },
                 MembersMax = membersMax,
+                BacklogMax = backlogMax,
                 Level = _levelOf(i),
             };
             var replica = new ReplicaCore(settings, new Prng((ulong)i));
             Replicas[id] = replica;
             _logs[id] = [];
-            _kernels[id] = new StateKernel(id, replica, new SchedulerCore(slots));
+            _kernels[id] = new StateKernel(id, replica, new SchedulerCore(meta is null ? slots : MetaOf(id).Slots));
         }
 
         foreach (var id in _kernels.Keys.Where(id => !_absent.Contains(id)).ToList()) Start(id);
@@ -282,8 +287,17 @@ internal sealed class KernelCluster
 
     private ImmutableSortedDictionary<NodeId, MemberRecord> MembersAsSeenBy(NodeId node) =>
         _kernels.Keys.Where(id => !_absent.Contains(id) && _forgottenBy.GetValueOrDefault(id)?.Contains((int)node.Value) != true).ToImmutableSortedDictionary(id => id, id => new MemberRecord(
-            id, 1, 0, _forgottenBy.ContainsKey(id) ? MemberState.Left : _dead.Contains(id) || IsCut(node, id) ? MemberState.Dead : MemberState.Alive, new MemberMeta($"n{id.Value}", HostOf(id), 1, 2, 3, "", 16) { IsDraining = _stopped.Contains(id), IsLeaving = _leaving.Contains(id), Level = _levelOf((int)id.Value) }))
+            id, 1, 0, _forgottenBy.ContainsKey(id) ? MemberState.Left
+            : _dead.Contains(id) || IsCut(node, id) ? MemberState.Dead : MemberState.Alive,
+            MetaOf(id)))
         .Add(_stranger, new MemberRecord(_stranger, 1, 0, MemberState.Left, new MemberMeta("stranger", "h", 1, 2, 3, "", 16)));
+
+    private MemberMeta MetaOf(NodeId id) => _metaOf((int)id.Value, new MemberMeta($"n{id.Value}", HostOf(id), 1, 2, 3, "", 16)
+    {
+        IsDraining = _stopped.Contains(id),
+        IsLeaving = _leaving.Contains(id),
+        Level = _levelOf((int)id.Value),
+    });
 
     private string HostOf(NodeId id) => $"h{(_replaced.TryGetValue(id, out var before) ? before : id).Value}";
 

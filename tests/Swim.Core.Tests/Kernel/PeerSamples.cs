@@ -4,7 +4,9 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -14,6 +16,7 @@ using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Tests.Kernel;
 
@@ -105,6 +108,20 @@ internal static class PeerSamples
         yield return new WorkerCatalogAck(3, 1, 2);
         yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Group = 7 };
         yield return new CreditGrant(1, 2, 3, true) { Group = 7 };
+        var precedence = new Precedence(Priority.Low, 1_700_000_000_000, 77, 3);
+        var permit = new PermitId(new LimitKey("default", "db", TimeSpan.FromMinutes(1)), Attempt, 9);
+        yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Bids = [new Bid(precedence, 12)] };
+        yield return new CreditGrant(1, 2, 3, true) { Load = new SlotLoad(4, Priority.Low, 2, Priority.High), Keys = [77, 0] };
+        yield return new Dispatch(
+            Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), TimeSpan.FromSeconds(1))
+        { Preemptible = Priority.Low };
+        yield return new Preempt(1, 7, Priority.High);
+        yield return new PermitAsks(
+            5, [new PermitAsk(permit, PermitStep.Hold, 4, OnLimit.CancelNew, precedence, 8, "a", TimeSpan.FromSeconds(2))]);
+        yield return new PermitAsks(5, [new PermitAsk(permit, PermitStep.Release)]);
+        yield return new PermitAnswers([new PermitAnswer(permit, PermitVerdict.Waiting, 5, "Held by a.")]);
+        yield return new ForwardAnswer(
+            9, new Refused(RefusalReason.ResourceExhausted, "QUEUE_FULL", "") { RetryAfter = TimeSpan.FromSeconds(3) });
         yield return new Dispatch(
             Attempt, 1, 2, 3, "a:b", json, default)
         { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };

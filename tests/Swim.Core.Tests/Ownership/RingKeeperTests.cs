@@ -70,9 +70,9 @@ public sealed class RingKeeperTests
         Assert.Same(ring, placement.Map);
         Assert.True(placement.IsFlapping(new(3)));
         Assert.Contains(Enumerable.Range(0, 64), bucket => placement.ActingOwners(bucket)[0] == new NodeId(3));
-        Assert.All(Enumerable.Range(0, 200), task => Assert.NotEqual(new NodeId(3), placement.ExecutorFor(StableHash.Of((ulong)task, 1), "builtin:echo")));
+        Assert.False(placement.MayRun(new NodeId(3), new("builtin:echo")));
         foreach (var other in new ulong[] { 1, 2, 4 }) placement = See(other, slots: 0);
-        Assert.Equal(new NodeId(3), placement.ExecutorFor(5, "builtin:echo"));
+        Assert.True(placement.MayRun(new NodeId(3), new("builtin:echo")));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class RingKeeperTests
         Assert.Null(After(299_000));
         var placement = After(1_000)!;
         Assert.False(placement.IsFlapping(new(3)));
-        Assert.Contains(Enumerable.Range(0, 200), task => placement.ExecutorFor(StableHash.Of((ulong)task, 1), "builtin:echo") == new NodeId(3));
+        Assert.True(placement.MayRun(new NodeId(3), new("builtin:echo")));
     }
 
     [Fact]

@@ -204,8 +204,6 @@ public sealed class BadInputTests
     }
 
     [Theory]
-    [InlineData("\"priority\":\"high\"")]
-    [InlineData("\"capabilities\":[\"net\"]")]
     [InlineData("\"when\":\"1 == 1\"")]
     public void Task_fields_this_version_does_not_honour_are_unimplemented(string field) =>
         Assert.Equal(DocumentErrorCode.Unimplemented, OnlyError("{\"tasks\":[" + Echo("a", "0", field) + "]}").Code);

@@ -34,8 +34,6 @@ public sealed class ForeignWordsTests
 
     [Theory]
     [InlineData("when", "without it the task always runs")]
-    [InlineData("capabilities", "without it the task runs on any node")]
-    [InlineData("priority", "without it the task waits its turn like all others")]
     public void What_does_not_run_yet_is_told_with_what_its_absence_means(string field, string says)
     {
         var message = Error($"\"{field}\":\"x\"");

@@ -1,5 +1,4 @@
 using Swim.Core.Membership;
-using Swim.Core.Planning;
 using Swim.Core.Pools;
 
 namespace Swim.Core.Execution.Workers;
@@ -43,11 +42,7 @@ internal sealed class SlotGroup(WorkerGroup kind)
     }
 
     /// <summary>Promises idle slots to the planners that want them.</summary>
-    public void Grant(ExecutorCall call)
-    {
-        foreach (var (planner, epoch, granted, recall) in Ledger.GrantOf(_idle))
-            call.Send(planner, new CreditGrant(call.Placement.Epoch, epoch, granted, recall) { Group = kind.Number });
-    }
+    public void Grant(ExecutorCall call) => call.Grant(Ledger.GrantOf(_idle), kind.Number);
 
     private void Count(WorkerSlots slots, int sign)
     {

@@ -32,6 +32,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         attempt.Extend(call.Now, timeout);
         attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
         Seat(attempt, slots);
+        slots.Group.Ledger.Preemptibles.Add(dispatch);
         call.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout));
     }
 
@@ -65,10 +66,10 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     }
 
     /// <summary>Has a worker stop the attempt; false where none runs it.</summary>
-    public bool TryStop(ExecutorCall call, AttemptId id)
+    public bool TryStop(ExecutorCall call, AttemptId id, TaskFailure? why = null)
     {
         if (Running(id) is not { } attempt) return false;
-        Stop(call, attempt, AttemptOutcomeKind.Stopped, Cancelled);
+        Stop(call, attempt, AttemptOutcomeKind.Stopped, why ?? Cancelled);
         return true;
     }
 
@@ -166,6 +167,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     private void End(ExecutorCall call, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) how, ResultInput? result)
     {
         attempt.HasEnded = true;
+        attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
         var output = how.Kind == AttemptOutcomeKind.Succeeded ? result!.Output : default;
         var outcome = new AttemptOutcome(how.Kind, output, how.Failure, attempt.StartedUnixMs, call.Now.WallMs);
         var end = new AttemptEnded(attempt.Id, outcome)
@@ -190,6 +192,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     {
         _attempts.Remove(attempt.Id);
         attempt.Worker.Attempts.Remove(attempt.Token);
+        attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
         if (!attempt.HasEnded) attempt.Slots.Group.Update(attempt.Slots, -1);
     }
 }

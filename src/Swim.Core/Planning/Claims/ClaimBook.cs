@@ -1,7 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Majority;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -15,7 +15,7 @@ namespace Swim.Core.Planning.Claims;
 /// The claims that this node's planner looks after: who shows signs of life, what has to be sent again, what is lost. All of it can be
 /// made anew from the cells.
 /// </summary>
-internal sealed class ClaimBook(ReplicaState state, PoolOffers pools)
+internal sealed class ClaimBook(ReplicaState state, Offers pools)
 {
     private readonly SortedDictionary<AttemptId, ClaimWatch> _claims = [];
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
@@ -16,15 +17,29 @@ namespace Swim.Core.Planning.Claims;
 /// Grants attempts. Every ready task goes into the queue first; when its turn comes there is a slot in hand that it may use, and only then
 /// it is settled who runs it.
 /// </summary>
-internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBook credits, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
+internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
 {
-    private ReadyTask? _turn;
+    private Turn? _turn;
 
     /// <summary>
-    /// Takes the first waiting task for which there is a slot in hand out of the queue: it is its turn until the next call. Null when
-    /// there is none.
+    /// The next task to look at: one whose retry is due or whose limits have news, or else the first in the queue for which there is a
+    /// slot in hand. It is the turn of the latter until the next call. Null when there is none.
     /// </summary>
-    public ReadyTask? NextTurn() => _turn = queue.Count == 0 ? null : queue.TakeNext(credits.HasFor);
+    public TaskRef? NextTurn()
+    {
+        EndTurn();
+        return waiting.Retries.TakeDue() ?? waiting.Gates.TakeMoved() ?? (_turn = waiting.Queue.TakeNext(waiting.Credits))?.Task;
+    }
+
+    /// <summary>It is nobody's turn.</summary>
+    public void EndTurn() => _turn = null;
+
+    /// <summary>The task is looked at again after that time, and holds nothing meanwhile.</summary>
+    public void Pause(WorkflowCells cells, TaskDefinition task, TimeSpan time)
+    {
+        waiting.Leave(new TaskRef(cells.Id, task.Index));
+        waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time);
+    }
 
     /// <summary>Claims the attempt and dispatches it if it is the task's turn, else has it wait; one whose arguments cannot be made fails.</summary>
     public void Claim(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
@@ -35,11 +50,10 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
             return;
         }
 
-        if (!TakeTurn(cells, task)) return;
+        if (TakeTurn(cells, task, generation, attemptNumber) is not { } slot) return;
         var given = StaleInputs.Winners(cells, task);
         if (!TryResolve(cells, task, generation, attemptNumber, given, out var arguments)) return;
-        var slot = SlotFor(cells, task, attemptNumber);
-        var used = credits.TryUse(slot);
+        var used = waiting.Credits.TryUse(slot);
         Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments!, given));
     }
 
@@ -53,17 +67,36 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
         }
 
         if (majority.IsUnderWay(cells.Id, task.Index, generation, attemptNumber) || !majority.CanBeWon(cells, task.Index, generation, attemptNumber)) return;
-        if (!TakeTurn(cells, task) || !TryResolve(cells, task, generation, attemptNumber, StaleInputs.Winners(cells, task), out _)) return;
-        var slot = SlotFor(cells, task, attemptNumber);
-        if (credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot);
+        if (TakeTurn(cells, task, generation, attemptNumber) is not { } slot) return;
+        if (!TryResolve(cells, task, generation, attemptNumber, StaleInputs.Winners(cells, task), out _)) return;
+        if (waiting.Credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot);
     }
 
-    private bool TakeTurn(WorkflowCells cells, TaskDefinition task)
+    // The slot, where it is the task's turn; else it waits.
+    private SlotSource? TakeTurn(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
     {
-        var isTurn = _turn is { } turn && turn.Workflow == cells.Id && turn.Task == task.Index;
-        if (isTurn) _turn = null;
-        else queue.Enter(cells.Id, task.Index, task.Need);
-        return isTurn;
+        var terms = new TaskTerms(cells, task, state.Now);
+        var turn = _turn?.Task == terms.Ref ? _turn : null;
+        if (turn is not null) EndTurn();
+        if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, attemptNumber)) waiting.Queue.Leave(terms.Ref);
+        else if (turn is null) waiting.Queue.Enter(terms);
+        else if (terms.Failure is null && turn.Wish is { } wish)
+            return waiting.Credits.Choose(HashOf(cells, task, attemptNumber), wish, turn.Priority);
+        else FailUnstarted(cells, task, new AttemptId(cells.Id, task.Index, generation, attemptNumber, 0), terms.Failure ?? NoSlot(task));
+        return null;
+    }
+
+    private static TaskFailure NoSlot(TaskDefinition task) => new(
+        "NO_SLOT",
+        $"No slot for {task.Tool} was free within {(long)task.Scheduling.Placement.Wait.TotalMilliseconds} ms: add slots or workers, "
+        + "or change 'wait_ms' or 'fallback' in the task's 'placement'.",
+        task.Scheduling.Placement.Fallback == Fallback.Retry);
+
+    private void FailUnstarted(WorkflowCells cells, TaskDefinition task, AttemptId attempt, TaskFailure failure)
+    {
+        claims.Forget(cells.Id, task.Index);
+        var end = new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Failed, default, failure, 0, 0));
+        if (ends.FailAttempt(NodeId.None, cells, task, end) is { } wait) Pause(cells, task, wait);
     }
 
     private void GrantWon(WorkflowCells cells, TaskDefinition task, MajorityClaim won)
@@ -73,14 +106,11 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
         if (TryResolve(cells, task, won.Generation, won.Number, given, out var arguments))
             Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new HlcTimestamp(won.Attempt.Token), 0, arguments!, given));
         else
-            credits.Unhold(won.Slot);
+            waiting.Credits.Unhold(won.Slot);
     }
 
-    private SlotSource SlotFor(WorkflowCells cells, TaskDefinition task, int attemptNumber)
-    {
-        var hash = StableHash.Of(StableHash.Of(cells.Id.Place, cells.Id.Content), (ulong)task.Index, (ulong)attemptNumber >> 1);
-        return credits.Choose(hash, task.Need);
-    }
+    private static ulong HashOf(WorkflowCells cells, TaskDefinition task, int attemptNumber) =>
+        StableHash.Of(StableHash.Of(cells.Id.Place, cells.Id.Content), (ulong)task.Index, (ulong)attemptNumber >> 1);
 
     private void Grant(WorkflowCells cells, TaskDefinition task, Order order)
     {
@@ -90,6 +120,7 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
         var dot = state.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         RecordInputs(attempt, order.Slot.Executor, order.Given);
+        if (task.Scheduling.Placement.HasHome) RecordSteal(cells, task, attempt, order.Slot.Executor);
         var claim = claims.Watch(attempt, status);
         var dispatch = Dispatches.Of(state, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (claim.Ballot is not null)
@@ -108,6 +139,14 @@ internal sealed class ClaimGrants(ReplicaState state, ReadyQueue queue, CreditBo
         if (given.Count == 0) return;
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
         state.Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
+    }
+
+    private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor)
+    {
+        if (waiting.Queue.WishOf(new TaskTerms(cells, task, state.Now)).Home is not { } home || home == executor) return;
+        state.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
+        var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
+        if (cells.Find(CellKind.Stolen, key) is null) state.Write(new CellKey(cells.Id, CellKind.Stolen, key), Steals.Encode(home));
     }
 
     private bool TryResolve(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber, IReadOnlyList<TaskInput> given, out byte[]? arguments)

@@ -23,6 +23,9 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
     public bool HandedBack { get; set; }
     public bool StopSent { get; set; }
 
+    // Why it is stopped, where only its task is cancelled.
+    public TaskFailure? Cancellation { get; set; }
+
     // The votes that renew its lease; null where the consistency is any.
     public MajorityBallot? Ballot { get; set; }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
@@ -15,9 +15,11 @@ internal static class Dispatches
     public static Dispatch Of(ReplicaState state, WorkflowCells cells, AttemptId attempt, SlotSource slot, byte[] arguments)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
+        var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && state.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
         return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, arguments, task.Timeout)
         {
             TaskName = task.Id,
+            Preemptible = yields ? task.Scheduling.Priority : null,
             ForWorker = task.Need.IsForWorker ? TermsOf(cells, task, attempt, slot) : null,
         };
     }

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Planning.Credits;
 
 namespace Swim.Core.Planning.Majority;
 

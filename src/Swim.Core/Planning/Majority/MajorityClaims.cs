@@ -1,7 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Claims;
-using Swim.Core.Planning.Queue;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;

@@ -1,79 +1,92 @@
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>
-/// The ready tasks of a planner that have no slot yet, in the order of <see cref="QueueOrder"/>; in memory only. Each waits for any node
-/// that can run it. Those with one need stand in one line, so that a task that nobody can run holds up only its like.
-/// </summary>
-internal sealed class ReadyQueue
+/// <summary>The ready tasks of a planner that wait only for a slot; in memory only.</summary>
+internal sealed class ReadyQueue(ReplicaState state, Offers offers)
 {
-    private static readonly QueueOrder Order = new();
-    private readonly SortedDictionary<TaskNeed, SortedSet<ReadyTask>> _lines = new(TaskNeed.Order);
-    private readonly Dictionary<(WorkflowId Workflow, int Task), (TaskNeed Need, long Number)> _places = [];
-    private long _lastNumber;
+    private readonly Deadlines _deadlines = new(state);
+    private long _homesVersion;
 
-    /// <summary>How many tasks wait.</summary>
-    public int Count => _places.Count;
+    public SlotQueue Tasks { get; } = new(state.Settings.Aging, static wish => wish.Pool);
 
-    /// <summary>The needs of the tasks that wait, each with their number.</summary>
-    public IEnumerable<(TaskNeed Need, int Count)> Lines => _lines.Select(static line => (line.Key, line.Value.Count));
-
-    /// <summary>Takes in a task of that need; one that waits already keeps its place.</summary>
-    public void Enter(WorkflowId workflow, int task, TaskNeed need)
+    /// <summary>Takes in a task; one that waits already keeps its place.</summary>
+    public void Enter(TaskTerms terms)
     {
-        if (!_places.TryAdd((workflow, task), (need, _lastNumber + 1))) return;
-        if (!_lines.TryGetValue(need, out var line)) _lines[need] = line = new SortedSet<ReadyTask>(Order);
-        line.Add(new ReadyTask(workflow, task, ++_lastNumber));
+        if (Tasks.Find(terms.Ref) is not null) return;
+        Tasks.Enter(terms.Ref, WishOf(terms), terms.Precedence);
+        if (terms.Task.Scheduling.Placement is { Fallback: not Fallback.Queue } rule) _deadlines.Add(terms.Ref, rule.Wait);
     }
 
-    /// <summary>The task need not run any more; nothing where it does not wait.</summary>
-    public void Leave(WorkflowId workflow, int task)
+    /// <summary>The task waits no more; nothing where it did not.</summary>
+    public void Leave(TaskRef task)
     {
-        if (!_places.Remove((workflow, task), out var place)) return;
-        var line = _lines[place.Need];
-        line.Remove(new ReadyTask(workflow, task, place.Number));
-        if (line.Count == 0) _lines.Remove(place.Need);
+        Tasks.Leave(task);
+        _deadlines.Remove(task);
     }
 
-    /// <summary>Takes out the first task for whose need there is a slot; null when there is none.</summary>
-    public ReadyTask? TakeNext(Func<TaskNeed, bool> hasSlot)
+    /// <summary>Takes out the first task for which a slot is in hand, or else one that may wait no longer; null for neither.</summary>
+    public Turn? TakeNext(CreditBook credits)
     {
-        ReadyTask? next = null;
-        foreach (var (need, line) in _lines)
+        if (Tasks.Count == 0) return null;
+        if (_homesVersion != offers.Version) Rehome();
+        var next = Tasks.Next(credits.HasFor, credits.TakeFavoured());
+        var priority = next?.Lane.Order.Priority ?? default;
+        if (next is not null) Tasks.Serve(next);
+        if ((next?.Item ?? _deadlines.TakeDue()) is not { } task) return null;
+        Leave(task);
+        return new Turn(task, next?.Line.Key, priority);
+    }
+
+    /// <summary>Which slots the task may have, as members and workers are now.</summary>
+    public SlotWish WishOf(TaskTerms terms)
+    {
+        var rule = terms.Task.Scheduling.Placement;
+        var wish = new SlotWish(terms.Task.Need, rule.Prefer, Strategy: rule.Strategy);
+        return terms.Affinity is { } place ? wish with { Home = offers.HomeOf(wish, place), Locality = rule.Locality } : wish;
+    }
+
+    /// <summary>For those that wait: how many for the same pool have a higher priority, or the same and came earlier.</summary>
+    public Dictionary<TaskRef, int> AheadOf(IEnumerable<TaskRef> tasks) => tasks.Select(Tasks.Find).OfType<SlotQueue.Entry>()
+        .GroupBy(static entry => entry.Line.Scope).SelectMany(pool => AheadOf(pool.Key, [.. pool.OrderBy(OrderOf)])).ToDictionary();
+
+    /// <summary>Forgets the tasks of those workflows.</summary>
+    public void Drop(IReadOnlySet<WorkflowId> workflows)
+    {
+        foreach (var entry in Tasks.Entries.Where(entry => workflows.Contains(entry.Item.Workflow)).ToList()) Leave(entry.Item);
+    }
+
+    // One pass over the queue, however many are asked for.
+    private IEnumerable<(TaskRef, int)> AheadOf(string pool, List<SlotQueue.Entry> asked)
+    {
+        var (orders, between) = (asked.ConvertAll(OrderOf), new int[asked.Count + 1]);
+        var lanes = Tasks.Lines.Where(line => line.Scope == pool).SelectMany(static line => line.Lanes);
+        foreach (var at in lanes.SelectMany(static lane => lane.Entries).Select(entry => orders.BinarySearch(OrderOf(entry))))
+            between[at < 0 ? ~at : at + 1]++;
+        for (int at = 0, ahead = 0; at < asked.Count; at++) yield return (asked[at].Item, ahead += between[at]);
+    }
+
+    private QueueOrder OrderOf(SlotQueue.Entry entry) => new(Tasks.Aged(entry), 0, entry.Arrival.SinceMs, entry.Arrival.Number);
+
+    private void Rehome()
+    {
+        _homesVersion = offers.Version;
+        var lanes = Tasks.Lines.Where(static line => line.Key.Home is not null).SelectMany(static line => line.Lanes);
+        foreach (var entry in lanes.SelectMany(static lane => lane.Entries).ToList())
         {
-            if ((next is null || Order.Compare(line.Min, next.Value) < 0) && hasSlot(need)) next = line.Min;
+            if (state.Store.Find(entry.Item.Workflow) is not { Run: { } run } cells) continue;
+            var wish = WishOf(new TaskTerms(cells, run.Definition.Tasks[entry.Item.Task], state.Now));
+            if (wish != entry.Line.Key) Tasks.Enter(entry.Item, wish, entry.Precedence);
         }
-
-        if (next is { } taken) Leave(taken.Workflow, taken.Task);
-        return next;
-    }
-
-    /// <summary>How many wait whose need passes.</summary>
-    public int CountOf(Func<TaskNeed, bool> needs)
-    {
-        var count = 0;
-        foreach (var (need, line) in _lines)
-        {
-            if (needs(need)) count += line.Count;
-        }
-
-        return count;
-    }
-
-    /// <summary>How many tasks come before this one; null when it does not wait.</summary>
-    public int? BeforeOf(WorkflowId workflow, int task)
-    {
-        if (!_places.TryGetValue((workflow, task), out var place)) return null;
-        var self = new ReadyTask(workflow, task, place.Number);
-        return _lines.Where(line => place.Need.IsForWorker ? line.Key.Pool == place.Need.Pool : !line.Key.IsForWorker)
-            .Sum(line => line.Value.TakeWhile(other => Order.Compare(other, self) < 0).Count());
-    }
-
-    /// <summary>Forgets the tasks of workflows that do not pass.</summary>
-    public void Keep(Func<WorkflowId, bool> workflows)
-    {
-        foreach (var (workflow, task) in _places.Keys.Where(place => !workflows(place.Workflow)).ToList()) Leave(workflow, task);
     }
 }
+
+/// <summary>A task that has left the queue.</summary>
+/// <param name="Task">Which.</param>
+/// <param name="Wish">For which a slot is in hand; null where the task has waited too long for one.</param>
+/// <param name="Priority">Its priority by now.</param>
+internal sealed record Turn(TaskRef Task, SlotWish? Wish, Priority Priority);

@@ -7,6 +7,7 @@ internal static class ForeignWords
 {
     private const string Shell = " To run a program, write tool: \"shell:exec\" and arguments: { argv: [program, argument] }.";
     private const string InArguments = " Put it into the task's 'arguments'.";
+    private const string InPlacement = " Write placement: { affinity, locality, strategy, prefer, fallback }.";
     private const string Submission = " Pass values with the submission (--input), and refer to them as $INPUT.name.";
     private const string Schedule = " Workflows have no schedule: submit them from cron or another scheduler.";
     private const string Attempts = " Write max_attempts, which includes the first attempt: one more than the retries.";
@@ -21,6 +22,9 @@ internal static class ForeignWords
         ("timeout_ms", InMilliseconds, "timeout timeout_seconds timeout_minutes deadline time_limit start_to_close_timeout"),
         ("retry", "", "retry_policy retry_strategy backoff backoff_ms"),
         ("", " Write retry: { max_attempts: 4 } for 3 retries: the first attempt is included.", "retries max_retries max_attempts attempts"),
+        ("rate", "", "rate_limit rate_limits throttle"),
+        ("concurrency", "", "mutex semaphore lock concurrency_key max_concurrency"),
+        ("", InPlacement, "affinity affinity_key locality strategy fallback prefer routing"),
         ("", Condition, "if condition only_if run_if unless"),
         ("", Shell, "run command commands cmd script bash shell exec entrypoint"),
         ("", InArguments, "env environment argv stdin cwd workdir working_directory url method headers body value values"));
@@ -31,6 +35,9 @@ internal static class ForeignWords
         ("name", "", "id title label workflow dag_id workflow_name"),
         ("retention", "", "ttl keep expires expire"),
         ("error_handling", "", "retry retries max_retries retry_policy on_error defaults default_args"),
+        ("max_concurrency", "", "parallelism max_parallel max_concurrent max_active_tasks"),
+        ("", " Put it on the tasks that it limits; 'max_concurrency' limits the tasks of one workflow.", "concurrency rate"),
+        ("", InPlacement, "affinity affinity_key locality strategy fallback prefer routing"),
         ("", Submission, "input inputs params parameters variables vars env arguments"),
         ("", Schedule, "on schedule cron trigger triggers every start_date"));
 
@@ -45,6 +52,11 @@ internal static class ForeignWords
         ("max_retries", "", "retries limit retry max count times"),
         ("backoff_ms", InMilliseconds, "delay interval backoff wait initial_interval retry_delay delay_ms"));
 
+    private static readonly Dictionary<string, string> OfScheduling = Table(
+        ("affinity", "", "affinity_key sticky"),
+        ("max", "", "limit max_runs"),
+        ("", " Write on_limit: cancel_running.", "cancel_in_progress"));
+
     /// <summary>What to write in place of <paramref name="word"/>, to stand behind a message; null where it is no known word.</summary>
     public static string? Advice(string what, string word) =>
         (what switch
@@ -52,7 +64,8 @@ internal static class ForeignWords
             "A task" => OfTask,
             "A workflow" => OfWorkflow,
             "retry" => OfRetry,
-            _ => OfErrorHandling,
+            "error_handling" => OfErrorHandling,
+            _ => OfScheduling,
         }).GetValueOrDefault(word.ToLowerInvariant().Replace('-', '_'));
 
     private static Dictionary<string, string> Table(params (string Ours, string Note, string Theirs)[] rows) =>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows.Reading;
 
@@ -45,6 +46,31 @@ internal sealed class ObjectFields
         if (!TryGet(name, out var field)) return null;
         if (field.Kind == DocumentKind.Text) return field.Node.Value;
         _context.Invalid(field, $"'{name}' must be a string, and this is {field.Node.Describe()}: {(field.Kind is DocumentKind.List or DocumentKind.Map ? "write one text" : "put it in quotes")}.");
+        return null;
+    }
+
+    /// <summary>One of a few words, in any letter case and with '-' or '_'; null when left out or wrong.</summary>
+    public T? Choice<T>(string name)
+        where T : struct, Enum
+    {
+        if (!TryGet(name, out var field)) return null;
+        var letters = string.Concat(field.Node.Value.Where(static unit => unit is not ('_' or '-' or ' ')));
+        if (letters.All(char.IsAsciiLetter) && Enum.TryParse<T>(letters, ignoreCase: true, out var choice)) return choice;
+        var found = field.Kind == DocumentKind.Text ? $"'{DocumentPath.Shorten(field.Node.Value)}'" : field.Node.Describe();
+        _context.Invalid(
+            field, $"'{name}' cannot be {found}: write one of {string.Join(", ", Enum.GetValues<T>().Select(EnumName.Lower))}.");
+        return null;
+    }
+
+    /// <summary>Names of capabilities, in ordinal order and separated by spaces; null when left out or wrong.</summary>
+    public string? Capabilities(string name)
+    {
+        if (!TryGet(name, out var field)) return null;
+        var names = field.Kind == DocumentKind.List ? field.Node.Items : [field.Node];
+        if (names.Count <= WorkerTool.CapabilitiesMax
+            && names.All(static one => one.Kind == DocumentKind.Text && WorkerTool.IsName(one.Value)))
+            return string.Join(' ', names.Select(static one => one.Value).Distinct().Order(StringComparer.Ordinal));
+        _context.Invalid(field, $"'{name}' must be a list of at most {WorkerTool.CapabilitiesMax} names, each of {WorkerTool.NameRule}.");
         return null;
     }
 

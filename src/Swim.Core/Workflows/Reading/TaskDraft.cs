@@ -23,7 +23,11 @@ internal sealed record TaskDraft(
     RetryPolicy Retry,
     TimeSpan Timeout,
     bool AtMostOnce,
-    bool StrictFencing);
+    bool StrictFencing)
+{
+    /// <summary>With the defaults of the workflow in it.</summary>
+    public Scheduling Scheduling { get; init; } = Scheduling.Default;
+}
 
 /// <summary>One dependency as written.</summary>
 /// <param name="Id">The id of the other task.</param>

@@ -5,10 +5,13 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>Reads one element of <c>tasks</c>; all faults go to the context, and the draft is used only if there are none.</summary>
-internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
+internal sealed class TaskReader(ReadingContext context, RetryDraft defaults, Scheduling scheduling)
 {
     private static readonly string[] Fields =
-        ["id", "tool", "arguments", "depends_on", "retry", "timeout_ms", "at_most_once", "strict_fencing", "priority", "capabilities", "when"];
+    [
+        "id", "tool", "arguments", "depends_on", "retry", "timeout_ms", "at_most_once", "strict_fencing", .. SchedulingReader.Fields,
+        "concurrency", "rate", "capabilities", "when",
+    ];
 
     public TaskDraft? Read(PlacedNode place)
     {
@@ -18,10 +21,11 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
         var arguments = ReadArguments(fields, waits);
         var need = ReadNeed(fields, ReadTool(fields, arguments));
         ReadDependsOn(fields, waits);
-        RefuseWhatDoesNotRunYet(fields);
-        return new TaskDraft(
+        fields.OnlyDefault("when", null);
+        var draft = new TaskDraft(
             id, place, idPlace, need, arguments, waits, ReadRetry(fields, need), ReadTimeout(fields, need),
             fields.Boolean("at_most_once") ?? false, fields.Boolean("strict_fencing") ?? false);
+        return draft with { Scheduling = new SchedulingReader(context, waits).OfTask(fields, scheduling, draft) };
     }
 
     private string? ReadId(ObjectFields fields, out PlacedNode place)
@@ -80,15 +84,8 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
 
     private TaskNeed ReadNeed(ObjectFields fields, string tool)
     {
-        var need = new TaskNeed(tool);
-        if (!need.IsForWorker) fields.OnlyDefault("capabilities", null);
-        if (!need.IsForWorker || !fields.TryGet("capabilities", out var field)) return need;
-        var names = field.Kind == DocumentKind.List ? field.Node.Items : [field.Node];
-        if (names.Count <= WorkerTool.CapabilitiesMax
-            && names.All(static name => name.Kind == DocumentKind.Text && WorkerTool.IsName(name.Value)))
-            return new TaskNeed(tool, string.Join(' ', names.Select(static name => name.Value).Distinct().Order(StringComparer.Ordinal)));
-        context.Invalid(
-            field, $"'capabilities' must be a list of at most {WorkerTool.CapabilitiesMax} names, each of {WorkerTool.NameRule}.");
+        var need = new TaskNeed(tool, fields.Capabilities("capabilities") ?? "");
+        if (need.Capabilities.Length > 0) context.Need(Scheduling.Level);
         return need;
     }
 
@@ -147,10 +144,4 @@ internal sealed class TaskReader(ReadingContext context, RetryDraft defaults)
 
     private static TimeSpan ReadTimeout(ObjectFields fields, TaskNeed need) =>
         fields.Milliseconds("timeout_ms", 1, WorkflowLimits.TimeoutMax) ?? WorkflowDefaults.TimeoutOf(need);
-
-    private static void RefuseWhatDoesNotRunYet(ObjectFields fields)
-    {
-        fields.OnlyDefault("priority", "normal");
-        fields.OnlyDefault("when", null);
-    }
 }

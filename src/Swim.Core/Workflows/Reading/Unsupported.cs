@@ -13,8 +13,6 @@ internal static class Unsupported
     private static string Without(string field) => field switch
     {
         "when" => ", and without it the task always runs: check the condition in the program that the task runs",
-        "capabilities" => " for built-in tools, and without it the task runs on any node: let a worker run the task",
-        "priority" => ", and without it the task waits its turn like all others",
         "circuit_breaker" => ", and without it tasks are tried as often as 'max_retries' says",
         "stages" => ": write 'tasks', and with 'depends_on' what each waits for",
         _ => "",

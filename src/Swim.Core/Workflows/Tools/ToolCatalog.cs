@@ -72,6 +72,10 @@ public static class ToolCatalog
         _ => null,
     };
 
+    /// <summary>All capabilities that a node must announce for a task: that of its tool, and those that it names.</summary>
+    public static string[] CapabilitiesFor(TaskNeed need) =>
+        CapabilityFor(need.Tool) is { } ofTool ? [ofTool, .. need.CapabilityList()] : need.CapabilityList();
+
     /// <summary>True where the part behind the colon is that of a built-in tool, and the part before it nearly is.</summary>
     internal static bool IsMisspelt(string tool) =>
         WorkerTool.PoolOf(tool) is var pool && NearestName.Of(pool, WorkerTool.Reserved) is { } meant

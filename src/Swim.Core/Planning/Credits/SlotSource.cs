@@ -1,6 +1,6 @@
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Planning.Queue;
+namespace Swim.Core.Planning.Credits;
 
 /// <summary>Whose slot a credit stands for.</summary>
 /// <param name="Executor">The node.</param>

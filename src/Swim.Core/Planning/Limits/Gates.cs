@@ -1,0 +1,177 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>
+/// Holds ready tasks back until their limits let them wait for a slot: first the workflow's <c>max_concurrency</c>, then a permit of each
+/// key and rate. All of it can be made anew from the cells.
+/// </summary>
+internal sealed class Gates(ReplicaState state)
+{
+    // However many tasks wait, owners hear of few: so many of a kind for each limit, and so many that would then only wait for a slot.
+    private const int AskingMax = 32;
+    private const int FairnessClasses = 64;
+    private const int AheadMax = 1_024;
+
+    private readonly Dictionary<TaskRef, Passage> _passages = [];
+    private readonly Turnstile<WorkflowId> _places = new(state.Settings.Aging);
+    private readonly Turnstile<(LimitKey, OnLimit, (TaskNeed, Priority), ulong)> _asking = new(state.Settings.Aging);
+    private readonly Turnstile<(TaskNeed, Priority)> _ahead = new(state.Settings.Aging);
+    private readonly PermitBook _permits = new(state);
+    private readonly Queue<TaskRef> _moved = [];
+
+    /// <summary>True when the attempt may have a slot. If not, <see cref="TakeMoved"/> gives its task once it may.</summary>
+    public bool Lets(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
+    {
+        if (!IsLimited(cells, terms.Task)) return true;
+        if (Find(terms.Ref, generation, attempt) is { } known)
+            return known.HasStarted || (!GiveUpLapsed(known) && known is { HasPlace: true, Awaited: null });
+        var passage = Open(cells, terms, generation, attempt);
+        if (cells.Definition!.MaxConcurrency is > 0 and var max) _places.Enter(passage, cells.Id, max);
+        else GoOn(passage);
+        return false;
+    }
+
+    /// <summary>The attempt is claimed, by this planner or a former one: it counts from now on.</summary>
+    public void Hold(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
+    {
+        if (!IsLimited(cells, task)) return;
+        var known = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
+        if (known is { HasStarted: true } || (known is null && InjectedBugs.Is(Mutant.TakeoverForgetsLimits))) return;
+        var passage = known ?? Open(cells, new TaskTerms(cells, task, state.Now), generation, attempt);
+        (passage.HasStarted, passage.HasPlace) = (true, true);
+        if (cells.Definition!.MaxConcurrency is > 0 and var max) _places.Force(passage, cells.Id, max);
+        _asking.Leave(passage);
+        _ahead.Leave(passage);
+        // A rate was charged by whoever started it.
+        foreach (var limit in passage.Terms.Limits.Skip(passage.Permits.Count).Where(static one => !one.IsRate))
+            _permits.Want(passage, limit);
+        passage.Permits.ForEach(_permits.Hold);
+    }
+
+    /// <summary>The task neither runs nor is ready.</summary>
+    public void Release(TaskRef task) => Close(task, isHandedOver: false);
+
+    /// <summary>Others plan those workflows now.</summary>
+    public void Drop(IReadOnlySet<WorkflowId> workflows)
+    {
+        foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow))) Close(task, isHandedOver: true);
+    }
+
+    /// <summary>Why a limit cancels the task; null where none does.</summary>
+    public TaskFailure? CancellationOf(TaskRef task) => _passages.GetValueOrDefault(task)?.Cancellation;
+
+    /// <summary>What the task waits for, in words; null where no limit holds it back.</summary>
+    public string? WhyHeld(TaskRef task)
+    {
+        if (_passages.GetValueOrDefault(task) is not { HasStarted: false } passage) return null;
+        if (_places.InTheWayOf(passage) is { } others)
+            return $"the workflow's max_concurrency. {LimitWords.HeldBy(others.Select(static one => one.Terms.Task.Id), others.Count)}";
+        if (_ahead.InTheWayOf(passage) is { } ahead) return $"a slot, behind {ahead.Count} tasks with limits.";
+        return passage.Awaited is { } limit ? $"{limit.Describe()}. {_permits.WhyOf(passage.KeyOf(limit))}" : null;
+    }
+
+    public void OnAnswers(NodeId owner, PermitAnswers answers)
+    {
+        foreach (var answer in answers.Answers)
+        {
+            if (_permits.OnAnswer(owner, answer) is { } permit) OnAnswer(permit, answer);
+        }
+    }
+
+    /// <summary>The next task that may wait for a slot now, or may no longer, or is cancelled; null where there is none.</summary>
+    public TaskRef? TakeMoved()
+    {
+        while (_places.TakeAdmitted() is { } placed) GoOn(placed);
+        while (_asking.TakeAdmitted() is { } asking)
+        {
+            if (asking.Permits.Count == 0) _ahead.Enter(asking, KindOf(asking), AheadMax);
+            else _permits.Want(asking, asking.Awaited!);
+        }
+
+        while (_ahead.TakeAdmitted() is { } ahead) _permits.Want(ahead, ahead.Awaited!);
+        return _moved.TryDequeue(out var task) ? task : null;
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        _places.Age(state.Now.WallMs);
+        foreach (var permit in _permits.Renew().Where(permit => GiveUpLapsed(permit.Passage))) _moved.Enqueue(permit.Passage.Terms.Ref);
+    }
+
+    /// <summary>Sends what this call has to say.</summary>
+    public void Tell() => _permits.Tell();
+
+    private static bool IsLimited(WorkflowCells cells, TaskDefinition task) =>
+        task.Scheduling.Limits.Count > 0 || cells.Definition!.MaxConcurrency > 0;
+
+    private static (TaskNeed, Priority) KindOf(Passage passage) => (passage.Terms.Task.Need, passage.Terms.Precedence.Priority);
+
+    private Passage? Find(TaskRef task, int generation, int attempt) =>
+        _passages.TryGetValue(task, out var one) && (one.Attempt.Generation, one.Attempt.Attempt) == (generation, attempt) ? one : null;
+
+    private Passage Open(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
+    {
+        Release(terms.Ref);
+        return _passages[terms.Ref] = new Passage(cells, terms, generation, attempt);
+    }
+
+    private void Close(TaskRef task, bool isHandedOver)
+    {
+        if (!_passages.Remove(task, out var passage)) return;
+        _places.Leave(passage);
+        GiveUp(passage, from: 0, tells: !isHandedOver || !passage.HasStarted);
+    }
+
+    private void GiveUp(Passage passage, int from, bool tells)
+    {
+        _asking.Leave(passage);
+        _ahead.Leave(passage);
+        foreach (var permit in passage.Permits.Skip(from)) _permits.Release(permit, tells);
+        passage.Permits.RemoveRange(from, passage.Permits.Count - from);
+    }
+
+    // A permit that was not renewed may be another's by now. Those after it go too, to keep the order.
+    private bool GiveUpLapsed(Passage passage)
+    {
+        var lapsed = passage.Permits.FindIndex(permit => permit.IsGranted && permit.ValidTicks <= state.Now.Ticks);
+        if (lapsed < 0 || passage.HasStarted) return false;
+        GiveUp(passage, lapsed, tells: true);
+        GoOn(passage);
+        return true;
+    }
+
+    private void GoOn(Passage passage)
+    {
+        passage.HasPlace = true;
+        var fairness = passage.Terms.Precedence.Key % FairnessClasses;
+        if (passage.Awaited is { } next) _asking.Enter(passage, (passage.KeyOf(next), next.OnLimit, KindOf(passage), fairness), AskingMax);
+        else _moved.Enqueue(passage.Terms.Ref);
+    }
+
+    private void OnAnswer(Permit permit, PermitAnswer answer)
+    {
+        var passage = permit.Passage;
+        var isOpen = !permit.IsGranted && !passage.HasStarted;
+        if (answer.Verdict == PermitVerdict.Revoked || (answer.Verdict == PermitVerdict.Refused && isOpen))
+        {
+            passage.Cancellation = LimitWords.Cancellation(permit.Limit, answer);
+            _moved.Enqueue(passage.Terms.Ref);
+        }
+        else if (isOpen && answer.Verdict == PermitVerdict.Granted) OnGranted(permit, passage);
+        else if (isOpen) _ahead.Leave(passage);
+    }
+
+    private void OnGranted(Permit permit, Passage passage)
+    {
+        permit.IsGranted = true;
+        _asking.Leave(passage);
+        _ahead.Force(passage, KindOf(passage), AheadMax);
+        GoOn(passage);
+    }
+}

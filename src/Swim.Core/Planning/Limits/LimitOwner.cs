@@ -1,0 +1,185 @@
+using Swim.Core.Membership;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>
+/// Grants the permits of the limits that this node owns, as leases. A rate is a limit whose permits are held for its period after the
+/// start. Design: docs/design/scheduling.md.
+/// </summary>
+internal sealed class LimitOwner(ReplicaState state)
+{
+    private readonly Dictionary<LimitKey, OwnedLimit> _limits = [];
+    private readonly FairQueue<PermitLease, OwnedLimit> _waiting = new(state.Settings.Aging, static limit => limit.Key.ToString());
+    private readonly PriorityQueue<PermitLease, long> _expiries = new();
+    private readonly Tenure _tenure = new(state);
+    private readonly HashSet<OwnedLimit> _changed = [];
+    private readonly HashSet<OwnedLimit> _quiet = [];
+    private readonly HashSet<PermitLease> _toAnswer = [];
+
+    public void OnAsks(NodeId planner, PermitAsks asks)
+    {
+        FollowOwners();
+        foreach (var ask in asks.Asks)
+        {
+            if (LeaseOf(planner, ask) is { } lease) Renew(lease, ask, asks.SentTicks);
+        }
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        _waiting.Age(state.Now.WallMs);
+        _changed.UnionWith(_quiet);
+        _quiet.Clear();
+    }
+
+    /// <summary>Grants what can be granted, and answers.</summary>
+    public void Tell()
+    {
+        FollowOwners();
+        while (_expiries.TryPeek(out _, out var ticks) && ticks <= state.Now.Ticks) Expire(_expiries.Dequeue());
+        if (_changed.Count == 0) return;
+        foreach (var limit in _changed.ToList()) Settle(limit);
+        foreach (var leases in _toAnswer.GroupBy(static lease => lease.Planner))
+        {
+            foreach (var part in leases.Select(AnswerTo).Chunk(PermitAsks.CountMax)) state.Send(leases.Key, new PermitAnswers(part));
+        }
+
+        _changed.Clear();
+        _toAnswer.Clear();
+    }
+
+    // A limit that went to another node is kept until its leases end: it may come back.
+    private void FollowOwners()
+    {
+        if (!_tenure.Follow()) return;
+        foreach (var limit in _limits.Values) limit.GrantsFrom = _tenure.GrantsFrom(limit.Key);
+        _changed.UnionWith(_limits.Values);
+    }
+
+    // Null where the ask renews nothing: it is a release, is outdated, or another planner has the permit.
+    private PermitLease? LeaseOf(NodeId planner, PermitAsk ask)
+    {
+        var limit = Open(ask.Id.Key);
+        if (limit.Leases.GetValueOrDefault(ask.Id.Attempt) is { } known)
+        {
+            if (known.Planner == planner && known.Ask.Id == ask.Id && ask.Step != PermitStep.Release) return known;
+            if (!Replaces(planner, ask, known)) return null;
+            Remove(known);
+            _toAnswer.Remove(known);
+        }
+
+        return ask.Step == PermitStep.Release ? null : Add(new PermitLease(limit, planner, ask));
+    }
+
+    // A start that another planner was granted is charged once: only one of the two claims stands.
+    private static bool Replaces(NodeId planner, PermitAsk ask, PermitLease known) => known.Planner == planner
+        ? ask.Id.Ticket >= known.Ask.Id.Ticket
+        : ask.Step == PermitStep.Hold || (ask.Step == PermitStep.Want && (!known.IsGranted || known.IsSpent));
+
+    private OwnedLimit Open(LimitKey key)
+    {
+        if (!_limits.TryGetValue(key, out var limit)) _limits[key] = limit = new OwnedLimit(key) { GrantsFrom = _tenure.GrantsFrom(key) };
+        _changed.Add(limit);
+        return limit;
+    }
+
+    private PermitLease Add(PermitLease lease)
+    {
+        _waiting.Enter(lease, lease.Limit, lease.Ask.Precedence);
+        if (lease.Ask.OnLimit != OnLimit.Queue) lease.Limit.Impatient.Add(lease);
+        _expiries.Enqueue(lease, state.Now.After(state.Settings.Lease));
+        return lease.Limit.Leases[lease.Ask.Id.Attempt] = lease;
+    }
+
+    private void Renew(PermitLease lease, PermitAsk ask, long askedTicks)
+    {
+        if (askedTicks < lease.AskedTicks) return;
+        (lease.AskedTicks, lease.UntilTicks, lease.IsSpent) = (askedTicks, state.Now.After(state.Settings.Lease), false);
+        _toAnswer.Add(lease);
+        if (ask.Step == PermitStep.Hold) Grant(lease);
+        if (ask.Left > TimeSpan.Zero) Spend(lease, ask.Left);
+    }
+
+    private void Spend(PermitLease lease, TimeSpan time)
+    {
+        lease.IsSpent = true;
+        _expiries.Enqueue(lease, lease.UntilTicks = state.Now.After(time));
+    }
+
+    private void Expire(PermitLease lease)
+    {
+        if (!lease.IsOpen) return;
+        if (lease is { IsSpent: false, IsGranted: true }) lease.UntilTicks = Math.Max(lease.UntilTicks, RespiteOf(lease.Planner));
+        if (lease.UntilTicks > state.Now.Ticks) _expiries.Enqueue(lease, lease.UntilTicks);
+        // Its attempt may have started unheard.
+        else if (lease is { IsSpent: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 }) Spend(lease, lease.Limit.Key.Period);
+        else Remove(lease);
+    }
+
+    // Nobody takes over from a planner that is only suspected, and its attempts run on.
+    private long RespiteOf(NodeId planner) =>
+        state.Placement.Find(planner)?.State == MemberState.Suspect ? state.Now.After(state.Settings.Lease) : _tenure.DeafUntilTicks;
+
+    private void Settle(OwnedLimit limit)
+    {
+        if (state.Now.Ticks >= limit.GrantsFrom) Decide(limit);
+        else if (limit.GrantsFrom is not null && _waiting.FirstOf(limit) is not null) _quiet.Add(limit);
+        if (limit.Leases.Count == 0 && _limits.GetValueOrDefault(limit.Key) == limit) _limits.Remove(limit.Key);
+    }
+
+    private void Decide(OwnedLimit limit)
+    {
+        while (_waiting.FirstOf(limit) is { } next && limit.Holders.Count < next.Item.Ask.Max)
+        {
+            _waiting.Serve(next);
+            Grant(next.Item);
+        }
+
+        foreach (var lease in limit.Impatient.Where(static lease => lease.Ask.OnLimit == OnLimit.CancelNew)) Cancel(lease, null);
+        if (limit.Impatient.Count == 0) return;
+        foreach (var lease in limit.Displaced(out var newest)) Cancel(lease, $"It is {LimitWords.NameOf(newest.Ask)}.");
+    }
+
+    private void Grant(PermitLease lease)
+    {
+        _waiting.Leave(lease);
+        lease.Limit.Impatient.Remove(lease);
+        lease.Limit.Holders.Add(lease);
+        _toAnswer.Add(lease);
+    }
+
+    // A holder keeps its permit until its attempt has ended.
+    private void Cancel(PermitLease lease, string? revokedFor)
+    {
+        lease.RevokedFor = revokedFor;
+        _toAnswer.Add(lease);
+        if (!lease.IsGranted) Remove(lease);
+    }
+
+    private void Remove(PermitLease lease)
+    {
+        _waiting.Leave(lease);
+        lease.Limit.Leases.Remove(lease.Ask.Id.Attempt);
+        lease.Limit.Holders.Remove(lease);
+        lease.Limit.Impatient.Remove(lease);
+        _changed.Add(lease.Limit);
+    }
+
+    private PermitAnswer AnswerTo(PermitLease lease)
+    {
+        var (verdict, why) = lease switch
+        {
+            { RevokedFor: { } newer } => (PermitVerdict.Revoked, newer),
+            { IsGranted: true } => (PermitVerdict.Granted, ""),
+            { IsOpen: false } => (PermitVerdict.Refused, lease.Limit.HeldBy()),
+            _ when state.Now.Ticks >= lease.Limit.GrantsFrom => (PermitVerdict.Waiting, lease.Limit.HeldBy()),
+            _ => (PermitVerdict.Waiting, $"Its owner {state.Placement.NameOf(state.Self)} is new, and first listens for who holds it."),
+        };
+        return new PermitAnswer(lease.Ask.Id, verdict, lease.AskedTicks, why);
+    }
+}

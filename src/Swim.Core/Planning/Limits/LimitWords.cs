@@ -1,0 +1,19 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>What is said of limits.</summary>
+internal static class LimitWords
+{
+    private const int NamedMax = 4;
+
+    public static string NameOf(PermitAsk ask) => $"{ask.Task} of workflow {ask.Id.Attempt.Workflow}";
+
+    public static string HeldBy(IEnumerable<string> holders, int count) =>
+        $"Held by {string.Join(", ", holders.Take(NamedMax))}{(count > NamedMax ? $" and {count - NamedMax} more" : "")}.";
+
+    public static TaskFailure Cancellation(Limit limit, PermitAnswer answer) => answer.Verdict == PermitVerdict.Revoked
+        ? new TaskFailure("SUPERSEDED", $"A newer task needs {limit.Describe()}. {answer.Why}", false)
+        : new TaskFailure("LIMIT_REACHED", $"Cancelled at {limit.Describe()}. {answer.Why}", false);
+}

@@ -1,0 +1,50 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>One attempt on its way through the limits of its task, until it has ended.</summary>
+internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
+{
+    public TaskTerms Terms => terms;
+
+    public AttemptId Attempt => new(cells.Id, terms.Task.Index, generation, attempt, 0);
+
+    /// <summary>For its first so many limits. All but the last are granted.</summary>
+    public List<Permit> Permits { get; } = [];
+
+    /// <summary>True once its workflow's <c>max_concurrency</c> lets it go on.</summary>
+    public bool HasPlace { get; set; }
+
+    public bool HasStarted { get; set; }
+
+    /// <summary>Why a limit cancels its task; null where none does.</summary>
+    public TaskFailure? Cancellation { get; set; }
+
+    /// <summary>The first limit for which it has no permit; null where it has all.</summary>
+    public Limit? Awaited => terms.Limits.ElementAtOrDefault(Permits is [.., { IsGranted: false }] ? Permits.Count - 1 : Permits.Count);
+
+    public LimitKey KeyOf(Limit limit) => new(cells.Submission!.Namespace, limit.Key, limit.Period);
+
+    public PermitAsk AskFor(Limit limit, ulong ticket) => new(
+        new PermitId(KeyOf(limit), Attempt, ticket), PermitStep.Want, limit.Max, limit.OnLimit, terms.Precedence, cells.Created.Value,
+        terms.Task.Id);
+}
+
+/// <summary>What a planner knows of a permit that it has asked for.</summary>
+internal sealed class Permit(Passage passage, Limit limit, PermitAsk ask)
+{
+    public Passage Passage => passage;
+
+    public Limit Limit => limit;
+
+    public PermitAsk Ask { get; set; } = ask;
+
+    public bool IsGranted { get; set; }
+
+    /// <summary>Until when its attempt may start on it.</summary>
+    public long ValidTicks { get; set; }
+}

@@ -1,0 +1,99 @@
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>The permits that a planner has asked for: tells their owners, and again every second.</summary>
+internal sealed class PermitBook(ReplicaState state)
+{
+    private const int TicketBits = 40;
+    private static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<ulong, Permit> _open = [];
+
+    // Starts that still count against a rate. They are repeated only to an owner that has not confirmed them.
+    private readonly Dictionary<ulong, Start> _starts = [];
+    private readonly Dictionary<LimitKey, (string Why, long Ticks)> _reasons = [];
+    private readonly List<PermitAsk> _unsent = [];
+    private ulong _tickets;
+    private long _renewDue;
+
+    public void Want(Passage passage, Limit limit)
+    {
+        var ticket = (state.Placement.Epoch << TicketBits) + ++_tickets;
+        passage.Permits.Add(_open[ticket] = new Permit(passage, limit, passage.AskFor(limit, ticket)));
+        if (!passage.HasStarted) _unsent.Add(_open[ticket].Ask);
+    }
+
+    /// <summary>Its attempt has started.</summary>
+    public void Hold(Permit permit)
+    {
+        _unsent.Add(permit.Ask = permit.Ask with { Step = PermitStep.Hold, Left = permit.Limit.Period });
+        if (!permit.Limit.IsRate || InjectedBugs.Is(Mutant.RateFreedAtEnd)) return;
+        _open.Remove(permit.Ask.Id.Ticket);
+        _starts[permit.Ask.Id.Ticket] = new Start(permit.Ask, state.Now.Ticks);
+    }
+
+    /// <summary>Gives up a permit. Unless it <paramref name="tells"/> the owner, the lease is left to the next planner.</summary>
+    public void Release(Permit permit, bool tells)
+    {
+        if (_open.Remove(permit.Ask.Id.Ticket) && tells) _unsent.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release));
+    }
+
+    /// <summary>The open permit that an answer is about, or null.</summary>
+    public Permit? OnAnswer(NodeId owner, PermitAnswer answer)
+    {
+        if (_starts.TryGetValue(answer.Id.Ticket, out var start) && answer.AskedTicks >= start.Ticks) start.KnownTo = LifeOf(owner);
+        if (!_open.TryGetValue(answer.Id.Ticket, out var permit) || permit.Ask.Id != answer.Id) return null;
+        if (answer.Verdict == PermitVerdict.Waiting) _reasons[answer.Id.Key] = (answer.Why, state.Now.Ticks);
+        // Half a lease is left for the owner to hear of the start.
+        if (answer.Verdict == PermitVerdict.Granted)
+            permit.ValidTicks = Math.Max(permit.ValidTicks, answer.AskedTicks + (state.Settings.Lease.Ticks / 2));
+        return permit;
+    }
+
+    /// <summary>Who stands in the way, as the owner said last.</summary>
+    public string WhyOf(LimitKey key) => _reasons.TryGetValue(key, out var said)
+        ? said.Why
+        : $"Its owner {state.Placement.NameOf(key.OwnerIn(state.Placement))} has not answered yet.";
+
+    /// <summary>Repeats what is due. Gives the permits that were renewed.</summary>
+    public List<Permit> Renew()
+    {
+        if (state.Now.Ticks < _renewDue) return [];
+        _renewDue = state.Now.After(RenewPeriod);
+        var asks = _open.Values.Select(static permit => permit.Ask);
+        _unsent.AddRange(InjectedBugs.Is(Mutant.PermitNotRenewed) ? asks.Where(static ask => ask.Step == PermitStep.Want) : asks);
+        foreach (var start in _starts.Values) Repeat(start);
+        foreach (var (key, _) in _reasons.Where(said => state.Now.Since(said.Value.Ticks) > 3 * RenewPeriod)) _reasons.Remove(key);
+        return [.. _open.Values];
+    }
+
+    /// <summary>Sends what this call has to say.</summary>
+    public void Tell()
+    {
+        if (_unsent.Count == 0) return;
+        foreach (var asks in _unsent.GroupBy(ask => ask.Id.Key.OwnerIn(state.Placement)).Where(static asks => asks.Key != NodeId.None))
+        {
+            foreach (var part in asks.Chunk(PermitAsks.CountMax)) state.Send(asks.Key, new PermitAsks(state.Now.Ticks, part));
+        }
+
+        _unsent.Clear();
+    }
+
+    private void Repeat(Start start)
+    {
+        var (key, _, ticket) = start.Ask.Id;
+        var left = key.Period - state.Now.Since(start.Ticks);
+        if (left <= TimeSpan.Zero) _starts.Remove(ticket);
+        else if (start.KnownTo != LifeOf(key.OwnerIn(state.Placement))) _unsent.Add(start.Ask with { Left = left });
+    }
+
+    private (NodeId, ulong) LifeOf(NodeId node) => (node, state.Placement.EpochOf(node));
+
+    private sealed record Start(PermitAsk Ask, long Ticks)
+    {
+        public (NodeId, ulong) KnownTo { get; set; }
+    }
+}

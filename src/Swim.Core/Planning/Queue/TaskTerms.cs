@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Queue;
+
+/// <summary>The <see cref="Scheduling"/> of a ready task, with values in the place of the references in its keys.</summary>
+internal sealed class TaskTerms
+{
+    // Longer keys are cut, and told apart by a hash.
+    private const int KeyBytesMax = 256;
+    private readonly WorkflowCells _cells;
+
+    public TaskTerms(WorkflowCells cells, TaskDefinition task, Now now)
+    {
+        (_cells, Task) = (cells, task);
+        var (fairness, placement) = (task.Scheduling.Fairness, task.Scheduling.Placement);
+        var sinceMs = now.WallMs - (long)cells.WaitOf(task, now).TotalMilliseconds;
+        Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
+        Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? cells.Id.Place : null;
+        Limits = task.Scheduling.Limits.Count == 0 ? [] : [.. Ordered(task.Scheduling.Limits)];
+    }
+
+    public TaskDefinition Task { get; }
+
+    public TaskRef Ref => new(_cells.Id, Task.Index);
+
+    public Precedence Precedence { get; }
+
+    /// <summary>The place of its home on the ring; null for a task without one.</summary>
+    public ulong? Affinity { get; }
+
+    /// <summary>In the order in which they are taken. It is the same for all tasks, so none wait for each other in a circle.</summary>
+    public IReadOnlyList<Limit> Limits { get; }
+
+    /// <summary>Why a key has no value; null where all have one.</summary>
+    public TaskFailure? Failure { get; private set; }
+
+    // Of two that turn out to be the same, the stricter counts.
+    private IEnumerable<Limit> Ordered(IReadOnlyList<Limit> limits)
+    {
+        var resolved = limits.Select(limit => limit with { Key = Resolve(limit.Key) });
+        if (InjectedBugs.Is(Mutant.KeysInAnyOrder)) return resolved;
+        return resolved.OrderBy(static limit => limit.Period).ThenBy(static limit => limit.Key, StringComparer.Ordinal)
+            .ThenBy(static limit => limit.Max).DistinctBy(static limit => (limit.Key, limit.Period));
+    }
+
+    private ulong? HashOf(string key) => key.Length == 0 ? null : StableHash.Of(Resolve(key), StableHash.Of(_cells.Submission!.Namespace));
+
+    private string Resolve(string key)
+    {
+        if (!ValueTemplate.IsIn(key)) return Short(key);
+        var known = _cells.Run!.Keys ??= new RunKeys(_cells);
+        if (ArgumentResolver.TryResolveValue(JsonValue.Create(key), known.Find, out var value, out var failure))
+            return Short(ValueTemplate.TextOf(value));
+        Failure ??= failure;
+        return key;
+    }
+
+    private static string Short(string key) =>
+        CellPayloads.Clip(key, KeyBytesMax) is var start && start == key ? key : $"{start}#{StableHash.Of(key):x16}";
+}

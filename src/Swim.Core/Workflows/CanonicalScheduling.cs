@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>The fields of <see cref="Scheduling"/> as they are stored: null where all is default.</summary>
+internal static class CanonicalScheduling
+{
+    public static JsonNode? Of(Priority priority) => Word(priority, Priority.Normal);
+
+    public static JsonNode? Of(Fairness fairness) =>
+        fairness == Fairness.Default ? null : Fields(("key", fairness.Key), ("weight", fairness.Weight == 1 ? null : fairness.Weight));
+
+    public static JsonNode? Of(PlacementRule rule) => rule == PlacementRule.Default ? null : Fields(
+        ("affinity", rule.Affinity.Length == 0 ? null : rule.Affinity),
+        ("locality", Word(rule.Locality, Locality.Any)),
+        ("strategy", Word(rule.Strategy, Strategy.Ring)),
+        ("prefer", List(rule.Prefer.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static word => (JsonNode)word))),
+        ("fallback", Word(rule.Fallback, Fallback.Queue)),
+        ("wait_ms", rule.Wait == PlacementRule.Default.Wait ? null : (long)rule.Wait.TotalMilliseconds));
+
+    public static JsonNode? Of(IReadOnlyList<Limit> limits, bool rates) =>
+        limits.Count == 0 ? null : List(limits.Where(limit => limit.IsRate == rates).Select(Of));
+
+    private static JsonNode Of(Limit limit) =>
+        Fields(("key", limit.Key), ("max", limit.IsRate ? limit.Rate : limit.Max), ("on_limit", Word(limit.OnLimit, OnLimit.Queue)));
+
+    private static string? Word<T>(T value, T usual)
+        where T : struct, Enum => value.Equals(usual) ? null : EnumName.Lower(value);
+
+    private static JsonArray? List(IEnumerable<JsonNode> items) => new JsonArray([.. items]) is { Count: > 0 } list ? list : null;
+
+    private static JsonObject Fields(params (string Name, JsonNode? Value)[] fields) =>
+        new(fields.Where(static field => field.Value is not null).Select(static field => KeyValuePair.Create(field.Name, field.Value)));
+}

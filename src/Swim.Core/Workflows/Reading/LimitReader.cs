@@ -1,0 +1,64 @@
+using System.Globalization;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads <c>concurrency</c> and <c>rate</c> of a task. A limit without a key has the task's tool for its key.</summary>
+internal sealed class LimitReader(ReadingContext context, SchedulingReader keys, string tool)
+{
+    private const int OfKindMax = 8;
+    private static readonly string[] Fields = ["key", "max", "on_limit"];
+
+    public List<Limit> Read(ObjectFields task) =>
+        [.. Items(task, "concurrency").Select(ReadConcurrency), .. Items(task, "rate").Select(ReadRate)];
+
+    private IEnumerable<PlacedNode> Items(ObjectFields task, string name)
+    {
+        if (!task.TryGet(name, out var field)) return [];
+        if (field.Kind != DocumentKind.List) return [field];
+        if (field.Node.Items.Count <= OfKindMax) return Enumerable.Range(0, field.Node.Items.Count).Select(field.Item);
+        context.Report(DocumentErrorCode.ResourceExhausted, field, $"'{name}' can have {OfKindMax} entries: remove some.");
+        return [];
+    }
+
+    private Limit ReadConcurrency(PlacedNode place)
+    {
+        var one = new Limit(tool, 1, TimeSpan.Zero, OnLimit.Queue);
+        // A number could be meant as the key or as the limit.
+        if (place.Kind == DocumentKind.Number || (place.Kind == DocumentKind.Text && place.Node.Value.All(char.IsAsciiDigit)))
+            context.Invalid(place, "'concurrency' is a key, or an object: write concurrency: { key: database, max: 4 }.");
+        if (place.Kind != DocumentKind.Map) return one with { Key = keys.Key(place) };
+        var fields = ObjectFields.Of(context, place, "concurrency", Fields)!;
+        return Complete(one with { Max = (int?)fields.Integer("max", 1, Limit.CountMax) ?? 1 }, fields);
+    }
+
+    private Limit ReadRate(PlacedNode place)
+    {
+        if (place.Kind != DocumentKind.Map) return ParseRate(place);
+        var fields = ObjectFields.Of(context, place, "rate", Fields)!;
+        var limit = Complete(ParseRate(fields.TryGet("max", out var max) ? max : place), fields);
+        if (limit.OnLimit == OnLimit.CancelRunning)
+            context.Invalid(place, "A rate counts starts, so 'cancel_running' would free nothing: write 'queue' or 'cancel_new'.");
+        return limit;
+    }
+
+    private Limit Complete(Limit limit, ObjectFields fields) => limit with
+    {
+        Key = fields.TryGet("key", out var key) ? keys.Key(key) : tool,
+        OnLimit = fields.Choice<OnLimit>("on_limit") ?? OnLimit.Queue,
+    };
+
+    private Limit ParseRate(PlacedNode place)
+    {
+        if (place.Node.Value.Split(["/", " per "], StringSplitOptions.TrimEntries) is [var count, [var first, ..] time]
+            && int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var max) && max is > 0 and <= Limit.CountMax
+            && DurationText.TryParse(char.IsAsciiDigit(first) ? time : "1" + time, out var period) && IsPeriod(period))
+            return new Limit(tool, max, period, OnLimit.Queue);
+        context.Invalid(place, $"A rate is 1 to {Limit.CountMax} starts in whole seconds, up to a day: "
+            + "write 100/min, 5/10s or { key: api, max: 100/min }.");
+        return new Limit(tool, 1, Limit.PeriodMax, OnLimit.Queue);
+    }
+
+    private static bool IsPeriod(TimeSpan time) =>
+        time > TimeSpan.Zero && time <= Limit.PeriodMax && time.Ticks % TimeSpan.TicksPerSecond == 0;
+}

@@ -1,0 +1,88 @@
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads the fields that a workflow may set for all its tasks, and each task for itself.</summary>
+internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> waits)
+{
+    /// <summary>Characters of a key as it is written.</summary>
+    public const int KeyLengthMax = 256;
+
+    /// <summary>Their names.</summary>
+    public static readonly string[] Fields = ["priority", "preemptible", "fairness", "placement"];
+
+    private static readonly string[] FairnessFields = ["key", "weight"];
+    private static readonly string[] PlacementFields = ["affinity", "locality", "strategy", "prefer", "fallback", "wait_ms"];
+
+    /// <summary>What the workflow sets. A task cannot wait for itself, so its keys may not refer to outputs.</summary>
+    public static Scheduling OfWorkflow(ReadingContext context, ObjectFields fields)
+    {
+        var waits = new List<TaskWait>();
+        var scheduling = new SchedulingReader(context, waits).Read(fields, Scheduling.Default);
+        if (waits is [var first, ..])
+            context.Invalid(first.Place, "A key of the whole workflow can refer only to $INPUT: move it to the tasks that need it.");
+        return scheduling;
+    }
+
+    /// <summary>What holds for a task. Equal to <paramref name="inherited"/> means the same object: there may be very many.</summary>
+    public Scheduling OfTask(ObjectFields fields, Scheduling inherited, TaskDraft task)
+    {
+        var own = Read(fields, task.AtMostOnce ? inherited with { IsPreemptible = false } : inherited);
+        if (new LimitReader(context, this, task.Need.Tool).Read(fields) is { Count: > 0 } limits) own = own with { Limits = limits };
+        if (own.IsPreemptible && task.AtMostOnce)
+            context.Invalid(fields.Place, "A preempted task runs again, which 'at_most_once' forbids: remove it or 'preemptible'.");
+        if (own.Placement.Fallback == Fallback.Retry && task.Retry.MaxAttempts < 2)
+            context.Invalid(fields.Place, "'fallback: retry' needs more than one attempt: add retry: { max_attempts: 5 } to the task.");
+        if (own != Scheduling.Default) context.Need(Scheduling.Level);
+        return own == inherited ? inherited : own;
+    }
+
+    /// <summary>A key: a text with references, or a number as it was written.</summary>
+    public string Key(PlacedNode place)
+    {
+        var lengthMax = context.Options.IsStored ? int.MaxValue : KeyLengthMax;
+        if (place.Node.Written.Length == 0 || place.Node.Written.Length > lengthMax)
+            context.Invalid(place, $"A key must be a text of 1 to {KeyLengthMax} characters, such as \"customer-$INPUT.id\": correct it.");
+        if (place.Kind != DocumentKind.Text) return place.Node.Value;
+        var referred = new List<TaskWait>();
+        var key = ReferenceScan.Read(context, place, referred)!.GetValue<string>();
+        // The task waits for those outputs, and is not given them.
+        waits.AddRange(referred.Select(static wait => wait with { IsReference = false }));
+        return key;
+    }
+
+    private Scheduling Read(ObjectFields fields, Scheduling inherited) => inherited with
+    {
+        Priority = fields.Choice<Priority>("priority") ?? inherited.Priority,
+        IsPreemptible = fields.Boolean("preemptible") ?? inherited.IsPreemptible,
+        Fairness = fields.TryGet("fairness", out var fairness) ? ReadFairness(fairness) : inherited.Fairness,
+        Placement = fields.TryGet("placement", out var placement) ? ReadPlacement(placement, inherited.Placement) : inherited.Placement,
+    };
+
+    private Fairness ReadFairness(PlacedNode place)
+    {
+        if (place.Kind != DocumentKind.Map) return new Fairness(Key(place));
+        var fields = ObjectFields.Of(context, place, "fairness", FairnessFields)!;
+        if (fields.TryGet("key", out var key)) return new Fairness(Key(key), (int?)fields.Integer("weight", 1, Fairness.WeightMax) ?? 1);
+        context.Invalid(place, "'fairness' has no 'key': add one, such as \"$INPUT.tenant\".");
+        return Fairness.Default;
+    }
+
+    private PlacementRule ReadPlacement(PlacedNode place, PlacementRule inherited)
+    {
+        if (ObjectFields.Of(context, place, "placement", PlacementFields) is not { } fields) return inherited;
+        var rule = new PlacementRule
+        {
+            Affinity = fields.TryGet("affinity", out var affinity) ? Key(affinity) : inherited.Affinity,
+            Locality = fields.Choice<Locality>("locality") ?? inherited.Locality,
+            Strategy = fields.Choice<Strategy>("strategy") ?? inherited.Strategy,
+            Prefer = fields.Capabilities("prefer") ?? inherited.Prefer,
+            Fallback = fields.Choice<Fallback>("fallback") ?? inherited.Fallback,
+        };
+        if (rule.Fallback != Fallback.Queue)
+            return rule with { Wait = fields.Milliseconds("wait_ms", 1, WorkflowLimits.TimeoutMax) ?? inherited.Wait };
+        if (fields.TryGet("wait_ms", out var wait))
+            context.Invalid(wait, "'wait_ms' says when the fallback applies: add 'fallback: reject' or 'fallback: retry'.");
+        return rule;
+    }
+}

@@ -1,0 +1,40 @@
+using Swim.Core.Workflows;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Checkers;
+
+/// <summary>A task starts only when none of a higher priority waits, at whichever planner.</summary>
+internal sealed class UrgentTasksGoFirstChecker(Workload work) : TaskChecker(work), IWatcher
+{
+    // Priorities rise twice a second, and clocks differ.
+    private static readonly TimeSpan Slack = TimeSpan.FromMilliseconds(900);
+
+    // One that had its slot already may start a little later.
+    private static readonly TimeSpan UnderWay = TimeSpan.FromMilliseconds(100);
+    private readonly Queue<Started> _toJudge = [];
+
+    /// <inheritdoc/>
+    public override string Name => "UrgentTasksGoFirst";
+
+    /// <inheritdoc/>
+    public void Look(Simulator cluster)
+    {
+        var waiting = Waiting.Select(static one => (one.Task.Scheduling.Priority, one.Since)).Distinct().ToList();
+        while (_toJudge.TryPeek(out var started) && Time - started.At >= UnderWay) Judge(_toJudge.Dequeue(), waiting);
+    }
+
+    protected override void OnStarted(Started started) => _toJudge.Enqueue(started);
+
+    private void Judge(Started started, List<(Priority Priority, TimeSpan Since)> waiting)
+    {
+        var own = Aged(started.Scheduling.Priority, started.At - SubmissionsOf(started).Min(static one => one.At) + UnderWay);
+        foreach (var (priority, since) in waiting.Where(one => started.At - one.Since > UnderWay))
+        {
+            if (Aged(priority, started.At - since - Slack) < own)
+                Break($"{started} started as {own}; a {priority} task waits since {since}");
+        }
+    }
+
+    private static Priority Aged(Priority given, TimeSpan waited) =>
+        given == Priority.Critical ? given : (Priority)Math.Max((int)Priority.High, (int)given - (int)(waited / SimWorld.Aging));
+}
