@@ -50,11 +50,11 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
             return;
         }
 
-        if (TakeTurn(cells, task, generation, attemptNumber) is not { } slot) return;
+        if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
         var given = StaleInputs.Winners(cells, task);
         if (!TryResolve(cells, task, generation, attemptNumber, given, out var arguments)) return;
         var used = waiting.Credits.TryUse(slot);
-        Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments!, given));
+        Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments!, given), home);
     }
 
     // First the votes, with a credit set aside; planned anew once they are there.
@@ -67,13 +67,13 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         }
 
         if (majority.IsUnderWay(cells.Id, task.Index, generation, attemptNumber) || !majority.CanBeWon(cells, task.Index, generation, attemptNumber)) return;
-        if (TakeTurn(cells, task, generation, attemptNumber) is not { } slot) return;
+        if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
         if (!TryResolve(cells, task, generation, attemptNumber, StaleInputs.Winners(cells, task), out _)) return;
-        if (waiting.Credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot);
+        if (waiting.Credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot, home);
     }
 
-    // The slot, where it is the task's turn; else it waits.
-    private SlotSource? TakeTurn(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
+    // The slot, and the home by which it was chosen, where it is the task's turn; else it waits.
+    private (SlotSource Slot, NodeId? Home)? TakeTurn(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
     {
         var terms = new TaskTerms(cells, task, state.Now);
         var turn = _turn?.Task == terms.Ref ? _turn : null;
@@ -81,7 +81,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, attemptNumber)) waiting.Queue.Leave(terms.Ref);
         else if (turn is null) waiting.Queue.Enter(terms);
         else if (terms.Failure is null && turn.Wish is { } wish)
-            return waiting.Credits.Choose(HashOf(cells, task, attemptNumber), wish, turn.Priority);
+            return (waiting.Credits.Choose(HashOf(cells, task, attemptNumber), wish, turn.Priority), wish.Home);
         else FailUnstarted(cells, task, new AttemptId(cells.Id, task.Index, generation, attemptNumber, 0), terms.Failure ?? NoSlot(task));
         return null;
     }
@@ -104,7 +104,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         // What it is given is settled now, and not when the votes were asked for.
         var given = StaleInputs.Winners(cells, task);
         if (TryResolve(cells, task, won.Generation, won.Number, given, out var arguments))
-            Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new HlcTimestamp(won.Attempt.Token), 0, arguments!, given));
+            Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new(won.Attempt.Token), 0, arguments!, given), won.Home);
         else
             waiting.Credits.Unhold(won.Slot);
     }
@@ -112,7 +112,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
     private static ulong HashOf(WorkflowCells cells, TaskDefinition task, int attemptNumber) =>
         StableHash.Of(StableHash.Of(cells.Id.Place, cells.Id.Content), (ulong)task.Index, (ulong)attemptNumber >> 1);
 
-    private void Grant(WorkflowCells cells, TaskDefinition task, Order order)
+    private void Grant(WorkflowCells cells, TaskDefinition task, Order order, NodeId? home)
     {
         var detail = TaskStatusDetail.Empty with { Executor = order.Slot.Executor, ExecutorEpoch = order.Slot.Epoch };
         var status = new TaskStatus(order.Generation, TaskState.Claimed, order.Attempt, order.Timestamp, state.Self, detail);
@@ -120,7 +120,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         var dot = state.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         RecordInputs(attempt, order.Slot.Executor, order.Given);
-        if (task.Scheduling.Placement.HasHome) RecordSteal(cells, task, attempt, order.Slot.Executor);
+        if (home is { } other && other != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, other);
         var claim = claims.Watch(attempt, status);
         var dispatch = Dispatches.Of(state, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (claim.Ballot is not null)
@@ -141,9 +141,8 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         state.Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
     }
 
-    private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor)
+    private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor, NodeId home)
     {
-        if (waiting.Queue.WishOf(new TaskTerms(cells, task, state.Now)).Home is not { } home || home == executor) return;
         state.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
         var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
         if (cells.Find(CellKind.Stolen, key) is null) state.Write(new CellKey(cells.Id, CellKind.Stolen, key), Steals.Encode(home));

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Planning.Majority;
 
@@ -28,6 +29,9 @@ internal sealed class MajorityClaim(int generation, int number, long sinceUnixMs
     public MajorityPhase Phase { get; set; }
     public MajorityBallot? Ballot { get; set; }
     public SlotSource Slot { get; set; }
+
+    /// <summary>The home of its task when that slot was chosen, if it has one.</summary>
+    public NodeId? Home { get; set; }
     public long RetryTicks { get; set; }
 
     public AttemptId Attempt => Ballot!.Attempt;

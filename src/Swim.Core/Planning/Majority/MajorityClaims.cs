@@ -66,13 +66,13 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     }
 
     /// <summary>Asks the voters for a lease; a credit of the executor is held for it.</summary>
-    public void Ask(WorkflowCells cells, int task, int generation, int number, SlotSource slot)
+    public void Ask(WorkflowCells cells, int task, int generation, int number, SlotSource slot, NodeId? home)
     {
         var claim = Open((cells.Id, task), generation, number);
         var token = state.Clock.Tick(state.Now).Value;
         var ballot = new MajorityBallot(new AttemptId(cells.Id, task, generation, number, token), cells.Submission!.Voters, state.Placement);
         ballot.Begin(token, state.Placement, state.Now.Ticks);
-        (claim.Phase, claim.Ballot, claim.Slot) = (MajorityPhase.Asking, ballot, slot);
+        (claim.Phase, claim.Ballot, claim.Slot, claim.Home) = (MajorityPhase.Asking, ballot, slot, home);
         var lease = ballot.Ask(state.Placement, _ended.GetValueOrDefault((cells.Id, task)) ?? []);
         foreach (var voter in ballot.Counted) state.Send(voter, new MajorityAsk(token, [lease]));
     }

@@ -42,14 +42,6 @@ internal sealed class ReadyQueue(ReplicaState state, Offers offers)
         return new Turn(task, next?.Line.Key, priority);
     }
 
-    /// <summary>Which slots the task may have, as members and workers are now.</summary>
-    public SlotWish WishOf(TaskTerms terms)
-    {
-        var rule = terms.Task.Scheduling.Placement;
-        var wish = new SlotWish(terms.Task.Need, rule.Prefer, Strategy: rule.Strategy);
-        return terms.Affinity is { } place ? wish with { Home = offers.HomeOf(wish, place), Locality = rule.Locality } : wish;
-    }
-
     /// <summary>For those that wait: how many for the same pool have a higher priority, or the same and came earlier.</summary>
     public Dictionary<TaskRef, int> AheadOf(IEnumerable<TaskRef> tasks) => tasks.Select(Tasks.Find).OfType<SlotQueue.Entry>()
         .GroupBy(static entry => entry.Line.Scope).SelectMany(pool => AheadOf(pool.Key, [.. pool.OrderBy(OrderOf)])).ToDictionary();
@@ -58,6 +50,14 @@ internal sealed class ReadyQueue(ReplicaState state, Offers offers)
     public void Drop(IReadOnlySet<WorkflowId> workflows)
     {
         foreach (var entry in Tasks.Entries.Where(entry => workflows.Contains(entry.Item.Workflow)).ToList()) Leave(entry.Item);
+    }
+
+    // Which slots the task may have, as members and workers are now.
+    private SlotWish WishOf(TaskTerms terms)
+    {
+        var rule = terms.Task.Scheduling.Placement;
+        var wish = new SlotWish(terms.Task.Need, rule.Prefer, Strategy: rule.Strategy);
+        return terms.Affinity is { } place ? wish with { Home = offers.HomeOf(wish, place), Locality = rule.Locality } : wish;
     }
 
     // One pass over the queue, however many are asked for.
