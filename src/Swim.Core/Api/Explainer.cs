@@ -121,9 +121,11 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         ? $"Ready, but no member can run {task.Tool}: none that is up and accepts tasks has the capability {capability}."
         : "Ready, but no member accepts tasks: all that are up are draining, suspect or without slots.";
 
-    private string Ended(WorkflowCells cells, TaskDefinition task, TaskStatus status) => status.Detail.Executor == NodeId.None
-        ? $"Ended on no node. {status.Detail.Failure.Message}"
-        : $"Ended on {Name(status.Detail.Executor)}.{Stolen(cells, task, status)}";
+    private string Ended(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var why = status.State == TaskState.Cancelled || status.Detail.Executor == NodeId.None ? $" {status.Detail.Failure.Message}" : "";
+        return $"Ended on {Name(status.Detail.Executor)}.{Stolen(cells, task, status)}{why}";
+    }
 
     private string Stolen(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
         Steals.From(cells, task.Index, status.Generation, status.Attempt, status.Detail.Executor) is var home && home != NodeId.None

@@ -159,7 +159,9 @@ internal sealed class Planner
             if (_grants.NextTurn() is not { } next) return;
             if (!plans(next.Workflow) || _state.Store.Find(next.Workflow) is not { Run: { } run } cells) continue;
             Look(cells, run, run.Definition.Tasks[next.Task]);
-            TellOfEnd(cells, run);
+            // It may have ended while this node was not ready to plan: its other tasks then still wait here.
+            if (run.Outcome.IsTerminal()) Advance(cells);
+            else TellOfEnd(cells, run);
         }
 
         _grants.EndTurn();

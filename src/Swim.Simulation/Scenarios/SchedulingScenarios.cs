@@ -72,7 +72,7 @@ internal static class SchedulingScenarios
                 Rewrite = static (run, draw) => ScheduledRuns.With(run, () => ScheduledRuns.Anything(draw), draw.Next(6)),
             },
             HealAt = At(34),
-            Checkers = static work => [.. Promises.All(work), new LocalityIsKeptChecker(work!)],
+            Checkers = static work => [.. Promises.All(work), new LocalityIsKeptChecker(work!), new NothingStaysQueuedChecker()],
         };
     }
 

@@ -80,9 +80,6 @@ public sealed class LimitTests
     public void A_cancelled_workflow_and_a_task_between_its_attempts_hold_nothing()
     {
         var cancelled = _cluster.Submit("cancelled", 100, 60_000, Db);
-        _cluster.Submit(KernelCluster.Submission("""
-            {"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":"$INPUT.ms","value":"fails"},"concurrency":"db"}]}
-            """), "{'ms':-1}");
         _cluster.Submit("unplaced", 1, 0, Db
             + ",'capabilities':'gpu','placement':{'fallback':'retry'},'retry':{'max_attempts':2,'backoff_ms':'1m'}");
         _cluster.Submit("next", 1, 0, Db);
@@ -121,5 +118,57 @@ public sealed class LimitTests
         _cluster.Pass(20_000);
         Assert.Equal(1, _cluster.MostWithin(1_000));
         Assert.InRange(_cluster.Starts.Count, 19, 20);
+    }
+
+    [Fact]
+    public void Many_tasks_between_their_two_limits_hold_up_neither_that_limit_nor_another()
+    {
+        const string Api = "'rate':{'key':'api','max':'50/s'}";
+        _cluster.Submit("one limit", 200, 0, Api, planner: 1);
+        _cluster.Submit("two limits", 1_300, 0, Api + ",'concurrency':{'key':'wide','max':2000}", planner: 1);
+        _cluster.Pass(1_000);
+        _cluster.Submit("unrelated", 1, 0, Db, planner: 1);
+        _cluster.Pass(100);
+        Assert.Contains("unrelated", _cluster.Labels);
+        _cluster.Pass(35_000);
+        Assert.Equal(1_501, _cluster.Starts.Count);
+    }
+
+    [Fact]
+    public void A_task_that_cancels_the_holder_leaves_those_that_queue_alone()
+    {
+        var queued = _cluster.Submit("queued", 10, 1_000, Db);
+        _cluster.Pass(100);
+        _cluster.Submit("new", 1, 1_000, "'concurrency':{'key':'db','on_limit':'cancel_running'}");
+        _cluster.Pass(12_000);
+        Assert.Equal(("new", 9), (_cluster.Starts[1].Label, _cluster.Show(queued).Tasks.Count(task => task.State == TaskState.Succeeded)));
+    }
+
+    [Fact]
+    public void A_task_is_not_cancelled_for_its_own_lost_attempt()
+    {
+        var doomed = 1 + (_cluster.OwnerOf("db") % 3);
+        var cluster = new ScheduledCluster(3, 1, (node, meta) => meta with { Capabilities = node == doomed ? "x" : "" });
+        cluster.Door = _cluster.OwnerOf("db");
+        var id = cluster.Submit("a", 1, 5_000, "'concurrency':{'on_limit':'cancel_new','key':'db'}", "'placement':{'prefer':'x'}", doomed);
+        cluster.Pass(2_000);
+        cluster.Nodes.Kill(doomed);
+        cluster.Pass(20_000);
+        Assert.Equal((WorkflowState.Succeeded, 2), (cluster.Show(id).State, cluster.Starts.Count));
+    }
+
+    [Fact]
+    public void The_key_is_free_when_its_workflow_has_ended_on_the_other_side_of_a_partition()
+    {
+        var cluster = new ScheduledCluster(3, 1, static (node, meta) => meta with { Slots = node == 3 ? 0 : 1 });
+        cluster.Submit("a", 3, 1_000, Db, planner: 3);
+        cluster.Pass(1_500);
+        cluster.Nodes.Cut(3);
+        cluster.Pass(40_000);
+        cluster.Nodes.Heal();
+        cluster.Pass(20_000);
+        cluster.Submit("next", 1, 0, Db);
+        cluster.Pass(100);
+        Assert.Equal(("next", 0), (cluster.Labels.Last(), cluster.Nodes.Replicas[new(3)].BacklogCount));
     }
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Ownership;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
@@ -121,10 +122,18 @@ internal sealed class Demands(ReplicaState state, Offers offers, SlotQueue queue
     {
         var (node, _, group) = offer.Source;
         var reserve = state.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), offer.Reserve.Count) : 0;
-        var wanted = new Wanted(offer.Waiting, reserve, state.Placement.LevelOf(node) >= Scheduling.Level ? offer.Bids() : []);
+        var wanted = new Wanted(offer.Waiting, reserve, BidsFor(offer));
         if (offer.Account.Settle(state.Now, state.Placement.Epoch, wanted, Math.Min(SeldomMax, 1 + (_asked.Count / FewMax))) is { } demand)
             state.Send(node, demand with { Group = group });
         _isBehind |= offer.Account.IsBehind;
+    }
+
+    // Until the cluster uses priorities, planners may be in it whose tasks do not age. They must not be outbid.
+    private Bid[] BidsFor(Offer offer)
+    {
+        if (state.Placement.LevelOf(offer.Source.Executor) < Scheduling.Level) return [];
+        if (state.Level.Value >= Scheduling.Level) return offer.Bids();
+        return Array.ConvertAll(offer.Bids(), static bid => bid with { Precedence = bid.Precedence with { Priority = Priority.Normal } });
     }
 
     // Half of a node's slots for its own planner, and all of them where there is no other; the rest for those whose neighbour it is.

@@ -12,7 +12,6 @@ namespace Swim.Core.Planning.Credits;
 /// </summary>
 internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands demands)
 {
-    private const int LanesMax = 64;
     private static readonly TimeSpan Patience = WorkerTiming.StopGrace + TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<TaskRef, (long UntilTicks, Precedence Given)> _asking = [];
@@ -29,8 +28,8 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
             if (entry is not null) queue.Enter(task, entry.Line.Key, given);
         }
 
-        var lanes = queue.Lines.Where(IsStuck).SelectMany(static line => line.Lanes.Take(LanesMax));
-        foreach (var entry in lanes.OrderBy(static lane => lane.Precedence.Priority).SelectMany(Ask).ToList())
+        var lanes = queue.Lines.SelectMany(Entitled);
+        foreach (var entry in lanes.OrderBy(RightOf).SelectMany(Ask).ToList())
             queue.Enter(entry.Item, entry.Line.Key, entry.Precedence with { Priority = Priority.Critical });
     }
 
@@ -41,16 +40,22 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
         _unsent.Clear();
     }
 
-    private bool IsStuck(SlotQueue.Line line) =>
-        demands.SearchOf(line) is { IsWide: true } search && search.Asked.Any(static offer => offer.Account.Load.Preemptible > 0)
-        && search.ExpectsNothing(state.Now);
+    private static Priority RightOf(SlotQueue.Lane lane) =>
+        InjectedBugs.Is(Mutant.PreemptsByAge) ? lane.Order.Priority : lane.Precedence.Priority;
+
+    private IEnumerable<SlotQueue.Lane> Entitled(SlotQueue.Line line)
+    {
+        if (demands.SearchOf(line) is not { IsWide: true } search) return [];
+        var lowest = search.Asked.Select(static offer => offer.Account.Load.Lowest).DefaultIfEmpty().Max();
+        return lowest > Priority.Critical && search.ExpectsNothing(state.Now) ? line.Lanes.Where(lane => RightOf(lane) < lowest) : [];
+    }
 
     private IEnumerable<SlotQueue.Entry> Ask(SlotQueue.Lane lane) =>
         lane.Entries.Where(entry => !_asking.ContainsKey(entry.Item)).TakeWhile(TryAsk);
 
     private bool TryAsk(SlotQueue.Entry entry)
     {
-        var priority = InjectedBugs.Is(Mutant.PreemptsByAge) ? queue.Aged(entry) : entry.Precedence.Priority;
+        var priority = RightOf(entry.Lane);
         var able = demands.SearchOf(entry.Line).Asked.Where(offer => offer.Account.Load.YieldsTo(priority));
         if (able.MaxBy(static offer => offer.Account.Load.Lowest) is not { Account: var account, Source: var source }) return false;
         account.Load = account.Load with { Preemptible = account.Load.Preemptible - 1 };

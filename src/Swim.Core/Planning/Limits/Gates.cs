@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Limits;
@@ -12,15 +13,15 @@ namespace Swim.Core.Planning.Limits;
 /// </summary>
 internal sealed class Gates(ReplicaState state)
 {
-    // However many tasks wait, owners hear of few: so many of a kind for each limit, and so many that would then only wait for a slot.
+    // The owner of a limit hears of so many waiting tasks of a kind. No more are asked for while so many wait only for a slot.
     private const int AskingMax = 32;
     private const int FairnessClasses = 64;
     private const int AheadMax = 1_024;
 
     private readonly Dictionary<TaskRef, Passage> _passages = [];
     private readonly Turnstile<WorkflowId> _places = new(state.Settings.Aging);
-    private readonly Turnstile<(LimitKey, OnLimit, (TaskNeed, Priority), ulong)> _asking = new(state.Settings.Aging);
-    private readonly Turnstile<(TaskNeed, Priority)> _ahead = new(state.Settings.Aging);
+    private readonly Turnstile<(LimitKey, OnLimit, Kind, ulong)> _asking = new(state.Settings.Aging);
+    private readonly Turnstile<Kind> _ahead = new(state.Settings.Aging);
     private readonly PermitBook _permits = new(state);
     private readonly Queue<TaskRef> _moved = [];
 
@@ -56,10 +57,11 @@ internal sealed class Gates(ReplicaState state)
     /// <summary>The task neither runs nor is ready.</summary>
     public void Release(TaskRef task) => Close(task, isHandedOver: false);
 
-    /// <summary>Others plan those workflows now.</summary>
+    /// <summary>Those workflows have ended, or others plan them now.</summary>
     public void Drop(IReadOnlySet<WorkflowId> workflows)
     {
-        foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow))) Close(task, isHandedOver: true);
+        foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow)))
+            Close(task, isHandedOver: state.Store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true);
     }
 
     /// <summary>Why a limit cancels the task; null where none does.</summary>
@@ -110,7 +112,11 @@ internal sealed class Gates(ReplicaState state)
     private static bool IsLimited(WorkflowCells cells, TaskDefinition task) =>
         task.Scheduling.Limits.Count > 0 || cells.Definition!.MaxConcurrency > 0;
 
-    private static (TaskNeed, Priority) KindOf(Passage passage) => (passage.Terms.Task.Need, passage.Terms.Precedence.Priority);
+    private static Kind KindOf(Passage passage)
+    {
+        var (terms, locality) = (passage.Terms, passage.Terms.Task.Scheduling.Placement.Locality);
+        return new Kind(terms.Task.Need, terms.Precedence.Priority, locality == Locality.Any ? null : terms.Affinity);
+    }
 
     private Passage? Find(TaskRef task, int generation, int attempt) =>
         _passages.TryGetValue(task, out var one) && (one.Attempt.Generation, one.Attempt.Attempt) == (generation, attempt) ? one : null;
@@ -171,7 +177,12 @@ internal sealed class Gates(ReplicaState state)
     {
         permit.IsGranted = true;
         _asking.Leave(passage);
-        _ahead.Force(passage, KindOf(passage), AheadMax);
+        // One that waits for a further limit must keep nobody out: they may be in line for that limit before it.
+        if (passage.Awaited is null) _ahead.Force(passage, KindOf(passage), AheadMax);
+        else _ahead.Leave(passage);
         GoOn(passage);
     }
+
+    // Tasks of one kind compete for the same slots, as equals.
+    private readonly record struct Kind(TaskNeed Need, Priority Priority, ulong? BoundTo);
 }

@@ -90,7 +90,8 @@ internal sealed class LimitOwner(ReplicaState state)
 
     private PermitLease Add(PermitLease lease)
     {
-        _waiting.Enter(lease, lease.Limit, lease.Ask.Precedence);
+        // The permit of a cancelled holder goes to the task that it was cancelled for.
+        _waiting.Enter(lease, lease.Limit, lease.Ask.OnLimit == OnLimit.CancelRunning ? new(Priority.Critical, 0) : lease.Ask.Precedence);
         if (lease.Ask.OnLimit != OnLimit.Queue) lease.Limit.Impatient.Add(lease);
         _expiries.Enqueue(lease, state.Now.After(state.Settings.Lease));
         return lease.Limit.Leases[lease.Ask.Id.Attempt] = lease;

@@ -29,9 +29,13 @@ internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generati
 
     public LimitKey KeyOf(Limit limit) => new(cells.Submission!.Namespace, limit.Key, limit.Period);
 
-    public PermitAsk AskFor(Limit limit, ulong ticket) => new(
-        new PermitId(KeyOf(limit), Attempt, ticket), PermitStep.Want, limit.Max, limit.OnLimit, terms.Precedence, cells.Created.Value,
-        terms.Task.Id);
+    public PermitAsk AskFor(Limit limit, ulong ticket)
+    {
+        // A task that was let in is not new any more. Its own last attempt may still count.
+        var onLimit = attempt > 1 && limit.OnLimit == OnLimit.CancelNew ? OnLimit.Queue : limit.OnLimit;
+        var id = new PermitId(KeyOf(limit), Attempt, ticket);
+        return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, terms.Precedence, cells.Created.Value, terms.Task.Id);
+    }
 }
 
 /// <summary>What a planner knows of a permit that it has asked for.</summary>

@@ -8,6 +8,10 @@ namespace Swim.Core.Planning.Limits;
 internal sealed class PermitBook(ReplicaState state)
 {
     private const int TicketBits = 40;
+
+    // Of more permits than this, those that are only wanted are repeated every third time.
+    private const int FewMax = 1_000;
+    private const int Seldom = 3;
     private static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<ulong, Permit> _open = [];
@@ -16,6 +20,8 @@ internal sealed class PermitBook(ReplicaState state)
     private readonly Dictionary<ulong, Start> _starts = [];
     private readonly Dictionary<LimitKey, (string Why, long Ticks)> _reasons = [];
     private readonly List<PermitAsk> _unsent = [];
+    private readonly List<PermitAsk> _released = [];
+    private readonly PriorityQueue<ulong, long> _renewals = new();
     private ulong _tickets;
     private long _renewDue;
 
@@ -23,6 +29,7 @@ internal sealed class PermitBook(ReplicaState state)
     {
         var ticket = (state.Placement.Epoch << TicketBits) + ++_tickets;
         passage.Permits.Add(_open[ticket] = new Permit(passage, limit, passage.AskFor(limit, ticket)));
+        _renewals.Enqueue(ticket, state.Now.After(RenewPeriod));
         if (!passage.HasStarted) _unsent.Add(_open[ticket].Ask);
     }
 
@@ -38,7 +45,9 @@ internal sealed class PermitBook(ReplicaState state)
     /// <summary>Gives up a permit. Unless it <paramref name="tells"/> the owner, the lease is left to the next planner.</summary>
     public void Release(Permit permit, bool tells)
     {
-        if (_open.Remove(permit.Ask.Id.Ticket) && tells) _unsent.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release));
+        if (!_open.Remove(permit.Ask.Id.Ticket) || !tells) return;
+        _released.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release));
+        _unsent.Add(_released[^1]);
     }
 
     /// <summary>The open permit that an answer is about, or null.</summary>
@@ -61,13 +70,15 @@ internal sealed class PermitBook(ReplicaState state)
     /// <summary>Repeats what is due. Gives the permits that were renewed.</summary>
     public List<Permit> Renew()
     {
-        if (state.Now.Ticks < _renewDue) return [];
-        _renewDue = state.Now.After(RenewPeriod);
-        var asks = _open.Values.Select(static permit => permit.Ask);
-        _unsent.AddRange(InjectedBugs.Is(Mutant.PermitNotRenewed) ? asks.Where(static ask => ask.Step == PermitStep.Want) : asks);
-        foreach (var start in _starts.Values) Repeat(start);
-        foreach (var (key, _) in _reasons.Where(said => state.Now.Since(said.Value.Ticks) > 3 * RenewPeriod)) _reasons.Remove(key);
-        return [.. _open.Values];
+        if (state.Now.Ticks >= _renewDue) RepeatClosed();
+        var renewed = new List<Permit>();
+        while (_renewals.TryPeek(out _, out var ticks) && ticks <= state.Now.Ticks)
+        {
+            if (_open.TryGetValue(_renewals.Dequeue(), out var permit)) renewed.Add(permit);
+        }
+
+        renewed.ForEach(Repeat);
+        return renewed;
     }
 
     /// <summary>Sends what this call has to say.</summary>
@@ -80,6 +91,23 @@ internal sealed class PermitBook(ReplicaState state)
         }
 
         _unsent.Clear();
+    }
+
+    private void Repeat(Permit permit)
+    {
+        var isWanted = permit.Ask.Step == PermitStep.Want;
+        if (isWanted || !InjectedBugs.Is(Mutant.PermitNotRenewed)) _unsent.Add(permit.Ask);
+        _renewals.Enqueue(permit.Ask.Id.Ticket, state.Now.After(isWanted && _open.Count > FewMax ? Seldom * RenewPeriod : RenewPeriod));
+    }
+
+    // A release is said twice. If both are lost, the lease ends by itself.
+    private void RepeatClosed()
+    {
+        _renewDue = state.Now.After(RenewPeriod);
+        _unsent.AddRange(_released);
+        _released.Clear();
+        foreach (var start in _starts.Values) Repeat(start);
+        foreach (var (key, _) in _reasons.Where(said => state.Now.Since(said.Value.Ticks) > state.Settings.Lease)) _reasons.Remove(key);
     }
 
     private void Repeat(Start start)

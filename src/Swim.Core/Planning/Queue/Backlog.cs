@@ -38,15 +38,19 @@ internal sealed class Backlog(ReplicaState state)
         else _counts[id] = count;
     }
 
-    /// <summary>Takes out the open workflows that this node plans no more; null for none. Looks only now and then.</summary>
+    /// <summary>Takes out the workflows that this node plans no more; null for none. Looks only now and then.</summary>
     public HashSet<WorkflowId>? TakeGone()
     {
         var passed = state.Now.Since(_rate.SinceTicks);
         if (passed >= Period) _rate = (state.Now.Ticks, 0, _rate.Started / passed.TotalSeconds);
         else if (ReferenceEquals(_placement, state.Placement)) return null;
         _placement = state.Placement;
-        var gone = _counts.Keys.Where(id => state.Store.Find(id) is not { } cells || !state.Plans(cells)).ToHashSet();
+        var gone = _counts.Keys.Where(IsGone).ToHashSet();
         foreach (var id in gone) Count -= _counts.Remove(id, out var count) ? count : 0;
         return gone.Count > 0 ? gone : null;
     }
+
+    // One may have ended while this node was not ready to plan.
+    private bool IsGone(WorkflowId id) =>
+        state.Store.Find(id) is not { Run: { } run } cells || !state.Plans(cells) || run.Outcome.IsTerminal();
 }
