@@ -24,7 +24,7 @@ internal static class CommandCodec
                 if (c.Trace.Length > 0) writer.Write(c.Trace);
                 break;
             case GetCommand c:
-                Head(ref writer, 2, c.Page is null ? 3 : 4, c.Namespace, c.Id);
+                Head(ref writer, c.TakesChanges ? (byte)9 : (byte)2, c.Page is null ? 3 : 4, c.Namespace, c.Id);
                 writer.Write(c.Wait.Ticks);
                 writer.Write(c.Known);
                 writer.Write(c.Task);
@@ -83,7 +83,11 @@ internal static class CommandCodec
             (8, 7) =>
                 new LogsCommand(@namespace, id, reader.ReadText(), (int)reader.ReadCount(int.MaxValue), reader.ReadCount(long.MaxValue)),
             (7, 5) => new RaiseLevelCommand(Level(ref reader)),
-            (2, 7) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadString() ?? "" },
+            (2 or 9, 7) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64())
+            {
+                Task = reader.ReadString() ?? "",
+                TakesChanges = type == 9,
+            },
             (2, 8) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadText(), Page = reader.ReadPair() },
             (3, 4) => new CancelCommand(@namespace, id),
             (6, 5) => new ExplainCommand(@namespace, id, reader.ReadString() ?? ""),

@@ -167,7 +167,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         {
             _relays.Remove(request);
             if (reply is LevelAccepted && relay.Then is { } next) Begin(relay.CommandId, next, null);
-            else Answer(relay.CommandId, reply);
+            else Answer(relay.CommandId, relay.Complete(reply));
         }
         else if (relay.Asked == from && relay.Next < relay.Owners.Length)
         {
@@ -358,7 +358,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
             var isDue = isShowable || (!isHeldBack && (state.Now.Ticks >= wait.Deadline || wait.Get.Known != 0));
             if (!isDue) return false;
             if (!isShowable && state.Now.Ticks < wait.Deadline && (hash == 0 ? hash = _looks.FingerprintOf(Whole()) : hash) == wait.Get.Known) return false;
-            Reply(wait.Origin, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? new Shown(Whole()));
+            Reply(wait.Origin, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
             return true;
         });
         if (waits.Count == 0) _gets.Remove(workflow);

@@ -11,6 +11,8 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class FollowerLooks(ReplicaState state)
 {
+    private const int RecentMax = 4;
+
     // A workflow of 1,000 tasks is looked at every 10 ms at most.
     private static readonly TimeSpan LookPerTask = TimeSpan.FromMicroseconds(10);
 
@@ -26,7 +28,25 @@ internal sealed class FollowerLooks(ReplicaState state)
     }
 
     /// <summary>The fingerprint of what the last look saw.</summary>
-    public ulong FingerprintOf(WorkflowView view) => _looks[view.Id].Hasher.Of(view);
+    public ulong FingerprintOf(WorkflowView view)
+    {
+        var look = _looks[view.Id];
+        var hash = look.Hasher.Of(view);
+        look.Recent.RemoveAll(seen => seen.Hash == hash);
+        if (look.Recent.Count == RecentMax) look.Recent.RemoveAt(0);
+        look.Recent.Add((hash, view.Tasks));
+        return hash;
+    }
+
+    /// <summary>The view for a follower: only the tasks that changed, where it has what a recent look saw.</summary>
+    public Shown Show(WorkflowView view, GetCommand get)
+    {
+        var known = get.TakesChanges ? _looks.GetValueOrDefault(view.Id)?.Recent.Find(seen => seen.Hash == get.Known).Tasks : null;
+        if (known is null) return new Shown(view);
+        // A fingerprint says nothing of past attempts.
+        var changed = view.Tasks.Where((task, at) => !ReferenceEquals(task, known[at]) || task.Attempts.Count > 0);
+        return new Shown(view with { Tasks = [.. changed] }) { IsChanges = true };
+    }
 
     /// <summary>Time has passed: what was kept for followers who are gone is dropped.</summary>
     public void Tend()
@@ -44,5 +64,6 @@ internal sealed class FollowerLooks(ReplicaState state)
         public long Ticks { get; set; }
 
         public ViewHasher Hasher { get; } = new();
+        public List<(ulong Hash, IReadOnlyList<TaskView> Tasks)> Recent { get; } = [];
     }
 }

@@ -24,9 +24,13 @@ internal static class NeededLevel
         _ => 0,
     };
 
-    /// <summary>The command as an owner of that level reads it: without what only saves work.</summary>
-    public static Command ReadableAt(int level, Command command) =>
-        level == 0 && command is GetCommand get ? get with { Page = null } : command;
+    /// <summary>The command as an owner of that level reads it: level 0 without what only saves work.</summary>
+    public static Command ReadableAt(int level, Command command) => command switch
+    {
+        GetCommand get when level == 0 => get with { Page = null },
+        GetCommand { Seen: not null, Page: null } get => get with { TakesChanges = true },
+        _ => command,
+    };
 
     /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>
     public static Refused? WhyNot(ReplicaState state, int level)

@@ -29,4 +29,13 @@ internal sealed class Relay(long commandId, Command command, NodeId[] owners, lo
         SubmitCommand submit => TimeSpan.FromMilliseconds(1_500 * (submit.Definition.Length >> 20)),
         _ => TimeSpan.Zero,
     };
+
+    /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
+    public Reply Complete(Reply reply)
+    {
+        if (reply is not Shown { IsChanges: true, View: var view } || command is not GetCommand { Seen: { } seen }) return reply;
+        var changed = new Queue<TaskView>(view.Tasks);
+        var tasks = seen.Tasks.Select(task => changed.TryPeek(out var next) && next.Id == task.Id ? changed.Dequeue() : task);
+        return new Shown(view with { Tasks = [.. tasks] });
+    }
 }

@@ -23,7 +23,7 @@ internal static class ReplyCodec
                 writer.Write(r.Existing);
                 break;
             case Shown r:
-                Head(ref writer, 2, r.Page is null ? 14 : 15);
+                Head(ref writer, r.IsChanges ? (byte)10 : (byte)2, r.Page is null ? 14 : 15);
                 WriteView(ref writer, withAttempts ? r.View : WithoutProgress(r.View), withAttempts);
                 if (r.Page is { } page) writer.WritePair(page);
                 break;
@@ -95,7 +95,7 @@ internal static class ReplyCodec
         return (type, length - 1) switch
         {
             (1, 4) => new Submitted(ReadId(ref reader), (AckLevel)reader.ReadByte(), reader.ReadBoolean()),
-            (2, 14) => new Shown(ReadView(ref reader)),
+            (2 or 10, 14) => new Shown(ReadView(ref reader)) { IsChanges = type == 10 },
             (2, 15) => new Shown(ReadView(ref reader)) { Page = reader.ReadPair() },
             (3, 1) => new CancelAccepted((WorkflowState)reader.ReadByte()),
             (4, 3 or 4) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader))

@@ -60,6 +60,12 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
 
     /// <summary>Show only so many tasks from that index on; null for all. An owner of the first release shows all.</summary>
     public (int From, int Count)? Page { get; init; }
+
+    /// <summary>The view that <see cref="Known"/> names, if the asker has it. It stays on the asking node.</summary>
+    public WorkflowView? Seen { get; init; }
+
+    /// <summary>True: an owner may leave out the tasks that are as in <see cref="Known"/>. Set by the node that passes it on.</summary>
+    internal bool TakesChanges { get; init; }
 }
 
 /// <summary>Ask for the end of a workflow.</summary>
@@ -85,6 +91,9 @@ public sealed record Shown(WorkflowView View) : Reply
 {
     /// <summary>Where the view has only some tasks: the index of its first, and how many the workflow has.</summary>
     public (int From, int Total)? Page { get; init; }
+
+    /// <summary>True where the view lacks the tasks that the asking node knows. Only between nodes.</summary>
+    internal bool IsChanges { get; init; }
 }
 
 /// <summary>The wish to cancel is stored; <paramref name="State"/> is the state then.</summary>

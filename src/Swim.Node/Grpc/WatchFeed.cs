@@ -14,7 +14,6 @@ namespace Swim.Node.Grpc;
 internal sealed class WatchFeed
 {
     private readonly ViewHasher _hasher = new();
-    private WorkflowView? _seen;
     private Workflow? _told;
 
     /// <summary>Begins, or goes on from a token. Throws INVALID_ARGUMENT for bytes that are no token.</summary>
@@ -27,6 +26,9 @@ internal sealed class WatchFeed
     /// <summary>The <see cref="ViewFingerprint.Fingerprint"/> of what was told last; 0 before anything was.</summary>
     public ulong Known { get; private set; }
 
+    /// <summary>What was told last; null until something was told through this node.</summary>
+    public WorkflowView? Seen { get; private set; }
+
     /// <summary>True once the follower knows the end.</summary>
     public bool HasEnded { get; private set; }
 
@@ -37,14 +39,14 @@ internal sealed class WatchFeed
     public WatchWorkflowResponse? Next(WorkflowView view)
     {
         var hash = _hasher.Of(view);
-        var shown = ProtoMapping.ToProto(view, _seen, _told);
+        var shown = ProtoMapping.ToProto(view, Seen, _told);
         IsBehind = _told is not null && _told.Tasks.Zip(shown.Tasks).Any(static pair => IsOlder(pair.Second, pair.First));
         if (IsBehind) return null;
         HasEnded = view.State.IsTerminal();
         if (hash == Known) return null;
         var news = EventOf(shown);
         news.ResumeToken = TokenOf(hash);
-        (_seen, _told, Known) = (view, shown, hash);
+        (Seen, _told, Known) = (view, shown, hash);
         return news;
     }
 

@@ -117,7 +117,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         for (var isOpen = false; ; isOpen = true)
         {
             var wait = isOpen ? WatchWait : TimeSpan.Zero;
-            var reply = await AskAsync<Shown>(new GetCommand(@namespace, id, wait, feed.Known), wait + Patience, context).ConfigureAwait(false);
+            var get = new GetCommand(@namespace, id, wait, feed.Known) { Seen = feed.Seen };
+            var reply = await AskAsync<Shown>(get, wait + Patience, context).ConfigureAwait(false);
             if (feed.Next(reply.View) is { } news)
             {
                 foreach (var part in request.InParts ? TaskPages.PartsOf(news) : [news]) await responseStream.WriteAsync(part).ConfigureAwait(false);
