@@ -10,9 +10,11 @@ internal sealed class Preemptibles
     // Tokens are times: the youngest attempt is the last, and loses the least work.
     private readonly SortedList<Priority, SortedSet<(ulong Token, AttemptId Id)>> _running = [];
     private readonly Dictionary<AttemptId, Priority> _priorities = [];
+    private readonly HashSet<AttemptId> _stopping = [];
 
     /// <summary>Those of the lowest priority.</summary>
-    public SlotLoad Load => _running.Count == 0 ? default : new SlotLoad(0, _running.Keys[^1], _running.Values[^1].Count);
+    public SlotLoad Load =>
+        new(0, _running.Keys.LastOrDefault(), _running.Values.LastOrDefault()?.Count ?? 0, IsPreempting: _stopping.Count > 0);
 
     /// <summary>An attempt has begun.</summary>
     public void Add(Dispatch dispatch)
@@ -22,12 +24,13 @@ internal sealed class Preemptibles
         attempts.Add((dispatch.Attempt.Token, dispatch.Attempt));
     }
 
-    /// <summary>An attempt has ended, or is being stopped.</summary>
-    public void Remove(AttemptId attempt)
+    /// <summary>An attempt has ended; true where it was preempted.</summary>
+    public bool Remove(AttemptId attempt)
     {
-        if (!_priorities.Remove(attempt, out var priority)) return;
+        if (!_priorities.Remove(attempt, out var priority)) return _stopping.Remove(attempt);
         _running[priority].Remove((attempt.Token, attempt));
         if (_running[priority].Count == 0) _running.Remove(priority);
+        return false;
     }
 
     /// <summary>Takes out the one to stop for a task of that priority; null where there is none.</summary>
@@ -36,6 +39,7 @@ internal sealed class Preemptibles
         if (!Load.YieldsTo(priority)) return null;
         var attempt = _running.Values[^1].Max.Id;
         Remove(attempt);
+        _stopping.Add(attempt);
         return attempt;
     }
 }

@@ -32,7 +32,6 @@ public sealed class SchedulerCore
     private static readonly TimeSpan HeartbeatPeriod = WorkerTiming.PingPeriod;
 
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
-    private readonly HashSet<AttemptId> _preempted = [];
     private readonly EndReports _ended = new();
     private readonly NoteBook _notes = new();
     private readonly SlotLedger _ledger;
@@ -133,8 +132,7 @@ public sealed class SchedulerCore
     {
         if (!_running.Remove(attempt, out var planner)) return;
         _leases.Remove(attempt);
-        _ledger.Preemptibles.Remove(attempt);
-        if (_preempted.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
+        if (_ledger.Preemptibles.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
             outcome = outcome with { Failure = Losses.Preemption };
         // What a short program wrote is in its outcome, and is not stored twice.
         var notes = _notes.Take(attempt) is { WasSent: true } begun ? begun.Rest : null;
@@ -228,8 +226,8 @@ public sealed class SchedulerCore
     {
         var group = _workers.Groups.Find(preempt.Group);
         if ((preempt.Group == 0 ? _ledger : group?.Ledger)?.OnPreempt(from, preempt) is not { } attempt) return;
-        if (group is not null) _workers.Attempts.TryStop(call, attempt, Losses.Preemption);
-        else if (_preempted.Add(attempt)) call.Outbox.Add(new StopTask(attempt));
+        if (!_workers.Attempts.TryStop(call, attempt, Losses.Preemption)) call.Outbox.Add(new StopTask(attempt));
+        group?.Grant(call);
     }
 
     private void Heartbeat(Now now, Outbox outbox)

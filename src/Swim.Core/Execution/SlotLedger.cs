@@ -60,9 +60,9 @@ public sealed class SlotLedger(int slots)
     /// <summary>The attempt to stop for a planner's task; null where there is none, or the planner needs no slot any more.</summary>
     internal AttemptId? OnPreempt(NodeId planner, Preempt preempt)
     {
-        if (IsClosed || _accounts.GetValueOrDefault(planner) is not { Needs: true } account) return null;
+        if (IsClosed || _accounts.GetValueOrDefault(planner) is not { } account) return null;
         account.IsDirty = true;
-        return Preemptibles.TakeBelow(preempt.Priority);
+        return account.Needs ? Preemptibles.TakeBelow(preempt.Priority) : null;
     }
 
     /// <summary>Closes the accounts of planners that are gone, or gone and back with a new epoch: what they held is free again.</summary>
@@ -201,7 +201,8 @@ public sealed class SlotLedger(int slots)
 
         // The slots that it hopes for went to others, or there is something to preempt.
         public bool WaitsToHear(SlotLoad load) =>
-            Needs && ((Told.Spare > 0 && load.Spare == 0) || (load.Lowest != Told.Lowest && load.YieldsTo(bids.Order.Priority)));
+            Needs && ((Told.Spare > 0 && load.Spare == 0) || (Told.IsPreempting && !load.IsPreempting)
+                || (load.Lowest != Told.Lowest && load.YieldsTo(bids.Order.Priority)));
 
         public void NoteRecall() => (_recalled, IsAskedAnew, Silent) = ((Granted, Demand), false, Math.Max(1, Silent));
 

@@ -98,7 +98,7 @@ public static class PeerCodec
             case CreditDemand { IsPlain: true } m: Head(ref writer, 9, 6); SchedulingCodec.Write(ref writer, m); break;
             case CreditGrant { IsPlain: true } m: Head(ref writer, 10, 4); SchedulingCodec.Write(ref writer, m); break;
             case CreditDemand m: Head(ref writer, 43, 8); SchedulingCodec.Write(ref writer, m); break;
-            case CreditGrant m: Head(ref writer, 49, 10); SchedulingCodec.Write(ref writer, m); break;
+            case CreditGrant m: Head(ref writer, 49, 11); SchedulingCodec.Write(ref writer, m); break;
             case Dispatch { Preemptible: { } priority } m: WritePreemptible(ref writer, priority, m); break;
             case Preempt m: Head(ref writer, 51, 3); SchedulingCodec.Write(ref writer, m); break;
             case PermitAsks m:
@@ -146,7 +146,7 @@ public static class PeerCodec
             (7, 2) => new Forward(reader.ReadInt64(), CommandCodec.Read(ref reader)),
             (8, 2) => new ForwardAnswer(reader.ReadInt64(), ReplyCodec.Read(ref reader)),
             (9, 6) or (43, 8) => SchedulingCodec.ReadDemand(ref reader, isPlain: type == 9),
-            (10, 4) or (49, 10) => SchedulingCodec.ReadGrant(ref reader, isPlain: type == 10),
+            (10, 4) or (49, 11) => SchedulingCodec.ReadGrant(ref reader, isPlain: type == 10),
             (11, 8) => ReadDispatch(ref reader),
             (11, 9) => ReadDispatch(ref reader) with { LeaseUntilUnixMs = ReadUntil(ref reader) },
             (12, 1) => new StopAttempt(AttemptId.Read(ref reader)),

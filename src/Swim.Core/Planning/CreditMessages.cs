@@ -57,7 +57,8 @@ public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long G
 /// <param name="Lowest">The lowest priority of the attempts that may be preempted.</param>
 /// <param name="Preemptible">How many of them have it.</param>
 /// <param name="Waiting">The highest priority that still waits for its slots, if any: no credit is to be spent on a lower one.</param>
-public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptible, Priority? Waiting = null)
+/// <param name="IsPreempting">True while an attempt that was preempted has not ended.</param>
+public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptible, Priority? Waiting = null, bool IsPreempting = false)
 {
     /// <summary>True when an attempt may be stopped for a task of that priority.</summary>
     public bool YieldsTo(Priority priority) => Preemptible > 0 && Lowest > priority;

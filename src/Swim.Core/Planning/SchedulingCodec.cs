@@ -46,6 +46,7 @@ internal static class SchedulingCodec
         writer.Write(grant.Load.Preemptible);
         if (grant.Load.Waiting is { } waiting) writer.Write((byte)waiting);
         else writer.WriteNil();
+        writer.Write(grant.Load.IsPreempting);
         writer.WriteList(grant.Keys, static (ref to, key) => to.Write(key));
     }
 
@@ -57,7 +58,7 @@ internal static class SchedulingCodec
             Group = reader.ReadCount(),
             Load = new SlotLoad(
                 (int)reader.ReadCount(MemberMeta.SlotsMax), ReadPriority(ref reader), (int)reader.ReadCount(int.MaxValue),
-                reader.TryReadNil() ? null : ReadPriority(ref reader)),
+                reader.TryReadNil() ? null : ReadPriority(ref reader), reader.ReadBoolean()),
             Keys = reader.ReadList(static (ref from) => from.ReadUInt64()).ToArray(),
         };
     }

@@ -111,7 +111,7 @@ internal static class PeerSamples
         var precedence = new Precedence(Priority.Low, 1_700_000_000_000, 77, 3);
         var permit = new PermitId(new LimitKey("default", "db", TimeSpan.FromMinutes(1)), Attempt, 9);
         yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Bids = [new Bid(precedence, 12)] };
-        yield return new CreditGrant(1, 2, 3, true) { Load = new SlotLoad(4, Priority.Low, 2, Priority.High), Keys = [77, 0] };
+        yield return new CreditGrant(1, 2, 3, true) { Load = new SlotLoad(4, Priority.Low, 2, Priority.High, true), Keys = [77, 0] };
         yield return new Dispatch(
             Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), TimeSpan.FromSeconds(1))
         { Preemptible = Priority.Low };

@@ -14,16 +14,17 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
 {
     private static readonly TimeSpan Patience = WorkerTiming.StopGrace + TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<TaskRef, (long UntilTicks, Precedence Given)> _asking = [];
+    private readonly Dictionary<TaskRef, (CreditAccount Of, long UntilTicks, Precedence Given)> _asking = [];
     private readonly List<(NodeId Executor, Preempt Message)> _unsent = [];
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        foreach (var (task, (untilTicks, given)) in _asking)
+        foreach (var (task, (account, untilTicks, given)) in _asking)
         {
             var entry = queue.Find(task);
-            if (entry is not null && state.Now.Ticks < untilTicks) continue;
+            // Where nothing is being stopped any more, the attempt or its slot has gone to another task.
+            if (entry is not null && account.Load.IsPreempting && state.Now.Ticks < untilTicks) continue;
             _asking.Remove(task);
             if (entry is not null) queue.Enter(task, entry.Line.Key, given);
         }
@@ -58,8 +59,8 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
         var priority = RightOf(entry.Lane);
         var able = demands.SearchOf(entry.Line).Asked.Where(offer => offer.Account.Load.YieldsTo(priority));
         if (able.MaxBy(static offer => offer.Account.Load.Lowest) is not { Account: var account, Source: var source }) return false;
-        account.Load = account.Load with { Preemptible = account.Load.Preemptible - 1 };
-        _asking[entry.Item] = (state.Now.After(Patience), entry.Precedence);
+        account.Load = account.Load with { Preemptible = account.Load.Preemptible - 1, IsPreempting = true };
+        _asking[entry.Item] = (account, state.Now.After(Patience), entry.Precedence);
         _unsent.Add((source.Executor, new Preempt(source.Epoch, source.Group, priority)));
         demands.Hurry();
         return true;
