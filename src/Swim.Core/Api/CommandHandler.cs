@@ -29,7 +29,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     private readonly SortedDictionary<WorkflowId, List<GetWait>> _gets = [];
     private readonly SortedDictionary<WorkflowId, long> _endedAt = [];
     private readonly FollowerLooks _looks = new(state);
-    private long _nextRequest = Forward.FirstThatReadsAttempts;
+    private long _requests;
 
     /// <summary>Where this node takes no new work.</summary>
     public required WriterCap Cap { get; init; }
@@ -59,7 +59,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
 
     private void Begin(long commandId, Command command, Command? then)
     {
-        var request = ++_nextRequest;
+        var request = Forward.NumberOf(state.Placement.Epoch, ++_requests);
         AskNext(request, _relays[request] = new Relay(commandId, command, OwnersOf(command), state.Now.Ticks) { Then = then });
     }
 

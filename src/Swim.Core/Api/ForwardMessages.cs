@@ -10,6 +10,9 @@ public sealed record Forward(long Request, Command Command) : PeerMessage
     /// one of an earlier version does not mind, and one of this version knows what the asker reads.
     /// </summary>
     public const long FirstThatReadsAttempts = 1L << 62;
+
+    /// <summary>Each life of a node has its own numbers: an answer to its last life may still come, and must match no request.</summary>
+    internal static long NumberOf(ulong epoch, long count) => FirstThatReadsAttempts + ((long)(ushort)epoch << 44) + count;
 }
 
 /// <summary>The owner's answer to <see cref="Forward"/>.</summary>

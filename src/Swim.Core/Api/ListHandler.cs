@@ -15,7 +15,7 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
 
     private readonly SortedDictionary<long, Gathering> _gatherings = [];
     private readonly SortedDictionary<long, Gathering> _byRequest = [];
-    private long _nextRequest;
+    private long _requests;
 
     /// <summary>A list asked for by this node's own API.</summary>
     public void OnCommand(long commandId, ListCommand list)
@@ -63,7 +63,7 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
     {
         foreach (var (owner, share) in gathering.Share(state.Placement))
         {
-            var request = ++_nextRequest;
+            var request = Forward.NumberOf(state.Placement.Epoch, ++_requests);
             gathering.Asked(request, owner, share, state.Now.Ticks);
             _byRequest[request] = gathering;
             state.Send(owner, new Forward(request, gathering.List with { Buckets = share }));

@@ -1,9 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Planning;
-using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;

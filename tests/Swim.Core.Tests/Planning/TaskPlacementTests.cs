@@ -1,9 +1,7 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Planning;
@@ -54,9 +52,14 @@ public sealed class TaskPlacementTests
         cluster.Pass(20_000);
         cluster.Nodes.Heal();
         cluster.Pass(10_000);
+        var list = new ListCommand("default", ListPlace.Start, 10, 0, "", "", BucketSet.All()) { MergedSinceUnixMs = 0 };
         for (cluster.Door = 1; cluster.Door <= 3; cluster.Door++)
-            Assert.Equal(home, cluster.Show(id).Merges!.Tasks.Single(one => one.Task == task)
-                .Runs.Single(run => run.Executor == thief).StolenFrom);
+        {
+            var listed = Assert.IsType<Listed>(cluster.Nodes.Ask(cluster.Door, list)).Workflows.Single();
+            Assert.Equal((home, home), (HomeIn(cluster.Show(id).Merges!), HomeIn(listed.Merges!)));
+        }
+
+        NodeId HomeIn(MergeReport told) => told.Tasks.Single(one => one.Task == task).Runs.Single(run => run.Executor == thief).StolenFrom;
     }
 
     [Fact]

@@ -1,9 +1,7 @@
 using FsCheck.Xunit;
-using Swim.Core.Membership;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
-using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;
 
