@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Planning;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Xunit;
 

@@ -1,6 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Planning.Limits;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Xunit;
 

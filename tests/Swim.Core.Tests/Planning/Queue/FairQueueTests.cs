@@ -1,6 +1,4 @@
 using FsCheck.Xunit;
-using Swim.Core.Planning;
-using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Workflows;
 using Xunit;
