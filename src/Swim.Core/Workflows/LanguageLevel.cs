@@ -6,8 +6,10 @@ namespace Swim.Core.Workflows;
 /// </summary>
 public static class LanguageLevel
 {
-    /// <summary>What this program understands. The first release counts as 0; 1 adds workers and scheduling.</summary>
-    public const int Spoken = 1;
+    /// <summary>
+    /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants.
+    /// </summary>
+    public const int Spoken = 2;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;
