@@ -1,0 +1,79 @@
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Syntax;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions;
+
+/// <summary>
+/// An expression in CEL, the Common Expression Language, as docs/EXPRESSIONS.md describes it. Immutable. The same variables give
+/// the same result or the same fault on every node.
+/// </summary>
+internal sealed class Expression
+{
+    private readonly Term _root;
+
+    private Expression(string text, Term root, IReadOnlyList<ExpressionVariable> variables) =>
+        (Text, _root, Variables) = (text, root, variables);
+
+    /// <summary>As it was written.</summary>
+    public string Text { get; }
+
+    /// <summary>Each variable once, in the order of the text.</summary>
+    public IReadOnlyList<ExpressionVariable> Variables { get; }
+
+    /// <summary>The expression, or null and a sentence that says what is wrong and where.</summary>
+    public static Expression? Parse(string text, out string fault)
+    {
+        fault = "";
+        try
+        {
+            var names = new Names();
+            var root = new Parser(new TokenReader(Lexer.Read(text)), names).ReadAll();
+            return new Expression(text, root, [.. names.Variables]);
+        }
+        catch (ExpressionException refusal)
+        {
+            fault = refusal.Message;
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// The index of the <c>}}</c> that closes the expression which begins at <paramref name="start"/>; -1 if there is none.
+    /// </summary>
+    public static int EndOfEmbedded(string text, int start)
+    {
+        var (open, inComment) = (0, false);
+        for (var at = start; at < text.Length; at++)
+        {
+            if (open == 0 && text.AsSpan(at) is ['}', '}', ..]) return at;
+            if (inComment || text.AsSpan(at) is ['/', '/', ..]) inComment = text[at] != '\n';
+            else if (text[at] == '{') open++;
+            else if (text[at] == '}' && open > 0) open--;
+            else if (StringLiteral.Begins(text, at)) at = StringLiteral.End(text, at) - 1;
+            if (at < 0) break;
+        }
+        return -1;
+    }
+
+    /// <summary>The result, or null and the reason. Asks for a variable at most once, and only when its value is needed.</summary>
+    public DocumentNode? Evaluate(Func<ExpressionVariable, DocumentNode> variable, out string fault)
+    {
+        try
+        {
+            var evaluation = new Evaluation(Variables, variable);
+            var value = evaluation.Of(_root);
+            fault = "";
+            if (value.Source is { } unchanged) return unchanged;
+            var writer = new NodeWriter(evaluation.Budget);
+            var result = writer.Write(value);
+            fault = writer.Failure?.Sentence() ?? "";
+            return result;
+        }
+        catch (ExpressionException limit)
+        {
+            fault = limit.Message;
+            return null;
+        }
+    }
+}

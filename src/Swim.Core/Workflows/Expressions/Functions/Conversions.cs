@@ -1,0 +1,89 @@
+using System.Globalization;
+using System.Text;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Functions;
+
+/// <summary>The functions that turn one type into another.</summary>
+internal static class Conversions
+{
+    // The reader finds bad syntax by an exception, which is slow.
+    private const int BadJsonSteps = 5000;
+
+    public static readonly Function[] All =
+    [
+        new("int", [Kinds.Number | Kinds.Text | Kinds.Timestamp], call => ToInt(call[0])),
+        new("double", [Kinds.Number | Kinds.Text], call => call[0] is TextValue text ? ToDouble(text.Text) : call.Real(0)) { Steps = 8 },
+        new("bool", [Kinds.Bool | Kinds.Text], call => call[0] is TextValue text ? ToBool(text.Text) : call[0]),
+        new("string", [Kinds.Ordered], call => ToText(call[0], call.Budget)),
+        new("dyn", [Kinds.Any], call => call[0]),
+        new("text", [Kinds.Any], call => ToText(call[0], call.Budget)),
+        new("number", [Kinds.Number | Kinds.Text], call => call[0] is TextValue text ? ToNumber(text.Text.Trim(), call.Budget) : call[0]),
+        new("json", [Kinds.Text], call => ReadJson(call.Text(0), call.Budget)) { Steps = 20 },
+    ];
+
+    /// <summary>A string as it is; a list or map as canonical JSON.</summary>
+    public static Value ToText(Value value, Budget budget)
+    {
+        if (value is TextValue) return value;
+        if (!value.Is(Kinds.List | Kinds.Map)) return ScalarText.Of(value, budget);
+        var writer = new NodeWriter(budget, forText: true);
+        if (writer.Write(value) is not { } node) return writer.Failure!;
+        return Encoding.UTF8.GetString(CanonicalJson.Write(node));
+    }
+
+    private static Value ToInt(Value value) => value switch
+    {
+        DoubleValue { Real: > long.MinValue and < long.MaxValue } number => (long)number.Real,
+        DoubleValue => new Failure("The number is outside the range of an int"),
+        TextValue text => NumberText.TryReadInt(text.Text, out var whole) ? new IntValue(whole) : Failure.IsNot(text.Text, "an int"),
+        TimestampValue time => time.UnixSeconds,
+        _ => value,
+    };
+
+    private static Value ToDouble(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real)
+        ? new DoubleValue(real)
+        : Failure.IsNot(text, "a number");
+
+    private static Value ToBool(string text) => text switch
+    {
+        "1" or "t" or "true" or "True" or "TRUE" => BoolValue.True,
+        "0" or "f" or "false" or "False" or "FALSE" => BoolValue.False,
+        _ => Failure.IsNot(text, "true or false"),
+    };
+
+    private static Value ToNumber(string text, Budget budget)
+    {
+        if (NumberText.TryReadInt(text, out var whole)) return whole;
+        if (text.Length > JsonNumber.DigitsMax) return Failure.IsNot(text, "a number");
+        NumberText.PayForExact(text, budget);
+        if (JsonNumber.TryParse(text, out _)) return Value.Of(DocumentNode.Number(text, 0, 0), budget);
+        return ToDouble(text) is DoubleValue number && double.IsFinite(number.Real) ? number : Failure.IsNot(text, "a number");
+    }
+
+    private static Value ReadJson(string text, Budget budget)
+    {
+        PayForJson(text, budget);
+        if (JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text)).TryGet(out var root, out var error)) return Value.Of(root, budget);
+        budget.Spend(BadJsonSteps);
+        return new Failure($"json() cannot read line {error.Line}, column {error.Column} of '{DocumentPath.Shorten(text)}'")
+        {
+            Hint = () => " " + error.Message,
+        };
+    }
+
+    // The reader checks numbers that are very long or have an exponent by arithmetic on all their digits.
+    private static void PayForJson(ReadOnlySpan<char> text, Budget budget)
+    {
+        budget.Spend(text.Length);
+        foreach (var range in text.SplitAny(",:[{"))
+        {
+            budget.BuildElements(1);
+            var piece = text[range].Trim(" \t\r\n]}");
+            if (piece is not ['-' or (>= '0' and <= '9'), ..] || piece.Length > JsonNumber.DigitsMax) continue;
+            if (piece.Length >= JsonNumber.MagnitudeMax || piece.ContainsAny('e', 'E')) NumberText.PayForExact(piece.ToString(), budget);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Globalization;
+using System.Text;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Functions;
+
+/// <summary>One call of <c>format</c>, of CEL's string extension.</summary>
+internal sealed class Formatter(Budget budget)
+{
+    private const int PrecisionDefault = 6;
+    private const int PrecisionMax = 100;
+    private const int ClauseSteps = 8;
+
+    private readonly StringBuilder _result = new();
+
+    public Value Format(string layout, ListValue arguments)
+    {
+        budget.BuildText(layout.Length);
+        for (var (at, used) = (0, 0); at < layout.Length; at++)
+        {
+            if (layout[at] != '%' || (++at < layout.Length && layout[at] == '%')) _result.Append(layout[at]);
+            else if (used == arguments.Count) return new Failure("format() has more clauses than values");
+            else if (AppendClause(layout, ref at, arguments[used++]) is { } failure) return failure;
+        }
+        return _result.ToString();
+    }
+
+    private Failure? AppendClause(string layout, ref int at, Value value)
+    {
+        budget.Spend(ClauseSteps);
+        var precision = ReadPrecision(layout, ref at);
+        if (precision > PrecisionMax) return new Failure($"format() writes at most {PrecisionMax} digits after the point");
+        if (at == layout.Length || !"sdfeboxX".Contains(layout[at])) return new Failure("format() knows only %s %d %f %e %b %o %x %X %%");
+        var verb = layout[at];
+        if (verb == 's') AppendValue(value, 0);
+        else if (Convert(verb, precision, value) is { } text) Append(text);
+        else return new Failure(() => $"format() cannot write {value.Describe()} with %{verb}");
+        return null;
+    }
+
+    private static int ReadPrecision(string layout, ref int at)
+    {
+        if (at == layout.Length || layout[at] != '.') return PrecisionDefault;
+        var digits = 0;
+        while (++at < layout.Length && char.IsAsciiDigit(layout[at]) && digits <= PrecisionMax) digits = digits * 10 + layout[at] - '0';
+        return digits;
+    }
+
+    private string? Convert(char verb, int precision, Value value) => (verb, value) switch
+    {
+        ('d', NumberValue) => ScalarText.Of(value, budget),
+        ('f' or 'e', NumberValue number) => Rounded(verb, precision, number.Real),
+        ('b', BoolValue truth) => truth.IsTrue ? "1" : "0",
+        ('b', IntValue number) => InBase(2, number.Whole),
+        ('o', IntValue number) => InBase(8, number.Whole),
+        ('x', IntValue number) => InBase(16, number.Whole),
+        ('x', TextValue text) => Hexadecimal(text.Text),
+        ('X', _) => Convert('x', precision, value)?.ToUpperInvariant(),
+        _ => null,
+    };
+
+    private string Hexadecimal(string text)
+    {
+        budget.BuildText(2L * Encoding.UTF8.GetByteCount(text));
+        return System.Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text));
+    }
+
+    private string Rounded(char verb, int precision, double real)
+    {
+        budget.Spend(ClauseSteps + 4 * precision + (double.IsFinite(real) && real != 0 ? Math.Abs(Math.ILogB(real)) : 0));
+        var text = real.ToString($"{verb}{precision}", CultureInfo.InvariantCulture);
+        // .NET pads an exponent to three digits, CEL to two.
+        return text is [.., 'e', _, '0', _, _] ? text.Remove(text.Length - 3, 1) : text;
+    }
+
+    private static string InBase(int radix, long whole) =>
+        whole < 0 ? "-" + System.Convert.ToString(unchecked(-whole), radix) : System.Convert.ToString(whole, radix);
+
+    private void AppendValue(Value value, int depth)
+    {
+        if (value is ListValue list) AppendAll("[", list.Items().Select(item => ("", item)), "]", depth);
+        else if (value is MapValue map) AppendAll("{", Labelled(map), "}", depth);
+        else Append(ScalarText.Of(value, budget));
+    }
+
+    private IEnumerable<(string, Value)> Labelled(MapValue map)
+    {
+        budget.BuildElements(2L * map.Count);
+        return map.Entries.Select(entry => (Name: ScalarText.Of(entry.Key, budget), entry.Value))
+            .OrderBy(entry => entry.Name, Utf8Order.Instance).Select(entry => (entry.Name + ": ", entry.Value));
+    }
+
+    private void AppendAll(string open, IEnumerable<(string Label, Value Value)> parts, string close, int depth)
+    {
+        budget.Descend(depth);
+        Append(open);
+        var separator = "";
+        foreach (var (label, value) in parts)
+        {
+            Append(separator + label);
+            AppendValue(value, depth + 1);
+            separator = ", ";
+        }
+        Append(close);
+    }
+
+    private void Append(string text)
+    {
+        budget.BuildText(text.Length);
+        _result.Append(text);
+    }
+}

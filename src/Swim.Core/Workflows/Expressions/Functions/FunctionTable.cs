@@ -1,0 +1,10 @@
+namespace Swim.Core.Workflows.Expressions.Functions;
+
+/// <summary>All functions by name.</summary>
+internal static class FunctionTable
+{
+    public static IReadOnlyList<Function> All { get; } =
+        [.. Conversions.All, .. TextFunctions.All, .. ListFunctions.All, .. MathFunctions.All, .. TimeFunctions.All];
+
+    public static Function? Find(string name) => All.FirstOrDefault(function => function.Name == name);
+}

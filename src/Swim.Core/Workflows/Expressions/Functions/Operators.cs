@@ -1,0 +1,104 @@
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Functions;
+
+/// <summary>
+/// The operators that need all their operands. Unlike in CEL, arithmetic mixes ints and doubles: JSON cannot tell 3.0 from 3.
+/// </summary>
+internal static class Operators
+{
+    public static Value Unary(string symbol, Value operand) => (symbol, operand) switch
+    {
+        ("!", BoolValue truth) => !truth.IsTrue,
+        ("!", _) => Failure.Needs("'!'", Kinds.Bool, operand),
+        (_, IntValue number) => IntValue.Checked(-(Int128)number.Whole),
+        (_, DoubleValue number) => -number.Real,
+        (_, DurationValue duration) => new DurationValue(-duration.Nanos),
+        _ => Failure.Needs("'-'", Kinds.Number, operand),
+    };
+
+    public static Value Binary(string symbol, Value left, Value right, Budget budget) => symbol switch
+    {
+        "==" => ValueOrder.AreEqual(left, right, budget),
+        "!=" => !ValueOrder.AreEqual(left, right, budget),
+        "in" => Contains(right, left, budget),
+        ['<' or '>', ..] => Order(symbol, left, right, budget),
+        _ => Calculate(symbol[0], left, right, budget),
+    } ?? Mismatch(symbol, left, right);
+
+    public static Value Index(Value target, Value key) => (target, key) switch
+    {
+        (MapValue map, _) when key.Is(Kinds.Key | Kinds.Double) => map.Find(key) ?? map.Missing(key),
+        (MapValue, _) => Failure.Needs("A key", Kinds.Key, key),
+        (ListValue list, NumberValue { Real: var index }) when double.IsInteger(index) =>
+            index >= 0 && index < list.Count ? list.Pick((int)index) : Outside(list, key),
+        _ => NoParts(target, key),
+    };
+
+    private static Failure Outside(ListValue list, Value index) =>
+        new(() => $"There is no index {ScalarText.Of(index)} in a list of {list.Count}") { IsMissing = true };
+
+    private static Failure NoParts(Value target, Value key) =>
+        new(() => $"'{DocumentPath.Shorten(ScalarText.Of(key))}' cannot be looked up in {target.Describe()}")
+        {
+            IsMissing = target is NullValue,
+            Hint = () => key is TextValue { Text: "length" or "size" } ? " Use size()."
+                : target is TextValue ? " If it holds JSON, read it with json()." : "",
+        };
+
+    private static Failure Mismatch(string symbol, Value left, Value right) =>
+        new(() => $"'{symbol}' does not take {left.Describe()} and {right.Describe()}")
+        {
+            Hint = () => left is TextValue != right is TextValue ? " Convert one with text() or number()." : "",
+        };
+
+    private static Value? Contains(Value whole, Value part, Budget budget) => whole switch
+    {
+        ListValue list => list.Items().Any(item => ValueOrder.AreEqual(item, part, budget)),
+        MapValue map => map.Find(part) is not null,
+        _ => (Value?)null,
+    };
+
+    private static Value? Order(string symbol, Value left, Value right, Budget budget)
+    {
+        if (!ValueOrder.CanOrder(left, right)) return null;
+        if (ValueOrder.IsNaN(left) || ValueOrder.IsNaN(right)) return false;
+        var order = ValueOrder.Compare(left, right, budget);
+        return order == 0 ? symbol[^1] == '=' : symbol[0] == (order < 0 ? '<' : '>');
+    }
+
+    private static Value? Calculate(char symbol, Value left, Value right, Budget budget) => (left, symbol, right) switch
+    {
+        (IntValue a, _, IntValue b) => CalculateInts(symbol, a.Whole, b.Whole),
+        (NumberValue a, '+', NumberValue b) => a.Real + b.Real,
+        (NumberValue a, '-', NumberValue b) => a.Real - b.Real,
+        (NumberValue a, '*', NumberValue b) => a.Real * b.Real,
+        (NumberValue a, '/', NumberValue b) => a.Real / b.Real,
+        (TextValue a, '+', TextValue b) => Concatenate(a.Text, b.Text, budget),
+        (ListValue a, '+', ListValue b) => ListValue.Collect(a.Items().Concat(b.Items()), budget),
+        (TimestampValue a, '+', DurationValue b) => TimestampValue.Checked(a.Nanos + b.Nanos),
+        (DurationValue a, '+', TimestampValue b) => TimestampValue.Checked(a.Nanos + b.Nanos),
+        (TimestampValue a, '-', DurationValue b) => TimestampValue.Checked(a.Nanos - b.Nanos),
+        (TimestampValue a, '-', TimestampValue b) => DurationValue.Checked(a.Nanos - b.Nanos),
+        (DurationValue a, '+', DurationValue b) => DurationValue.Checked((Int128)a.Nanos + b.Nanos),
+        (DurationValue a, '-', DurationValue b) => DurationValue.Checked((Int128)a.Nanos - b.Nanos),
+        _ => null,
+    };
+
+    private static Value CalculateInts(char symbol, Int128 left, Int128 right) => symbol switch
+    {
+        '+' => IntValue.Checked(left + right),
+        '-' => IntValue.Checked(left - right),
+        '*' => IntValue.Checked(left * right),
+        _ when right == 0 => new Failure("Division by zero"),
+        '/' => IntValue.Checked(left / right),
+        _ => IntValue.Checked(left % right),
+    };
+
+    private static Value Concatenate(string left, string right, Budget budget)
+    {
+        budget.BuildText((long)left.Length + right.Length);
+        return left + right;
+    }
+}

@@ -1,0 +1,30 @@
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Matching;
+
+/// <summary>
+/// The code points that one state takes. Case is known only for ASCII: the tables of Unicode change with the runtime.
+/// </summary>
+internal sealed class CharacterSet((int First, int Last)[] ranges, bool negated, bool ignoresCase)
+{
+    private const int RangesPerStep = 8;
+
+    public bool Contains(int code, Budget budget)
+    {
+        budget.Spend(ranges.Length / RangesPerStep);
+        return negated != (Lists(code) || (ignoresCase && IsLetter(code) && Lists(code ^ ('a' - 'A'))));
+    }
+
+    public static bool IsOfWord(int code) => IsLetter(code) || code is '_' or (>= '0' and <= '9');
+
+    private static bool IsLetter(int code) => code is (>= 'a' and <= 'z') or (>= 'A' and <= 'Z');
+
+    private bool Lists(int code)
+    {
+        foreach (var (first, last) in ranges)
+        {
+            if (code >= first && code <= last) return true;
+        }
+        return false;
+    }
+}

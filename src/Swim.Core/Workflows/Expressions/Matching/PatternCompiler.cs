@@ -1,0 +1,118 @@
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Matching;
+
+/// <summary>Builds the automaton of a pattern in the syntax of RE2, which CEL prescribes. Faults are left in the reader.</summary>
+internal sealed class PatternCompiler(PatternReader reader, Budget budget)
+{
+    private const int StateSteps = 4;
+
+    private (bool IgnoresCase, bool ByLine, bool DotTakesAll) _flags;
+
+    public PatternState[] Compile()
+    {
+        var states = ReadChoice(0);
+        if (!reader.Rest.IsEmpty) reader.Fail("a ')' that closes nothing");
+        return [.. states];
+    }
+
+    private List<PatternState> ReadChoice(int depth)
+    {
+        var (states, exits) = (new List<PatternState>(), new List<int>());
+        var branch = ReadSequence(depth);
+        for (; reader.TryTake("|"); branch = ReadSequence(depth))
+        {
+            Append(states, [PatternState.Fork(1, branch.Count + 2), .. branch, default]);
+            exits.Add(states.Count - 1);
+        }
+        Append(states, branch);
+        foreach (var exit in exits) states[exit] = PatternState.Jump(states.Count - exit);
+        return states;
+    }
+
+    private List<PatternState> ReadSequence(int depth)
+    {
+        var states = new List<PatternState>();
+        while (reader.Rest is [not ('|' or ')'), ..])
+        {
+            if (reader.ReadCount() is not null) reader.Fail("a repetition of nothing");
+            var part = reader.TryTake("(") ? ReadGroup(depth + 1) : [ReadSingle()];
+            if (reader.ReadCount() is var (least, most)) Repeat(states, part, least, most);
+            else Append(states, part);
+        }
+        return states;
+    }
+
+    private void Repeat(List<PatternState> states, List<PatternState> part, int least, int? most)
+    {
+        // Whether a repetition is lazy does not change whether there is a match.
+        reader.TryTake("?");
+        if (most < least) reader.Fail("a count that ends before it starts");
+        var copies = most ?? Math.Max(1, least);
+        for (var i = 0; i < copies && reader.Fault is null; i++)
+        {
+            if (i >= least) Append(states, [PatternState.Fork(1, (copies - i) * (part.Count + 1))]);
+            Append(states, part);
+        }
+        if (most is null) Append(states, [PatternState.Fork(1, -part.Count)]);
+    }
+
+    private List<PatternState> ReadGroup(int depth)
+    {
+        if (depth > ExpressionLimits.LevelsMax) reader.Fail($"more than {ExpressionLimits.LevelsMax} levels");
+        var outer = _flags;
+        if (reader.TryTake("?P<") || reader.TryTake("?<"))
+        {
+            while (reader.Rest is [var unit, ..] && CharacterSet.IsOfWord(unit)) reader.Skip(1);
+            if (!reader.TryTake(">")) reader.Fail("a lookbehind or a bad name of a group");
+        }
+        else if (reader.TryTake("?"))
+        {
+            ReadFlags(on: true);
+            if (reader.TryTake("-")) ReadFlags(on: false);
+            if (reader.TryTake(")")) return [];
+            if (!reader.TryTake(":")) reader.Fail("a lookahead or an unknown flag");
+        }
+        var states = ReadChoice(depth);
+        if (!reader.TryTake(")")) reader.Fail("a '(' that is not closed");
+        _flags = outer;
+        return states;
+    }
+
+    private void ReadFlags(bool on)
+    {
+        while (true)
+        {
+            if (reader.TryTake("i")) _flags.IgnoresCase = on;
+            else if (reader.TryTake("m")) _flags.ByLine = on;
+            else if (reader.TryTake("s")) _flags.DotTakesAll = on;
+            else return;
+        }
+    }
+
+    private PatternState ReadSingle()
+    {
+        if (ReadAnchor() is { } anchor) return new PatternState(Checks: anchor);
+        if (!reader.TryTake(".")) return new PatternState(reader.ReadSet(_flags.IgnoresCase));
+        return new PatternState(new CharacterSet(_flags.DotTakesAll ? [] : [('\n', '\n')], negated: true, ignoresCase: false));
+    }
+
+    private Func<int, int, bool>? ReadAnchor()
+    {
+        if (_flags.ByLine && reader.TryTake("^")) return (before, _) => before is -1 or '\n';
+        if (_flags.ByLine && reader.TryTake("$")) return (_, after) => after is -1 or '\n';
+        if (reader.TryTake("^") || reader.TryTake(@"\A")) return (before, _) => before == -1;
+        if (reader.TryTake("$") || reader.TryTake(@"\z")) return (_, after) => after == -1;
+        if (reader.TryTake(@"\b")) return (before, after) => CharacterSet.IsOfWord(before) != CharacterSet.IsOfWord(after);
+        if (reader.TryTake(@"\B")) return (before, after) => CharacterSet.IsOfWord(before) == CharacterSet.IsOfWord(after);
+        return null;
+    }
+
+    private void Append(List<PatternState> states, List<PatternState> part)
+    {
+        budget.Spend(1 + StateSteps * part.Count);
+        states.AddRange(part);
+        if (states.Count > ExpressionLimits.PatternSizeMax)
+            reader.Fail($"more than {ExpressionLimits.PatternSizeMax} parts once its repetitions are written out");
+    }
+}

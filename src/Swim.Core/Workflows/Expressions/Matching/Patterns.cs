@@ -1,0 +1,28 @@
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Matching;
+
+/// <summary>
+/// The regular expressions of one evaluation. Nothing is shared between evaluations, so a price never depends on what ran before.
+/// </summary>
+internal sealed class Patterns(Budget budget)
+{
+    private readonly Dictionary<string, (Matcher? Matcher, string? Fault)> _compiled = new(StringComparer.Ordinal);
+
+    public Value Match(string text, string pattern)
+    {
+        if (!_compiled.TryGetValue(pattern, out var compiled)) _compiled[pattern] = compiled = Compile(pattern);
+        if (compiled.Matcher is { } matcher) return matcher.IsFoundIn(text);
+        return new Failure(() => $"The pattern '{DocumentPath.Shorten(pattern)}' has {compiled.Fault}");
+    }
+
+    private (Matcher?, string?) Compile(string pattern)
+    {
+        if (pattern.Length > ExpressionLimits.PatternLengthMax) return (null, $"more than {ExpressionLimits.PatternLengthMax} characters");
+        budget.BuildElements(8 + 2 * pattern.Length);
+        var reader = new PatternReader(pattern);
+        var states = new PatternCompiler(reader, budget).Compile();
+        return (reader.Fault is null ? new Matcher(states, budget) : null, reader.Fault);
+    }
+}

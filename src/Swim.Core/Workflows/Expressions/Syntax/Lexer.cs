@@ -1,0 +1,84 @@
+using System.Text;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Expressions.Syntax;
+
+/// <summary>Cuts an expression into tokens. It checks length and nesting without recursion, before the parser starts.</summary>
+internal static class Lexer
+{
+    // Some are not CEL; as one token they get a better hint.
+    private static readonly string[] LongSymbols = ["${{", "===", "!==", "==", "!=", "<=", ">=", "&&", "||", "<>", "??"];
+
+    public static List<Token> Read(string text)
+    {
+        var bytes = Encoding.UTF8.GetByteCount(text);
+        if (bytes > ExpressionLimits.BytesMax)
+            throw new ExpressionException($"The expression has {bytes} bytes; the limit is {ExpressionLimits.BytesMax}.");
+        var tokens = new List<Token>();
+        for (var (at, levels) = (SkipBlanks(text, 0), 0); at < text.Length;)
+        {
+            var (kind, end) = Measure(text, at);
+            var token = new Token(kind, text[at..end], at);
+            levels += token.Text switch { "(" or "[" or "{" => 1, ")" or "]" or "}" => -1, _ => 0 };
+            if (levels > ExpressionLimits.LevelsMax)
+                throw token.Fault($"The expression is nested deeper than {ExpressionLimits.LevelsMax} levels");
+            tokens.Add(token);
+            at = SkipBlanks(text, end);
+        }
+        return [.. tokens, new Token(TokenKind.End, "", text.Length)];
+    }
+
+    private static (TokenKind, int End) Measure(string text, int at)
+    {
+        if (StringLiteral.Begins(text, at)) return (TokenKind.String, EndOfString(text, at));
+        if (text.AsSpan(at) is [>= '0' and <= '9', ..] or ['.', >= '0' and <= '9', ..]) return (TokenKind.Number, EndOfNumber(text, at));
+        if (IsOfWord(text[at])) return (TokenKind.Word, Skip(text, at, IsOfWord));
+        if (text.AsSpan(at) is ['$', var letter, ..] && char.IsAsciiLetter(letter)) return (TokenKind.Variable, EndOfVariable(text, at));
+        var symbol = Array.Find(LongSymbols, symbol => text.AsSpan(at).StartsWith(symbol));
+        return (TokenKind.Symbol, at + (symbol?.Length ?? (char.IsSurrogatePair(text, at) ? 2 : 1)));
+    }
+
+    private static int EndOfString(string text, int at) => StringLiteral.End(text, at) is >= 0 and var end
+        ? end
+        : throw ExpressionException.At(at, $"The string {DocumentPath.Shorten(text[at..])} is not closed");
+
+    // Letters that follow belong to it, so that "5s" is refused as a whole.
+    private static int EndOfNumber(string text, int at)
+    {
+        at = Skip(text, at, char.IsAsciiDigit);
+        if (text.AsSpan(at) is ['.', >= '0' and <= '9', ..]) at = Skip(text, at + 1, char.IsAsciiDigit);
+        if (text.AsSpan(at) is ['e' or 'E', '+' or '-', ..]) at += 2;
+        return Skip(text, at, IsOfWord);
+    }
+
+    private static int EndOfVariable(string text, int at)
+    {
+        var end = Skip(text, at + 1, IsOfWord);
+        var name = text[at..end];
+        if (name.Any(char.IsAsciiLetterLower))
+            throw ExpressionException.At(at, "A variable is written in capitals", NearestName.Asking(name.ToUpperInvariant()));
+        if (name is not ("$OUTPUT" or "$STATE" or "$SECRET")) return end;
+        var close = text.AsSpan(end) is ['[', ..] ? text.IndexOf(']', end) : -1;
+        if (close < 0 || !TaskId.IsValid(text[(end + 1)..close]))
+            throw ExpressionException.At(at, $"{name} needs a name in brackets, without quotes, as in {name}[build]");
+        return close + 1;
+    }
+
+    private static int SkipBlanks(string text, int at)
+    {
+        while (true)
+        {
+            at = Skip(text, at, unit => unit is ' ' or '\t' or '\n' or '\r' or '\f');
+            if (text.AsSpan(at) is not ['/', '/', ..]) return at;
+            at = Skip(text, at, unit => unit != '\n');
+        }
+    }
+
+    private static int Skip(string text, int at, Func<char, bool> belongs)
+    {
+        while (at < text.Length && belongs(text[at])) at++;
+        return at;
+    }
+
+    private static bool IsOfWord(char unit) => char.IsAsciiLetterOrDigit(unit) || unit == '_';
+}

@@ -1,0 +1,34 @@
+namespace Swim.Core.Workflows.Expressions.Syntax;
+
+internal enum LoopKind
+{
+    All,
+    Exists,
+    ExistsOne,
+    Filter,
+    ToList,
+    ToMap,
+}
+
+/// <summary>How one of CEL's looping macros is written: first the names that it binds, then its terms.</summary>
+internal sealed record LoopForm(string Name, LoopKind Kind, int NamesMin, int NamesMax, int TermsMax)
+{
+    public static readonly LoopForm[] All =
+    [
+        new("all", LoopKind.All, 1, 2, 1),
+        new("exists", LoopKind.Exists, 1, 2, 1),
+        new("exists_one", LoopKind.ExistsOne, 1, 2, 1),
+        new("existsOne", LoopKind.ExistsOne, 1, 2, 1),
+        new("filter", LoopKind.Filter, 1, 1, 1),
+        new("map", LoopKind.ToList, 1, 1, 2),
+        new("transformList", LoopKind.ToList, 2, 2, 2),
+        new("transformMap", LoopKind.ToMap, 2, 2, 2),
+    ];
+
+    public string Shown { get; } = Name + "()";
+
+    public static LoopForm? Find(string name) => Array.Find(All, form => form.Name == name);
+
+    public ExpressionException Misused(Token name) =>
+        name.Fault($"{Shown} is written as in list.{Name}({(NamesMin == 2 ? "i, x" : "x")}, {(TermsMax == 2 ? "x * 2" : "x > 0")})");
+}

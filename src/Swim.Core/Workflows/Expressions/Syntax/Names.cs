@@ -1,0 +1,55 @@
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Syntax;
+
+/// <summary>Resolves names to slots while an expression is parsed, so that evaluating looks none up.</summary>
+internal sealed class Names
+{
+    private readonly List<string> _locals = [];
+
+    public List<ExpressionVariable> Variables { get; } = [];
+
+    /// <summary>The slot that the next name of a loop gets.</summary>
+    public int NextSlot => _locals.Count;
+
+    public void Declare(Token name, int firstSlot)
+    {
+        if (name.Text is "true" or "false" or "null" or "in" || _locals.LastIndexOf(name.Text) >= firstSlot)
+            throw name.Fault($"The name {name.Shown} is taken");
+        _locals.Add(name.Text);
+    }
+
+    public void Forget(int firstSlot) => _locals.RemoveRange(firstSlot, _locals.Count - firstSlot);
+
+    public Term? Find(string word) => word switch
+    {
+        "true" or "false" => new Literal(word == "true"),
+        "null" => new Literal(new NullValue()),
+        _ => _locals.LastIndexOf(word) is >= 0 and var slot ? new Local(slot) : null,
+    };
+
+    public Term Use(Token token)
+    {
+        var parts = token.Text[1..].Split('[', ']');
+        var variable = new ExpressionVariable(parts[0], parts.ElementAtOrDefault(1));
+        if (!Variables.Contains(variable)) Variables.Add(variable);
+        return new Variable(Variables.IndexOf(variable));
+    }
+
+    /// <summary>The fault for the word that has just been taken.</summary>
+    public ExpressionException Unknown(TokenReader tokens)
+    {
+        var word = tokens.Peek(-1);
+        var isAfterHyphen = tokens.Peek(-2).Text == "-" && tokens.Peek(-2).At == word.At - 1 && tokens.Peek(-4).Text == ".";
+        string[] hints =
+        [
+            isAfterHyphen ? $" A field with a hyphen stands in brackets: ['{tokens.Peek(-3).Text}-{word.Text}']." : "",
+            Hints.For(word.Text),
+            NearestName.Asking(Hints.Variable(word.Text, tokens.Next.Text == "." ? tokens.Peek(1).Text : "") ?? ""),
+            NearestName.Suggest(word.Text, [.. _locals, "true", "false", "null"]),
+            " A string stands in quotes, and a variable begins with $.",
+        ];
+        return word.Fault($"The name {word.Shown} is unknown", hints.First(hint => hint.Length > 0));
+    }
+}

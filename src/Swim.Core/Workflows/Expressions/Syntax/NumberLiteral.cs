@@ -1,0 +1,25 @@
+using System.Globalization;
+using Swim.Core.Workflows.Expressions.Values;
+
+namespace Swim.Core.Workflows.Expressions.Syntax;
+
+/// <summary>CEL's numbers. The sign is a part of them, since the least int has no positive twin.</summary>
+internal static class NumberLiteral
+{
+    public static Value Read(Token token, bool negative)
+    {
+        var (text, sign) = (token.Text, negative ? -1 : 1);
+        var isHex = text is ['0', 'x' or 'X', ..];
+        if (isHex || text.All(char.IsAsciiDigit))
+        {
+            var style = isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None;
+            var isRead = ulong.TryParse(text.AsSpan(isHex ? 2 : 0), style, CultureInfo.InvariantCulture, out var whole);
+            return isRead && IntValue.Checked(sign * (Int128)whole) is IntValue number
+                ? number
+                : throw token.Fault($"{token.Shown} is not an int of 64 bits");
+        }
+        return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && double.IsFinite(real)
+            ? sign * real
+            : throw token.Fault($"{token.Shown} is not a number");
+    }
+}

@@ -1,0 +1,45 @@
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Expressions.Values;
+
+/// <summary>
+/// The steps that one evaluation has left, and the prices. Work is paid before it is done, so this bounds time and memory. Running
+/// out ends the evaluation; no operator can overlook it as it can a failure.
+/// </summary>
+internal sealed class Budget
+{
+    private const int ElementSteps = 8;
+    private const int ReadCharactersPerStep = 8;
+    private const int BuiltCharactersPerStep = 2;
+    private const int VectorCharacters = 64;
+
+    private long _left = ExpressionLimits.StepsMax;
+
+    public void Spend(long steps)
+    {
+        if ((_left -= steps) < 0) throw Exhausted();
+    }
+
+    public void BuildElements(long count) => Spend(Math.Min(count, ExpressionLimits.StepsMax) * ElementSteps);
+
+    public void BuildText(long characters) => Spend(1 + characters / BuiltCharactersPerStep);
+
+    public void ReadText(long characters) => Spend(1 + characters / ReadCharactersPerStep);
+
+    /// <summary>The worst case: the part nearly matches at every place.</summary>
+    public void Search(string text, string part) =>
+        ReadText(Math.Max(0L, text.Length - part.Length) * (1 + part.Length / VectorCharacters));
+
+    /// <summary>
+    /// Entering a list or map that stands inside <paramref name="depth"/> others. Every recursion over values passes here.
+    /// </summary>
+    public void Descend(int depth)
+    {
+        Spend(1);
+        if (depth >= DocumentLimits.DepthMax)
+            throw new ExpressionException($"A value of the expression is nested deeper than {DocumentLimits.DepthMax} levels.");
+    }
+
+    private static ExpressionException Exhausted() =>
+        new($"The expression needs more than {ExpressionLimits.StepsMax} steps; do this work in a task.");
+}

@@ -1,0 +1,56 @@
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Expressions.Values;
+
+/// <summary>A list: computed, or a view of a node that fetches only the elements that are asked for.</summary>
+internal sealed class ListValue : Value
+{
+    private const int KeptMax = 8;
+
+    private readonly IReadOnlyList<Value>? _computed;
+    private readonly Budget _budget;
+    private Value?[]? _kept;
+
+    /// <summary>The caller has paid for the elements.</summary>
+    public ListValue(IReadOnlyList<Value> items, Budget budget) => (_computed, _budget) = (items, budget);
+
+    public ListValue(DocumentNode node, Budget budget) => (Source, _budget) = (node, budget);
+
+    public override Kinds Kind => Kinds.List;
+
+    public int Count => _computed?.Count ?? Source!.Items.Count;
+
+    public Value this[int index]
+    {
+        get
+        {
+            _budget.Spend(_computed is null ? 2 : 1);
+            return _computed?[index] ?? Of(Source!.Items[index], _budget);
+        }
+    }
+
+    /// <summary>Pays for each element as it comes. The first failure among them is the result.</summary>
+    public static Value Collect(IEnumerable<Value> items, Budget budget)
+    {
+        budget.BuildElements(2);
+        var list = new List<Value>();
+        foreach (var item in items)
+        {
+            if (item is Failure) return item;
+            budget.BuildElements(1);
+            list.Add(item);
+        }
+        return new ListValue(list, budget);
+    }
+
+    /// <summary>
+    /// As the indexer, but keeps the first elements, so that <c>x[0]</c> in a loop is fetched once. All might not fit into memory.
+    /// </summary>
+    public Value Pick(int index) =>
+        _computed is null && index < KeptMax ? (_kept ??= new Value?[KeptMax])[index] ??= this[index] : this[index];
+
+    public IEnumerable<Value> Items()
+    {
+        for (var i = 0; i < Count; i++) yield return this[i];
+    }
+}

@@ -1,0 +1,100 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Expressions.Values;
+
+/// <summary>
+/// Turns a value into a node. A part that is shared is paid for each time it occurs, as it will be written each time. With
+/// <paramref name="forText"/> the price includes that of making JSON text of it.
+/// </summary>
+internal sealed class NodeWriter(Budget budget, bool forText = false)
+{
+    private const int TextSteps = 8;
+
+    /// <summary>Why <see cref="Write"/> gave null.</summary>
+    public Failure? Failure { get; private set; }
+
+    public DocumentNode? Write(Value value, int depth = 0)
+    {
+        if (value is Failure failure) return Fail(failure);
+        if (value.Source is { } source) return Measure(source, depth);
+        budget.BuildElements(1);
+        return value switch
+        {
+            ListValue list => WriteList(list, depth),
+            MapValue map => WriteMap(map, depth),
+            NullValue => DocumentNode.Null(0, 0),
+            BoolValue truth => DocumentNode.Boolean(truth.IsTrue, 0, 0),
+            NumberValue number => WriteNumber(number),
+            _ => Measure(DocumentNode.Text(ScalarText.Of(value, budget), 0, 0), depth),
+        };
+    }
+
+    private DocumentNode? WriteNumber(NumberValue number)
+    {
+        var text = ScalarText.Of(number, budget);
+        return double.IsFinite(number.Real) && JsonNumber.Holds(text)
+            ? Measure(DocumentNode.Number(text, 0, 0), 0)
+            : Fail(Failure.IsNot(text, "a number that a result can hold"));
+    }
+
+    private DocumentNode? WriteList(ListValue list, int depth)
+    {
+        budget.Descend(depth);
+        budget.Spend(list.Count);
+        var items = new DocumentNode[list.Count];
+        for (var i = 0; i < items.Length; i++)
+        {
+            if (Write(list[i], depth + 1) is not { } item) return null;
+            items[i] = item;
+        }
+        return DocumentNode.List(items, 0, 0);
+    }
+
+    private DocumentNode? WriteMap(MapValue map, int depth)
+    {
+        budget.Descend(depth);
+        var members = new List<DocumentMember>();
+        foreach (var (key, value) in map.Entries)
+        {
+            var name = ScalarText.Of(key, budget);
+            PayForName(name, map.Count);
+            if (key is not TextValue && map.Find(name) is not null) return Fail(MapValue.Twice(key));
+            if (Write(value, depth + 1) is not { } node) return null;
+            members.Add(new DocumentMember(name, 0, 0, node));
+        }
+        return DocumentNode.Map(members, 0, 0);
+    }
+
+    private DocumentNode Measure(DocumentNode node, int depth)
+    {
+        budget.BuildText(node.Written.Length);
+        if (forText) PayForEscapes(node.Written);
+        if (forText && node.Kind == DocumentKind.Number) NumberText.PayForExact(node.Written, budget);
+        if (node.Kind is not (DocumentKind.List or DocumentKind.Map)) return node;
+        budget.Descend(depth);
+        for (var i = 0; i < node.Items.Count; i++) Measure(node.Items[i], depth + 1);
+        for (var i = 0; i < node.Members.Count; i++)
+        {
+            PayForName(node.Members[i].Name, node.Members.Count);
+            Measure(node.Members[i].Value, depth + 1);
+        }
+        return node;
+    }
+
+    private void PayForName(string name, int among)
+    {
+        budget.BuildText(name.Length);
+        if (!forText) return;
+        budget.Spend(int.Log2(among));
+        PayForEscapes(name);
+    }
+
+    private void PayForEscapes(string text) => budget.Spend(TextSteps * (1L + text.Count(unit => unit is < ' ' or '"' or '\\')));
+
+    private DocumentNode? Fail(Failure failure)
+    {
+        Failure = failure;
+        return null;
+    }
+}

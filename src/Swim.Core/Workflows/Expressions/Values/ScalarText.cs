@@ -1,0 +1,31 @@
+using System.Globalization;
+
+namespace Swim.Core.Workflows.Expressions.Values;
+
+/// <summary>The text of a value that is neither list nor map. A number that was read keeps its digits.</summary>
+internal static class ScalarText
+{
+    private const int PlainDoubleSteps = 12;
+    private const int LayoutSteps = 50;
+
+    public static string Of(Value value, Budget budget)
+    {
+        if (value is DoubleValue { Source: { } node }) NumberText.PayForExact(node.Written, budget);
+        else if (value is DoubleValue real && Math.Abs(real.Real) is 0 or (> 1e-4 and < 1e15)) budget.Spend(PlainDoubleSteps);
+        else budget.Spend(value.Is(Kinds.Double | Kinds.Time) ? LayoutSteps : 1);
+        return Of(value);
+    }
+
+    /// <summary>Free of charge, for messages.</summary>
+    public static string Of(Value value) => value switch
+    {
+        TextValue text => text.Text,
+        IntValue number => number.Whole.ToString(CultureInfo.InvariantCulture),
+        DoubleValue number => number.Source?.Value ?? NumberText.Of(number.Real),
+        BoolValue truth => truth.IsTrue ? "true" : "false",
+        TimestampValue time => time.ToString(),
+        DurationValue duration => duration.ToString(),
+        NullValue => "null",
+        _ => value.Describe(),
+    };
+}

@@ -1,0 +1,82 @@
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Expressions.Values;
+
+/// <summary>What a part of an expression gives. Values are compared by <see cref="ValueOrder"/>.</summary>
+internal abstract class Value
+{
+    public abstract Kinds Kind { get; }
+
+    /// <summary>The node that it was read from; null if it was computed.</summary>
+    public DocumentNode? Source { get; init; }
+
+    public static implicit operator Value(bool value) => value ? BoolValue.True : BoolValue.False;
+
+    public static implicit operator Value(long value) => new IntValue(value);
+
+    public static implicit operator Value(double value) => new DoubleValue(value);
+
+    public static implicit operator Value(string value) => new TextValue(value);
+
+    public bool Is(Kinds kinds) => (Kind & kinds) != 0;
+
+    public string Describe() => Kind.Describe();
+
+    /// <summary>Wraps a node without looking at what it contains.</summary>
+    public static Value Of(DocumentNode node, Budget budget) => node.Kind switch
+    {
+        DocumentKind.Boolean => new BoolValue(node.IsTrue) { Source = node },
+        DocumentKind.Number => NumberText.Read(node, budget),
+        DocumentKind.Text => new TextValue(node.Written) { Source = node },
+        DocumentKind.List => new ListValue(node, budget),
+        DocumentKind.Map => new MapValue(node, budget),
+        _ => new NullValue { Source = node },
+    };
+}
+
+internal sealed class NullValue : Value
+{
+    public override Kinds Kind => Kinds.Null;
+}
+
+internal sealed class BoolValue(bool isTrue) : Value
+{
+    public static readonly BoolValue True = new(true);
+    public static readonly BoolValue False = new(false);
+
+    public override Kinds Kind => Kinds.Bool;
+
+    public bool IsTrue => isTrue;
+}
+
+internal abstract class NumberValue : Value
+{
+    /// <summary>The nearest double.</summary>
+    public abstract double Real { get; }
+}
+
+internal sealed class IntValue(long whole) : NumberValue
+{
+    public override Kinds Kind => Kinds.Int;
+
+    public long Whole => whole;
+
+    public override double Real => whole;
+
+    public static Value Checked(Int128 whole) =>
+        whole >= long.MinValue && whole <= long.MaxValue ? new IntValue((long)whole) : new Failure("The number is too large for an int");
+}
+
+internal sealed class DoubleValue(double real) : NumberValue
+{
+    public override Kinds Kind => Kinds.Double;
+
+    public override double Real => real;
+}
+
+internal sealed class TextValue(string text) : Value
+{
+    public override Kinds Kind => Kinds.Text;
+
+    public string Text => text;
+}
