@@ -1,6 +1,6 @@
 # Five nodes in two zones. Works with docker-compose 1.29 and with docker compose 2.
 #   docker-compose -f docker-compose.cluster.yml up -d --build
-# Node i answers on 127.0.0.1:7400 + 10 i (gRPC) and one above (HTTP), from this machine only: nothing is encrypted yet.
+# Node i answers on 127.0.0.1:7400 + 10 i (gRPC) and one above (HTTP), from this machine only: docker-compose.tls.yml adds TLS.
 # SWIM_TARGET=prebuilt takes artifacts/publish instead of building; SWIM_RUNTIME_IMAGE and SWIM_SDK_IMAGE replace the base images.
 
 x-settings: &settings

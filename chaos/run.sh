@@ -3,7 +3,7 @@
 # node, and had its effect once.
 #   chaos/run.sh SCENARIO [--seconds N] [--seed N] [--without-sync]
 #   chaos/run.sh --all [--seconds N]    all of them; exits 0 only if each was run and held
-#   chaos/run.sh upgrade --older FOLDER [--seconds N] [--seed N]
+#   chaos/run.sh upgrade|to-tls --older FOLDER [--seconds N] [--seed N]
 # SCENARIO: kill | kill-loop | restart-all | pause | power-loss | disk-full | partition-symmetric | partition-majority
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). kill-loop and power-loss go
 # through few rounds below 4 and through many above. --seed: of what is chosen at random. --without-sync: from the start of the
@@ -36,13 +36,13 @@ while (($# > 0)); do
     --seed) [[ ${2:-} =~ ^[0-9]{1,9}$ ]] || usage; SEED=$2; shift ;;
     --without-sync) WITHOUT_SYNC=1 ;;
     --older) [[ -f ${2:-}/swim.dll ]] || { echo "--older: no swim.dll in '${2:-}'" >&2; exit 2; }; OLDER="$(cd "$2" && pwd)"; shift ;;
-    upgrade) CHOSEN+=(upgrade) ;;
+    upgrade | to-tls) CHOSEN+=("$1") ;;
     *) [[ " ${SCENARIOS[*]} " == *" $1 "* ]] || usage; CHOSEN+=("$1") ;;
   esac
   shift
 done
 ((${#CHOSEN[@]} > 0)) || usage
-if [[ ${CHOSEN[*]} == upgrade && -z $OLDER || ${CHOSEN[*]} != upgrade && -n $OLDER ]]; then usage; fi
+if [[ ${CHOSEN[*]} == @(upgrade|to-tls) && -z $OLDER || ${CHOSEN[*]} != @(upgrade|to-tls) && -n $OLDER ]]; then usage; fi
 if ((WITHOUT_SYNC)) && [[ ${CHOSEN[*]} != power-loss ]]; then usage; fi
 
 # --- The network of partition-*: a namespace for each node with a leg on the peers' bridge and one on the clients'.

@@ -3,6 +3,7 @@
 #   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
 #                                                               as built-in tools, as handlers in the nodes, and in a worker process
 #   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client
+#   scripts/bench.sh tls [SECONDS per level, default 10]         the same workflows on three nodes in clear text and three with --tls on
 #   scripts/bench.sh speedup                                     tasks of 100 ms side by side, one workflow at a time
 #   scripts/bench.sh steal [SLOTS of each node, default 4]       tasks with one home: five nodes with and without stealing, 100 simulated
 #   scripts/bench.sh backlog [SLOTS of each node, default 16]    memory and rates of three nodes with 1,000,000 queued tasks
@@ -18,7 +19,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='workflow|workers|speedup|steal|backlog|state|gossip|ring|membership'
+readonly NAMES='workflow|tls|workers|speedup|steal|backlog|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -63,6 +64,20 @@ if [[ $NAME == steal || $NAME == backlog ]]; then
   for ((i = 1; i < count; i++)); do start_node "n$i" --slots "$slots" "${ports[@]}" --seeds "${NODE_GRPC[n0]}"; done
   until_holds "all have joined" sees_alive "${NODE_GRPC[n0]}" "$count"
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "${NODE_GRPC[n0]}" "$slots" "${NODE_PID[@]}"
+  exit
+fi
+
+if [[ $NAME == tls ]]; then
+  start_node clear0 "${ports[@]}"
+  start_node tls0 --tls on "${ports[@]}"
+  for name in clear0 tls0; do wait_ready "$name"; done
+  for i in 1 2; do
+    start_node "clear$i" "${ports[@]}" --seeds "${NODE_GRPC[clear0]}"
+    start_node "tls$i" "${ports[@]}" --join "$(swim token join --data "$WORK/tls0")"
+  done
+  for name in {clear,tls}{1,2}; do wait_ready "$name"; done
+  SWIM_TOKEN="$(swim token user bench --may submit --data "$WORK/tls0")" \
+    dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll tls "$COMMIT" "${NODE_GRPC[clear0]}" "$WORK" "$SECONDS_EACH"
   exit
 fi
 

@@ -36,8 +36,15 @@ client curl timeout 120 "$CLIENTS/curl/client.sh" "$HTTP"
 base="$(free_base 1)"
 start_node early --cluster events --grpc-port 0 --http-port 0 --udp-port 0
 start_node late --cluster events --grpc-port "$base" --http-port $((base + 1)) --udp-port $((base + 2)) --seeds "127.0.0.1:$((base + 3))"
+start_node closed --tls on --grpc-port 0 --http-port 0 --udp-port 0 --checkpoint-mib 1
 wait_ready early
 client eventsource timeout 240 node "$CLIENTS/node/events.js" "127.0.0.1:$((base + 1))" "$(http_of early)" "${NODE_GRPC[early]}" $((base + 3))
+wait_ready closed
+swim token user foreign --may submit --data "$WORK/closed" >"$WORK/token"
+proof=("$WORK/closed/ca.pem" "$WORK/token")
+client grpcio-tls python_client with_token.py "${NODE_GRPC[closed]##*:}" "${proof[@]}"
+client node-tls timeout 120 node "$CLIENTS/node/with-token.js" "${NODE_GRPC[closed]##*:}" "${proof[@]}"
+client curl-tls timeout 120 "$CLIENTS/curl/with-token.sh" "$(http_of closed | cut -d: -f2)" "${proof[@]}"
 # Last: it makes itself known to the node as a member.
 client node timeout 120 node "$CLIENTS/node/client.js" "$GRPC" $CLUSTER "$WORK/foreign"
 

@@ -5,6 +5,7 @@ using Swim.Cli.Dev;
 using Swim.Cli.Logs;
 using Swim.Cli.Mcp;
 using Swim.Cli.Output;
+using Swim.Cli.Security;
 using Swim.Node.Configuration;
 
 namespace Swim.Cli;
@@ -23,7 +24,8 @@ public static class CommandLine
         var faults = UsageFaults.In(parsed);
         if (faults.Count > 0)
         {
-            foreach (var fault in faults) await terminal.Error.WriteLineAsync($"swim: {Printable.Line(fault)}").ConfigureAwait(false);
+            foreach (var fault in faults.Select(TokenMask.Apply))
+                await terminal.Error.WriteLineAsync($"swim: {Printable.Line(fault)}").ConfigureAwait(false);
             await terminal.Error.WriteLineAsync($"See {UsageFaults.PathOf(parsed)} --help.").ConfigureAwait(false);
             return ExitCode.BadInput;
         }
@@ -71,8 +73,12 @@ public static class CommandLine
         root.Add(LeaveCommand.Create(runner));
         root.Add(RemoveCommand.Create(runner));
         root.Add(new KeysCommand(runner, terminal).Create());
+        root.Add(new TokenCommand(runner, connection, terminal).Create());
+        root.Add(new LoginCommand(runner, connection, terminal).Create());
+        root.Add(CaCommand.Create(runner, terminal));
+        root.Add(UiCommand.Create(runner));
         root.Add(StatusCommand.Create(runner));
-        root.Add(HealthCommand.Create(runner));
+        root.Add(HealthCommand.Create(runner, terminal));
         root.Add(new ContextCommand(runner, connection, terminal).Create());
         root.Add(new LogCommand(runner, terminal).Create());
         root.Add(CompletionCommand.Create(runner, terminal));

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Swim.Cli.Live;
 using Swim.Cli.Output;
+using Swim.Cli.Security;
 using Swim.Client;
 
 namespace Swim.Cli;
@@ -28,7 +29,7 @@ public sealed record CommandRun(SwimClient Client, SwimClientOptions Options, Te
 /// <summary>Runs the body of a command and turns whatever becomes of it into one line on standard error and an exit code.</summary>
 public sealed class CommandRunner(Terminal terminal, ConnectionOptions connection)
 {
-    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Runs <paramref name="body"/>; one that <paramref name="follows"/> a workflow has all the time unless told otherwise.</summary>
     public Task<int> RunAsync(ParseResult parsed, bool follows, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
@@ -36,14 +37,27 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
 
     /// <summary>Runs <paramref name="body"/>, which has so long unless told otherwise.</summary>
     public Task<int> RunAsync(ParseResult parsed, TimeSpan patience, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
+        RunAsync(parsed, limit => OptionsAsync(parsed, null, limit), patience, body, interrupted);
+
+    /// <summary>For a client of those servers, or of the ones that the command line means.</summary>
+    internal Task<SwimClientOptions> OptionsAsync(ParseResult parsed, IReadOnlyList<ServerAddress>? servers, CancellationToken cancel) =>
+        new ClientSetup(parsed, connection, terminal).OptionsAsync(servers, cancel);
+
+    /// <summary>For a command that sets up its client itself.</summary>
+    internal Task<int> RunAsync(
+        ParseResult parsed, Func<CancellationToken, Task<SwimClientOptions>> setUp, TimeSpan patience,
+        Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
         ReportAsync(parsed, async isJson =>
         {
-            var options = new SwimClientOptions { Servers = connection.Servers(parsed) };
+            var timeout = connection.Timeout(parsed) ?? patience;
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
+            limit.CancelAfter(timeout);
+            var options = await setUp(limit.Token).ConfigureAwait(false);
             using var client = new SwimClient(options);
             var run = new CommandRun(client, options, terminal, isJson, connection.SameServers(parsed));
             try
             {
-                return await RunInTimeAsync(run, connection.Timeout(parsed) ?? patience, body, interrupted).ConfigureAwait(false);
+                return await RunInTimeAsync(run, timeout, body, limit.Token, interrupted).ConfigureAwait(false);
             }
             catch (SwimException failure) when (failure.Code == "UNREACHABLE")
             {
@@ -82,13 +96,12 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
     }
 
     private async Task<int> RunInTimeAsync(
-        CommandRun run, TimeSpan timeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted)
+        CommandRun run, TimeSpan timeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken limit,
+        CancellationToken interrupted)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-        limit.CancelAfter(timeout);
         try
         {
-            return await body(run, limit.Token).ConfigureAwait(false);
+            return await body(run, limit).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
         {
@@ -112,7 +125,7 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
 
     private int Report(string line, int code)
     {
-        terminal.Error.WriteLine(line);
+        terminal.Error.WriteLine(TokenMask.Apply(line));
         return code;
     }
 }

@@ -81,6 +81,13 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     public string SameServers(ParseResult parsed) =>
         parsed.GetValue(_server) is { } servers ? $" -s {servers}" : parsed.GetValue(_context) is { } context ? $" --context {context}" : "";
 
+    /// <summary>True if the addresses are given as such, by option or variable.</summary>
+    internal bool NamesServers(ParseResult parsed) =>
+        parsed.GetValue(_server) is not null || (!NamesContext(parsed) && Variable(ServerVariable) is not null);
+
+    /// <summary>True if the command line names a context.</summary>
+    internal bool NamesContext(ParseResult parsed) => parsed.GetValue(_context) is not null;
+
     /// <summary>
     /// The addresses to ask: what the command line says, <c>--server</c> or <c>--context</c>; else what the environment says, servers before a
     /// context; else the context in use; else the default.
@@ -124,7 +131,7 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
         if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var faulty)) return servers;
         if (string.IsNullOrWhiteSpace(text)) throw new BadInputException($"{source} is empty: write HOST or HOST:PORT, and commas between several.");
         throw new BadInputException(faulty.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
-            ? $"{source}: '{faulty}' asks for TLS, which nodes do not support: write HOST:PORT."
+            ? $"{source}: '{faulty}' asks for TLS, which comes with a token: write HOST:PORT, and use 'swim login'."
             : $"{source}: '{faulty}' is not an address: write HOST or HOST:PORT, and commas between several.");
     }
 }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
+using Swim.Client.Security;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -23,7 +24,7 @@ internal static class CallFailure
     /// <summary>True when another node may do better: this one cannot be reached, cannot serve the call now, has too much to do or is too slow.</summary>
     public static bool IsOfThisServer(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
-        || ErrorOf(failure)?.Code is Busy or QueueFull;
+        || ErrorOf(failure)?.Code is Busy or QueueFull or "RATE_LIMITED";
 
     /// <summary>Of two failures of one call the one that tells more: what a server said before its silence, its silence before its absence.</summary>
     public static SwimException MoreTelling(SwimException? one, SwimException other)
@@ -39,6 +40,12 @@ internal static class CallFailure
         {
             var after = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
             return new SwimException(failure.StatusCode, error.Code, error.Message, error.Retryable, after, failure);
+        }
+
+        if (CausesOf(failure).OfType<HandshakeException>().FirstOrDefault() is { } handshake)
+        {
+            var message = $"The token was not sent to {server}: {handshake.Message}.";
+            return new SwimException(StatusCode.Unavailable, "TLS_FAILED", message, true, inner: failure);
         }
 
         if (failure.StatusCode == StatusCode.DeadlineExceeded)

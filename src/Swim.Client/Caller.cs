@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Security;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -22,7 +23,7 @@ internal sealed class Caller : IDisposable
         _options = options;
         _backoff = new Backoff(options.BackoffMin, options.BackoffMax);
         Log = loggers.CreateLogger<SwimClient>();
-        _pool = new ServerPool(options.Servers, loggers);
+        _pool = new ServerPool(options.Servers, Credential.Of(options), loggers);
     }
 
     /// <summary>What is worth telling the program's operator.</summary>

@@ -18,6 +18,8 @@ internal static class ClientSettings
         [nameof(SwimClientOptions.BackoffMin)] = Time(static (options, time) => options.BackoffMin = time),
         [nameof(SwimClientOptions.BackoffMax)] = Time(static (options, time) => options.BackoffMax = time),
         [nameof(SwimClientOptions.FollowPatience)] = Time(static (options, time) => options.FollowPatience = time),
+        [nameof(SwimClientOptions.Token)] = Text(static (options, text) => options.Token = text),
+        [nameof(SwimClientOptions.TokenFile)] = Text(static (options, text) => options.TokenFile = text),
     };
 
     /// <summary>Sets what is given and can be read; answers with what cannot, each by its whole name in the configuration.</summary>
@@ -60,4 +62,10 @@ internal static class ClientSettings
         options.RoundsMax = count;
         return null;
     }
+
+    private static Setting Text(Action<SwimClientOptions, string?> set) => (given, options) =>
+    {
+        set(options, given.Value?.Trim());
+        return given.Value is null ? "is a section: write one text" : null;
+    };
 }

@@ -1,11 +1,13 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Security;
 
 namespace Swim.Client;
 
 /// <summary>One channel for each server, opened at first use, and which server to ask first. May be used from many threads.</summary>
-internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, ILoggerFactory loggers) : IDisposable
+internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credential? credential, ILoggerFactory loggers) : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
@@ -66,8 +68,10 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, ILoggerFa
         {
             HttpHandler = new SocketsHttpHandler
             {
-                ConnectTimeout = ConnectTimeout,
-                ConnectCallback = static (context, cancel) => EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel),
+                ConnectTimeout = credential is null ? ConnectTimeout : TlsDial.Patience,
+                ConnectCallback = (context, cancel) => credential is null
+                    ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel)
+                    : TlsDial.For(credential.Token).ConnectAsync(context.DnsEndPoint, cancel),
                 // http_proxy is for web pages; no such proxy passes HTTP/2 in clear text on.
                 UseProxy = false,
                 // A server allows a hundred calls on one connection; more of them would queue behind the long ones.
@@ -81,7 +85,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, ILoggerFa
             MaxReceiveMessageSize = 64 * 1024 * 1024,
             LoggerFactory = loggers,
         });
-        return new Channel(channel, channel.CreateCallInvoker());
+        return new Channel(channel, credential is null ? channel.CreateCallInvoker() : channel.Intercept(credential.AddTo));
     }
 
     private sealed record Channel(GrpcChannel Grpc, CallInvoker Invoker);

@@ -26,7 +26,7 @@ public sealed class SwimClient : IDisposable
         options ??= new SwimClientOptions();
         var faults = string.Join(" ", options.Validate());
         if (faults.Length > 0) throw new ArgumentException(faults, nameof(options));
-        options = options with { Servers = [.. options.Servers] };
+        options = options with { Servers = [.. options.ServersInUse] };
         _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance);
         _follower = new Follower(_caller, options);
     }
@@ -240,6 +240,10 @@ public sealed class SwimClient : IDisposable
     /// <exception cref="SwimException">As <c>RemoveKey</c> in cluster.proto says, or no server answered.</exception>
     public Task<KeysResponse> RemoveKeyAsync(RemoveKeyRequest request, CancellationToken cancel = default) =>
         _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).RemoveKeyAsync(request, call), KeyRounds, cancel);
+
+    /// <summary>Makes every member refuse the token with that ID, for good.</summary>
+    public Task<RevokeTokenResponse> RevokeTokenAsync(string tokenId, CancellationToken cancel = default) => _caller.CallAsync(
+        (invoker, call) => new Cluster.ClusterClient(invoker).RevokeTokenAsync(new() { TokenId = tokenId }, call), TimeSpan.Zero, cancel);
 
     /// <summary>Every member that the answering node knows of.</summary>
     /// <exception cref="SwimException">No server answered.</exception>

@@ -1,3 +1,6 @@
+using System.Text;
+using Swim.Client.Security;
+
 namespace Swim.Client;
 
 /// <summary>
@@ -13,7 +16,27 @@ public sealed record SwimClientOptions
     /// Nodes of one cluster, in the order in which they are tried; the one that answered last is asked first from then on. Default: one on
     /// this machine.
     /// </summary>
-    public IReadOnlyList<ServerAddress> Servers { get; set; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
+    public IReadOnlyList<ServerAddress> Servers { get; set; } = ThisMachine;
+
+    /// <summary>
+    /// A token of <c>swim token user</c>. With one the client speaks only TLS, and only to the cluster that signed it; unless
+    /// <see cref="Servers"/> is set, at the addresses in the token. Default: the variable <c>SWIM_TOKEN</c>, else the file that
+    /// <c>SWIM_TOKEN_FILE</c> names. Empty for none.
+    /// </summary>
+    public string? Token { get; set; }
+
+    /// <summary>A file with the token, if <see cref="Token"/> has none. It is read for each call, so it can be replaced.</summary>
+    public string? TokenFile { get; set; }
+
+    /// <summary>Gives the token for each call, and must be quick. It counts before the other two.</summary>
+    public Func<string>? TokenProvider { get; set; }
+
+    /// <summary>The default of <see cref="Servers"/>.</summary>
+    internal static IReadOnlyList<ServerAddress> ThisMachine { get; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
+
+    /// <summary>The servers that were set, else those in the token.</summary>
+    internal IReadOnlyList<ServerAddress> ServersInUse =>
+        ReferenceEquals(Servers, ThisMachine) && Credential.Of(this)?.Token.Servers is { Count: > 0 } named ? named : Servers;
 
     /// <summary>How long one call may take over all servers, rounds and pauses, beside the wait it asks for. Default 30 s.</summary>
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
@@ -54,6 +77,7 @@ public sealed record SwimClientOptions
             if (!server.IsValid) yield return $"{nameof(Servers)} has '{server}', which is not an address: give a host and a port from 1 to 65535.";
         }
 
+        if (Credential.Of(this)?.Refresh() is { } fault) yield return fault;
         if (RoundsMax < 1) yield return $"{nameof(RoundsMax)} ({RoundsMax}) must be 1 or more.";
         if (BackoffMax < BackoffMin) yield return $"{nameof(BackoffMax)} ({BackoffMax}) must not be less than {nameof(BackoffMin)} ({BackoffMin}).";
         foreach (var (name, value, canBeZero) in Times())
@@ -61,6 +85,14 @@ public sealed record SwimClientOptions
             if (value < TimeSpan.Zero || (value == TimeSpan.Zero && !canBeZero)) yield return $"{name} ({value}) must {(canBeZero ? "not be negative" : "be more than zero")}.";
             if (value > TimeMax) yield return $"{name} ({value}) must be at most {TimeMax}.";
         }
+    }
+
+    // Options end up in logs; the token must not.
+    private bool PrintMembers(StringBuilder builder)
+    {
+        var times = Times().Select(static time => $"{time.Name} = {time.Value}");
+        builder.AppendJoin(", ", [$"Servers = {string.Join(' ', Servers ?? [])}", $"RoundsMax = {RoundsMax}", .. times]);
+        return true;
     }
 
     private (string Name, TimeSpan Value, bool CanBeZero)[] Times() =>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Security.Cryptography;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -21,6 +22,10 @@ using Swim.Node.Hosting;
 using Swim.Node.Http;
 using Swim.Node.Observability;
 using Swim.Node.Pools;
+using Swim.Node.Security;
+using Swim.Node.Security.Access;
+using Swim.Node.Security.Joining;
+using Swim.Node.Security.Trust;
 using Swim.Node.Transport;
 using Swim.Node.Transport.Sealing;
 
@@ -31,8 +36,6 @@ namespace Swim.Node;
 /// </summary>
 public sealed class NodeHost : IAsyncDisposable
 {
-    private const int RequestBytesMax = 40 << 20;
-    private const int PeerMessageBytesMax = 32 << 20;
     private const int Http2PrefaceBytes = 24;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly NodeOptions _options;
@@ -52,6 +55,7 @@ public sealed class NodeHost : IAsyncDisposable
     private MetricsPage _page = null!;
     private ConnectionFaults _connectionFaults = null!;
     private readonly CancellationTokenSource _stopping = new();
+    private NodeSecurity? _security;
     private ulong _stateSince;
     private int _isRemoved;
     private int _isStopped;
@@ -105,7 +109,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         var faults = options.Validate().ToList();
         if (faults.Count > 0) throw new ArgumentException(string.Join('\n', faults), nameof(options));
-        var host = new NodeHost(options, loggers);
+        var host = new NodeHost(await Enrolment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
         try
         {
             await host.StartAsync(cancellation).ConfigureAwait(false);
@@ -114,6 +118,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             // Free for the next try.
             host._disk?.Dispose();
+            if (host._security is { } security) await security.DisposeAsync().ConfigureAwait(false);
             throw;
         }
 
@@ -129,6 +134,7 @@ public sealed class NodeHost : IAsyncDisposable
         _membership.Farewell();
         _state.Dispose();
         await _web.StopAsync(new CancellationTokenSource(TimeSpan.FromSeconds(2)).Token).ConfigureAwait(false);
+        if (_security is not null) await _security.DisposeAsync().ConfigureAwait(false);
         await _peers.DisposeAsync().ConfigureAwait(false);
         _membership.Dispose();
         _writer.Dispose();
@@ -154,6 +160,8 @@ public sealed class NodeHost : IAsyncDisposable
         Id = identity.Id;
         _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);
         _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id);
+        _security = _options.HasTls ? new NodeSecurity(_options, Id, _log.Security) : null;
+        _channels.Tls = _security?.Tls;
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
         _state = new StateLoop(
             Id, new ReplicaCore(_options.ForReplica(Id, clusterId), NewPrng()), new SchedulerCore(_options.Slots),
@@ -174,7 +182,7 @@ public sealed class NodeHost : IAsyncDisposable
         (GrpcPort, HttpPort) = PortsOf(_web);
         StartLoops(identity, clusterId, udp);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
-        if (!IPAddress.IsLoopback(IPAddress.Parse(_options.Bind))) _log.Insecure(_options.Bind);
+        if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
     }
 
@@ -216,8 +224,20 @@ public sealed class NodeHost : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _isRemoved, 1) != 0) return;
         QuarantinedLog.MarkRemoved(_disk, epoch);
+        if (_options.Tls == TlsMode.On)
+        {
+            OnFatal(new IOException(Enrolment.ShutOut));
+            return;
+        }
+
         _log.Removed(epoch);
         _completion.TrySetException(new RemovedFromClusterException(epoch));
+    }
+
+    private void OnRefused(string peer, RpcException refusal, ulong epoch)
+    {
+        if (_options.Tls == TlsMode.On && ApiErrors.CodeOf(refusal) == Denial.Removed.Code) OnDeclaredLeft(epoch);
+        else if (refusal.StatusCode == StatusCode.Unauthenticated) _log.Security.NoTrust(peer, $"it says: {refusal.Status.Detail}");
     }
 
     private void Tell(RecoveryReport report, string next)
@@ -260,8 +280,10 @@ public sealed class NodeHost : IAsyncDisposable
             Seal = seal,
         };
         var header = PeerStreams.IdentityOf(Id, clusterId);
+        var pulls = new PushPullClient(_channels, header, (peer, refusal) => OnRefused(peer, refusal, identity.Epoch));
         _membership = new MembershipLoop(
-            new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, new PushPullClient(_channels, header), _options.Membership.ProtocolPeriod, _disk, _counters, _metrics, _log, OnFatal);
+            new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, pulls, _options.Membership.ProtocolPeriod,
+            _disk, _counters, _metrics, _log, OnFatal);
         _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost);
         _membership.Changed += _state.OnMembers;
         _membership.Measured = _state.OnRoundTrip;
@@ -272,23 +294,30 @@ public sealed class NodeHost : IAsyncDisposable
         _state.AllCovered += () => QuarantinedLog.Delete(_disk);
         _state.Start(_writer, _peers);
         _membership.Start();
-        // Last: a call that waits for this would else be an input before the start.
-        _parts.SetResult(new NodeParts(_options, Id, Name, clusterId, HostClock.Now.Ticks, _membership, _state, _counters)
+        var parts = new NodeParts(_options, Id, Name, clusterId, HostClock.Now.Ticks, _membership, _state, _counters)
         {
             Stopping = _stopping.Token,
             Channels = _channels,
             McpPools = _pools.McpPools,
-            Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), _log.KeysChanged),
+            Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), OnKeysChanged),
+            Security = _security,
             Departure = new Departure(_state, _membership, StopAsync, _stopping.Token),
-        });
+        };
+        _security?.Start(parts, GrpcPort, OnFatal);
+        // Last: a call that waits for this would else be an input before the start.
+        _parts.SetResult(parts);
+    }
+
+    private void OnKeysChanged(KeyRing ring, bool isSaved)
+    {
+        _security?.Tls.OnKeys(ring);
+        _log.KeysChanged(ring, isSaved);
     }
 
     private AesGcmSeal? SealOf(Identity identity)
     {
         if (_options.KeysFile is not { } file) return null;
-        var faults = new List<string>();
-        // It was right a moment ago, when the options were looked at.
-        var ring = KeysFile.TryRead(file, faults) ?? throw new IOException(string.Join('\n', faults));
+        var ring = _security?.Tls.Trust.Ring ?? KeysFile.Read(file);
         _log.Sealing(ring.Keys.Count, ring.Primary.Fingerprint);
         return new AesGcmSeal(ring, _options.Cluster, Id, identity.Epoch);
     }
@@ -299,15 +328,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         var builder = WebHosting.Create();
         NodeLogging.Configure(builder.Logging, _options);
-        builder.Services.AddGrpc(static grpc =>
-        {
-            grpc.MaxReceiveMessageSize = RequestBytesMax;
-            grpc.MaxSendMessageSize = PeerMessageBytesMax;
-            // Its catch-all would answer every unknown HTTP path of two parts with 405; ErrorTrailer answers unknown services.
-            grpc.IgnoreUnknownServices = true;
-            grpc.Interceptors.Add<TrailerLimit>();
-        }).AddServiceOptions<PeerService>(static grpc => grpc.MaxReceiveMessageSize = PeerMessageBytesMax)
-            .AddServiceOptions<WorkersService>(static grpc => grpc.MaxReceiveMessageSize = WorkersService.MessageBytesMax);
+        GrpcSetup.Add(builder.Services);
         builder.Services.AddSingleton(_ => _parts.Task.Result);
         builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcPlaces));
         StandardServices.Add(builder.Services);
@@ -316,6 +337,8 @@ public sealed class NodeHost : IAsyncDisposable
             var bind = IPAddress.Parse(_options.Bind);
             kestrel.Listen(bind, _options.GrpcPort, listen => Serve(listen, HttpProtocols.Http2, _grpcPlaces));
             kestrel.Listen(bind, _options.HttpPort, listen => Serve(listen, HttpProtocols.Http1, new ConnectionPlaces(_counters, 1)));
+            // Our clients shake hands below their HTTP handler, which so says http.
+            kestrel.AllowAlternateSchemes = _options.HasTls;
             kestrel.Limits.Http2.MaxStreamsPerConnection = 1_024;
             kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
             // Each message of gRPC and each route has a limit of its own, and an answer that says so.
@@ -324,10 +347,11 @@ public sealed class NodeHost : IAsyncDisposable
         return builder.Build();
     }
 
-    private static void Serve(ListenOptions listen, HttpProtocols protocols, ConnectionPlaces places)
+    private void Serve(ListenOptions listen, HttpProtocols protocols, ConnectionPlaces places)
     {
         listen.Protocols = protocols;
         listen.Use(next => connection => places.ServeAsync(connection, next));
+        if (_options.HasTls) new TlsPort(() => _security!, _counters).Serve(listen);
     }
 
     private void MapServices()
@@ -336,6 +360,7 @@ public sealed class NodeHost : IAsyncDisposable
         _web.Use(ConnectionPlaces.KeepPlaceAsync);
         _web.Use(new ApiCallMeter(_metrics).InvokeAsync);
         _web.Use(ErrorTrailer.InvokeAsync);
+        _security?.Guard(_web, _parts.Task);
         _web.Use(HttpFailures.InvokeAsync);
         _web.Use(new HostGuard(_options).InvokeAsync);
         _web.MapGrpcService<WorkflowsService>();

@@ -37,6 +37,15 @@ public sealed class SwimNodeOptions
     /// <summary>Default the second after the gRPC port.</summary>
     public int? UdpPort { get; set; }
 
+    /// <summary>Closes the node's own ports to strangers. The application's client and handlers need no token.</summary>
+    public TlsMode? Tls { get; set; }
+
+    /// <summary>The file with the cluster's keys; the same on every instance. Default <c>keys</c> in the data directory.</summary>
+    public string? KeysFile { get; set; }
+
+    /// <summary>A token of <c>swim token join</c>, instead of keys and seeds.</summary>
+    public string? Join { get; set; }
+
     /// <summary>Has the last word on any option: <c>o.Node = node => node with { Zone = "a" }</c>.</summary>
     public Func<NodeOptions, NodeOptions>? Node { get; set; }
 }

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Node.Embedding;
 using Swim.Node.Http;
+using Swim.Node.Security.Access;
 
 namespace Swim.Node;
 
@@ -28,7 +29,7 @@ public static class SwimNodeRegistration
         services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
         services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<EmbeddedNode>(SwimWorkerRegistration.Name);
         services.AddSwimClient().AddOptions<SwimClientOptions>()
-            .Configure<EmbeddedNode>(static (client, node) => client.Servers = node.Servers());
+            .Configure<EmbeddedNode>(static (client, node) => node.Configure(client));
         return new SwimBuilder(services);
     }
 
@@ -42,13 +43,21 @@ public static class SwimNodeRegistration
         var node = endpoints.ServiceProvider.GetService<EmbeddedNode>()
             ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
         var (group, routes) = (endpoints.MapGroup(prefix), new WorkflowRoutes(node.Parts).All());
-        foreach (var route in routes) group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), Hosted(HttpApi.Guarded(route)));
+        foreach (var route in routes)
+            group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), Audited(node, route.Name, Hosted(HttpApi.Guarded(route))));
         group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Parts)));
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
                 context, ProtoJson.ContentType, OpenApi.Write(routes, HttpApi.BaseOf(context.Request, Description)))));
         return group.WithMetadata(new AccessCheck());
     }
+
+    // With TLS, the application's user is kept with the workflow and named in the audit trail.
+    private static RequestDelegate Audited(EmbeddedNode node, string method, RequestDelegate handle) => async context =>
+    {
+        var gate = (await node.Parts.ConfigureAwait(false)).Security?.Gate;
+        await (gate?.InvokeHostedAsync(context, MethodRule.Of(method), handle) ?? handle(context)).ConfigureAwait(false);
+    };
 
     // A watch would keep the application from stopping; its client continues at another instance.
     private static RequestDelegate Hosted(RequestDelegate handle) => async context =>

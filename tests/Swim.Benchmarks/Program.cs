@@ -64,6 +64,13 @@ if (args is [("steal" or "backlog") and var queueing, var revision, var door, va
     return queues.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+if (args is ["tls", var measured, var open, var disk, var length] && int.TryParse(length, out var secondsEach))
+{
+    var compared = await TlsBenchmark.RunAsync(ServerAddress.Parse(open), disk, TimeSpan.FromSeconds(secondsEach));
+    Report.Write(Console.Out, "tls", measured, compared);
+    return 0;
+}
+
 if (args is ["ring", var made])
 {
     var ring = RingBenchmark.Run();

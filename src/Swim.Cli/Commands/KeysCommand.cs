@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Google.Protobuf;
 using Swim.Cli.Output;
+using Swim.Cli.Security;
 using Swim.Client;
 using Swim.Node.Configuration;
 using Swim.Node.Transport.Sealing;
@@ -15,7 +16,7 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
 
     public Command Create()
     {
-        var command = new Command("keys", "Shows and changes the keys that encrypt membership packets, on all members.");
+        var command = new Command("keys", "Shows and changes the cluster's keys, on all members.");
         command.Add(List());
         command.Add(Install());
         command.Add(Use());
@@ -39,7 +40,7 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         command.Add(current);
         command.SetAction((parsed, cancel) => RunAsync(parsed, (client, limit) =>
         {
-            var parcel = Pack(parsed.GetRequiredValue(added), parsed.GetValue(current) ?? SettingText.Variable(terminal.Environment, FileVariable));
+            var parcel = Pack(parsed.GetRequiredValue(added), new LocalKeys(parsed, terminal.Environment).Path);
             return client.InstallKeyAsync(new InstallKeyRequest { SealedKey = ByteString.CopyFrom(parcel.Bytes.Span), SealedWith = parcel.SealedWith }, limit);
         }, cancel));
         return command;

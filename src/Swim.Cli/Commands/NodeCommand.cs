@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net.Sockets;
+using Swim.Cli.Security;
 using Swim.Client;
 using Swim.Core.Storage;
 using Swim.Node;
@@ -50,13 +51,14 @@ internal static class NodeCommand
     {
         var faults = new List<string>();
         var options = NodeSettings.Read(given, terminal.Environment, faults);
-        foreach (var fault in faults) await terminal.Error.WriteLineAsync($"swim node: {fault}").ConfigureAwait(false);
+        foreach (var fault in faults) await terminal.Error.WriteLineAsync($"swim node: {TokenMask.Apply(fault)}").ConfigureAwait(false);
         if (faults.Count > 0) return ExitCode.BadInput;
         try
         {
             while (true)
             {
                 var node = await NodeHost.StartAsync(options, cancel).ConfigureAwait(false);
+                options = node.Parts.Options;
                 LocalNode.Tell(options, node.GrpcPort);
                 if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is { } exit) return exit;
             }
@@ -99,6 +101,7 @@ internal static class NodeCommand
         }
 
         if (node.IsReady && !told.IsCompleted) await SayReadyAsync(node, options, terminal.Out).ConfigureAwait(false);
+        if (node.IsReady) SayHowToJoin(node, terminal);
         await Task.WhenAny(node.Completion, told).ConfigureAwait(false);
         if (!node.Completion.IsFaulted)
         {
@@ -124,6 +127,13 @@ internal static class NodeCommand
         var why = await HttpPort.FindAsync([.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))]).ConfigureAwait(false)
             ?? $"no address in --seeds has answered yet: {string.Join(", ", options.Seeds)}. Each must be the gRPC address of another node.";
         await error.WriteLineAsync($"swim node: {why} The node keeps trying.").ConfigureAwait(false);
+    }
+
+    // Only on a terminal: a token does not belong in a log.
+    private static void SayHowToJoin(NodeHost node, Terminal terminal)
+    {
+        if (terminal.ErrorScreen is not null && node.Parts is { Options: { Tls: TlsMode.On, Seeds: [] }, Security: { } security })
+            terminal.Error.WriteLine($"For an hour, others join with (later: swim token join)\n  swim node --join {security.NewJoinToken()}");
     }
 
     private static async Task SayReadyAsync(NodeHost node, NodeOptions options, TextWriter output)

@@ -1,6 +1,7 @@
 using System.Security;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Swim.Node.Disk;
 
 namespace Swim.Cli.Contexts;
 
@@ -60,6 +61,8 @@ public sealed record ContextFile(string Path)
             var beside = System.IO.Path.Combine(folder, $".{System.IO.Path.GetRandomFileName()}");
             try
             {
+                // It may hold tokens.
+                PrivateFile.Open(beside, FileMode.CreateNew).Dispose();
                 File.WriteAllText(beside, contexts.Root.ToJsonString(Indented) + "\n");
                 File.Move(beside, path, overwrite: true);
             }

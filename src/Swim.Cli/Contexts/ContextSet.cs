@@ -62,6 +62,12 @@ public sealed class ContextSet
         Root["current"] = Current = name;
     }
 
+    /// <summary>What <c>swim login</c> has saved under that name, or null.</summary>
+    internal string? TokenOf(string name) => _contexts.ContainsKey(name) ? Root["contexts"]![name]!["token"]?.ToString() : null;
+
+    /// <summary>For a context that exists.</summary>
+    internal void SetToken(string name, string token) => Root["contexts"]![name]!["token"] = token;
+
     /// <summary>Removes a context; where it was in use, none is.</summary>
     /// <exception cref="BadInputException">There is none of that name.</exception>
     public void Remove(string name)
@@ -74,7 +80,7 @@ public sealed class ContextSet
         Root.Remove("current");
     }
 
-    private static bool IsName(string name) =>
+    internal static bool IsName(string name) =>
         name.Length is > 0 and <= NameLengthMax && name[0] != '-' && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
     private static IReadOnlyList<ServerAddress> Servers(string name, JsonNode? context)

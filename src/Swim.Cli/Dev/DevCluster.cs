@@ -61,6 +61,8 @@ internal sealed class DevCluster : IAsyncDisposable
             HttpPort = plan.Port == 0 ? 0 : plan.PortOf(node) + 1,
             UdpPort = plan.Port == 0 ? 0 : plan.PortOf(node) + 2,
             Seeds = seeds,
+            Tls = plan.HasTls ? TlsMode.On : TlsMode.Off,
+            Join = node == 0 ? null : cluster._nodes[0].Parts.Security?.NewJoinToken(),
             AllowShell = plan.AllowShell,
             PoolsFile = node == 0 ? plan.PoolsFile : null,
             McpServersFile = node == 0 ? plan.McpServersFile : null,

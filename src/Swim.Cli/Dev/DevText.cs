@@ -22,6 +22,7 @@ internal static class DevText
             string.Create(CultureInfo.InvariantCulture, $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {took.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
         };
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
+        if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: export SWIM_DATA='{directory.Of(0)}'");
         lines.Add($"try: {FirstCommand(nodes, SettingText.Variable(environment, CommandVariable) ?? "swim")}");
         lines.Add("Ctrl-C stops the cluster.");
         return string.Join(Environment.NewLine, lines);

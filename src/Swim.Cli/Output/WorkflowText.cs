@@ -15,6 +15,8 @@ public static class WorkflowText
     public static void Write(TextWriter writer, Workflow workflow, Func<string, string> nameOf)
     {
         writer.WriteLine(Printable.Line($"workflow {workflow.WorkflowId}  {workflow.Name}"));
+        if (workflow.SubmittedBy.Length > 0) writer.WriteLine(Printable.Line($"submitted by {workflow.SubmittedBy}"));
+        if (workflow.CancelledBy.Length > 0) writer.WriteLine(Printable.Line($"cancelled by {workflow.CancelledBy}"));
         var table = new TextTable("TASK", "STATE", "NODE", "ATTEMPT", "TIME", "");
         foreach (var task in workflow.Tasks)
         {

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Swim.Client.Security;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -10,7 +11,8 @@ namespace Swim.Client.Handlers;
 internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink, IDisposable
 {
     // Workers with the same list spread over its nodes. Each failure is logged once, by the worker.
-    private readonly ServerPool _pool = new([.. options.Value.Servers.Shuffle()], NullLoggerFactory.Instance);
+    private readonly ServerPool _pool =
+        new([.. options.Value.ServersInUse.Shuffle()], Credential.Of(options.Value), NullLoggerFactory.Instance);
 
     public bool IsRemote => true;
 

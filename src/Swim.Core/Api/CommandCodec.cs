@@ -14,6 +14,14 @@ internal static class CommandCodec
     {
         switch (command)
         {
+            case { By: { } by }:
+                Head(ref writer, PrincipalCodec.Type, 2, "", default);
+                PrincipalCodec.Write(ref writer, by, command);
+                break;
+            case RevokeTokenCommand c:
+                Head(ref writer, 17, 1, "", SystemCells.Id);
+                writer.Write(c.Token);
+                break;
             case SubmitCommand c:
                 Head(ref writer, 1, c.Trace.Length > 0 ? 6 : c.Plan.IsEmpty ? 4 : 5, c.Namespace, c.Id);
                 writer.Write(c.Key);
@@ -91,6 +99,8 @@ internal static class CommandCodec
             (2, 8) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadText(), Page = reader.ReadPair() },
             (3, 4) => new CancelCommand(@namespace, id),
             (6, 5) => new ExplainCommand(@namespace, id, reader.ReadString() ?? ""),
+            (PrincipalCodec.Type, 6) => PrincipalCodec.ReadCommand(ref reader),
+            (17, 5) => new RevokeTokenCommand(reader.ReadUInt64()),
             (5, 6) => new RemoveMemberCommand(new NodeId(reader.ReadUInt64()), reader.ReadBoolean()),
             (4, 11) => List(ref reader, @namespace, id),
             _ => throw new MessagePackSerializationException("This version does not know the command."),

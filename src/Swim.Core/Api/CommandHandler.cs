@@ -49,7 +49,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     /// <summary>A command from this node's own API.</summary>
     public void OnCommand(long commandId, Command command)
     {
-        if (_relays.Count >= PendingMax) Answer(commandId, Busy);
+        if (_relays.Count >= PendingMax) Answer(commandId, Relay.Busy);
         else if (command is LogsCommand && OwnersOf(command) is [] && NeededLevel.WhyNot(state, WorkerTool.Level) is { } old)
             Answer(commandId, old);
         else if (NeededLevel.Of(command) is var level && level <= state.Level.Value) Begin(commandId, command, null);
@@ -220,6 +220,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
             case LogsCommand logs: Reply(origin, Logs(logs)); break;
             case CancelCommand cancel: Cancel(origin, cancel); break;
             case RemoveMemberCommand remove: System.Serve(remove, reply => Reply(origin, reply)); break;
+            case RevokeTokenCommand revoke: System.Serve(revoke, reply => Reply(origin, reply)); break;
             case RaiseLevelCommand raise: System.Serve(raise, reply => Reply(origin, reply)); break;
         }
     }
@@ -295,6 +296,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         var outcome = cells.Run!.Outcome;
         if (!outcome.IsTerminal() && cells.Phase < WorkflowPhase.Cancelling)
         {
+            state.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
             state.Write(new CellKey(cancel.Id, CellKind.Phase, default), CellPayloads.Encode(WorkflowPhase.Cancelling));
             Plan(cancel.Id);
             outcome = cells.Run!.Outcome;
@@ -311,9 +313,6 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
 
     private static Refused NotYet =>
         new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
-
-    private static Refused Busy =>
-        new(RefusalReason.ResourceExhausted, "BUSY", "Too many requests are waiting on this node. Try again later, or use another node.");
 
     // One that owns the bucket no longer has given away what it knew. Of one that is on its way here nobody may be told that it does not exist.
     private Refused Unknown(string @namespace, WorkflowId id)
@@ -358,7 +357,8 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
             var isDue = isShowable || (!isHeldBack && (state.Now.Ticks >= wait.Deadline || wait.Get.Known != 0));
             if (!isDue) return false;
             if (!isShowable && state.Now.Ticks < wait.Deadline && (hash == 0 ? hash = _looks.FingerprintOf(Whole()) : hash) == wait.Get.Known) return false;
-            Reply(wait.Origin, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
+            var shown = WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get);
+            Reply(wait.Origin, PrincipalCodec.ReadableAt(state.Placement.LevelOf(wait.Origin.Node), shown));
             return true;
         });
         if (waits.Count == 0) _gets.Remove(workflow);
@@ -380,7 +380,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         return true;
     }
 
-    private static int BucketOf(Command command) => command is RemoveMemberCommand or RaiseLevelCommand ? Buckets.System : Buckets.BucketOf(command switch
+    private static int BucketOf(Command command) => SystemHandler.Serves(command) ? Buckets.System : Buckets.BucketOf(command switch
     {
         SubmitCommand submit => submit.Id.Place,
         GetCommand get => get.Id.Place,

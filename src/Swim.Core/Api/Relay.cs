@@ -6,6 +6,9 @@ namespace Swim.Core.Api;
 /// <summary>A command of this node's own API that is passed to the owners in turn until one answers.</summary>
 internal sealed class Relay(long commandId, Command command, NodeId[] owners, long begunTicks)
 {
+    public static Refused Busy =>
+        new(RefusalReason.ResourceExhausted, "BUSY", "Too many requests are waiting on this node. Try again later, or use another node.");
+
     public long CommandId => commandId;
     public Command Command => command;
 

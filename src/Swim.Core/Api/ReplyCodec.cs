@@ -16,6 +16,8 @@ internal static class ReplyCodec
     {
         switch (reply)
         {
+            case Shown r when PrincipalCodec.HasNames(r.View): PrincipalCodec.Write(ref writer, r, withAttempts); break;
+            case TokenRevoked r: Head(ref writer, 17, 1); writer.Write((byte)r.Acked); break;
             case Submitted r:
                 Head(ref writer, 1, 4);
                 WriteId(ref writer, r.Id);
@@ -105,6 +107,8 @@ internal static class ReplyCodec
             (7, 7) => new Explained(ReadId(ref reader), (WorkflowState)reader.ReadByte(), new NodeId(reader.ReadUInt64()), new NodeId(reader.ReadUInt64()), ReadExplanations(ref reader), reader.ReadInt32()),
             (6, 6) => new MemberRemoved(new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), reader.ReadBoolean(), (AckLevel)reader.ReadByte(), reader.ReadInt32(), reader.ReadInt32()),
             (9, 4) => new LogsShown(ReadTask(ref reader), reader.ReadInt32(), reader.ReadList(LogEntry.Read), reader.ReadInt64()),
+            (PrincipalCodec.Type, 3) => PrincipalCodec.ReadShown(ref reader),
+            (17, 1) => new TokenRevoked((AckLevel)reader.ReadByte()),
             (8, 2) => new LevelAccepted(reader.ReadInt32(), (AckLevel)reader.ReadByte()),
             (5, 3) => new Listed(ReadSummaries(ref reader), reader.ReadBoolean(), CommandCodec.Buckets(ref reader)),
             _ => throw new MessagePackSerializationException("This version does not know the reply."),

@@ -45,6 +45,25 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
         Await(level => reply(new LevelAccepted(command.Level, level)));
     }
 
+    /// <summary>Revokes a token, whether or not one has that ID: tokens are not stored.</summary>
+    public void Serve(RevokeTokenCommand command, Action<Reply> reply)
+    {
+        var revoked = state.Revocations.In(state.Store);
+        if (!state.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
+        else if (revoked.Count >= Revocations.Max) reply(TooManyRevoked);
+        else
+        {
+            if (!revoked.Contains(command.Token)) Write(Revocations.KeyOf(command.Token));
+            Await(level => reply(new TokenRevoked(level)));
+        }
+    }
+
+    /// <summary>True for the commands of the system bucket.</summary>
+    public static bool Serves(Command command) => command is RemoveMemberCommand or RaiseLevelCommand or RevokeTokenCommand;
+
+    private static Refused TooManyRevoked => new(RefusalReason.FailedPrecondition, "TOO_MANY_REVOKED",
+        $"A cluster keeps {Revocations.Max} revoked tokens. Change its key instead: that ends all tokens.");
+
     private void Await(Action<AckLevel> reply)
     {
         _waits.Add(new Wait(reply, state.Now.After(state.Settings.AckTimeout)));

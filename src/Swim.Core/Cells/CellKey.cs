@@ -38,6 +38,15 @@ public enum CellKind : byte
     /// <summary>Register: a page of an attempt's log. Subkey (task, generation and attempt, place in the ring of pages).</summary>
     LogPage = 0x0A,
 
+    /// <summary>Register: who submitted the workflow, with what grants. At most one per workflow.</summary>
+    Submitter = 0x10,
+
+    /// <summary>Register: who cancelled the workflow. At most one per workflow.</summary>
+    Canceller = 0x11,
+
+    /// <summary>Register, in the system bucket: a token that is refused. Subkey (its ID).</summary>
+    TokenRevoked = 0x12,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

@@ -156,6 +156,7 @@ public static class CellPayloads
             case CellKind.Displaced: RunPayloads.ReadDisplaced(ref reader); break;
             case CellKind.Chunk: return Blob.IsChunk(cell);
             case CellKind.MemberRemoved: SystemCells.ReadRemoval(cell.Key, ref reader); break;
+            case CellKind.Submitter or CellKind.Canceller: Principal.Read(ref reader); break;
             case CellKind.LevelRaised: SystemCells.ReadLevel(cell.Key, ref reader); break;
             case CellKind.Plan: Blob.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;

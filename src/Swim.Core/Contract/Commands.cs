@@ -22,7 +22,11 @@ public enum AckLevel : byte
 }
 
 /// <summary>A request from outside or from another node on behalf of one. Every command is answered exactly once.</summary>
-public abstract record Command;
+public abstract record Command
+{
+    /// <summary>Who gave it, where that is kept with the workflow; null on a node without TLS.</summary>
+    public Principal? By { get; init; }
+}
 
 /// <summary>Store a workflow. The receiving node fixed the id and validated the definition.</summary>
 /// <param name="Id">The id; its bucket says who owns it.</param>
@@ -162,6 +166,12 @@ public sealed record WorkflowView(
     AckLevel Durable,
     WorkflowId? SupersededBy = null)
 {
+    /// <summary>The name in the submitter's token; empty if there was none.</summary>
+    public string SubmittedBy { get; init; } = "";
+
+    /// <summary>The same of who cancelled it.</summary>
+    public string CancelledBy { get; init; } = "";
+
     /// <summary>Who ran what twice and who was given what lost; null where nothing of that kind happened.</summary>
     public MergeReport? Merges { get; init; }
 }

@@ -68,6 +68,9 @@ public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Gener
 /// <param name="Timeout">End it as failed (TIMEOUT) after so long.</param>
 public sealed record StartTask(AttemptId Attempt, string Tool, ReadOnlyMemory<byte> Arguments, TimeSpan Timeout) : Output
 {
+    /// <summary>True for an HTTP task whose submitter had the grant <c>http:private</c>.</summary>
+    public bool HasPrivateHttp { get; init; }
+
     /// <summary>The task's name within its workflow, for people.</summary>
     public string TaskName { get; init; } = "";
 }

@@ -193,7 +193,11 @@ public sealed class SchedulerCore
             WatchLeases(call.Outbox);
         }
 
-        call.Outbox.Add(new StartTask(dispatch.Attempt, dispatch.Tool, dispatch.Arguments, dispatch.Timeout) { TaskName = dispatch.TaskName });
+        call.Outbox.Add(new StartTask(dispatch.Attempt, dispatch.Tool, dispatch.Arguments, dispatch.Timeout)
+        {
+            TaskName = dispatch.TaskName,
+            HasPrivateHttp = dispatch.HasPrivateHttp,
+        });
         return true;
     }
 

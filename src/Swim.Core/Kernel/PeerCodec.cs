@@ -95,6 +95,7 @@ public static class PeerCodec
                 writer.Write(m.CatalogEpoch);
                 writer.Write(m.Version);
                 break;
+            case Dispatch { HasPrivateHttp: true } m: Head(ref writer, 60, 1); Write(ref writer, m with { HasPrivateHttp = false }); break;
             case CreditDemand { IsPlain: true } m: Head(ref writer, 9, 6); SchedulingCodec.Write(ref writer, m); break;
             case CreditGrant { IsPlain: true } m: Head(ref writer, 10, 4); SchedulingCodec.Write(ref writer, m); break;
             case CreditDemand m: Head(ref writer, 43, 8); SchedulingCodec.Write(ref writer, m); break;
@@ -147,6 +148,7 @@ public static class PeerCodec
             (8, 2) => new ForwardAnswer(reader.ReadInt64(), ReplyCodec.Read(ref reader)),
             (9, 6) or (43, 8) => SchedulingCodec.ReadDemand(ref reader, isPlain: type == 9),
             (10, 4) or (49, 11) => SchedulingCodec.ReadGrant(ref reader, isPlain: type == 10),
+            (60, 1) when !isPart => ReadGranted(ref reader),
             (11, 8) => ReadDispatch(ref reader),
             (11, 9) => ReadDispatch(ref reader) with { LeaseUntilUnixMs = ReadUntil(ref reader) },
             (12, 1) => new StopAttempt(AttemptId.Read(ref reader)),
@@ -228,6 +230,13 @@ public static class PeerCodec
 
     private static Dispatch ReadDispatch(ref MessagePackReader reader) =>
         new(AttemptId.Read(ref reader), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt64(), ReadText(ref reader), ReadBytes(ref reader), ReadDuration(ref reader)) { TaskName = ReadText(ref reader) };
+
+    private static Dispatch ReadGranted(ref MessagePackReader reader)
+    {
+        reader.ExpectOtherThan(60);
+        var dispatch = Read(ref reader) as Dispatch ?? throw new MessagePackSerializationException("Only a dispatch can have a grant.");
+        return dispatch with { HasPrivateHttp = true };
+    }
 
     private static long ReadUntil(ref MessagePackReader reader)
     {

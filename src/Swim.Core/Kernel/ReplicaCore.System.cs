@@ -6,6 +6,9 @@ namespace Swim.Core.Kernel;
 /// <content>What the system bucket tells of the cluster itself.</content>
 public sealed partial class ReplicaCore
 {
+    /// <summary>The IDs of the revoked tokens; the set never changes.</summary>
+    public IReadOnlySet<ulong> RevokedTokens => _state.Revocations.In(_state.Store);
+
     private void TellOfSystem(Outbox outbox)
     {
         if (_state.Level.Refresh(_state.Store)) OnLevel(outbox);

@@ -21,6 +21,9 @@ public sealed record Dispatch(
     /// <summary>Stop it by then, by the receiver's wall clock, unless <see cref="LeaseExtended"/> says otherwise; 0 where it may run as long as it likes.</summary>
     public long LeaseUntilUnixMs { get; init; }
 
+    /// <summary>True for an HTTP task whose submitter had the grant <c>http:private</c>.</summary>
+    public bool HasPrivateHttp { get; init; }
+
     /// <summary>What a worker needs besides; null for a tool of the node. With it, a timeout of zero is the handler's.</summary>
     public WorkerTerms? ForWorker { get; init; }
 

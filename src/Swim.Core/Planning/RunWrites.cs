@@ -31,6 +31,7 @@ internal static class RunWrites
     {
         var (definition, input) = (WriteParts(state, submit.Id, submit.Definition), WriteParts(state, submit.Id, submit.Input));
         if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0) WritePlan(state, submit);
+        state.WritePrincipal(submit.Id, CellKind.Submitter, submit.By);
         if (submit.Trace.Length > 0) state.Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));
         var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input) { Voters = VotersOf(state, submit) };
         state.Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
@@ -38,6 +39,12 @@ internal static class RunWrites
 
     private static void WritePlan(ReplicaState state, SubmitCommand submit) =>
         state.Write(new CellKey(submit.Id, CellKind.Plan, default), CellPayloads.Encode(WriteParts(state, submit.Id, submit.Plan)));
+
+    /// <summary>Notes who did something to a workflow, if that is known.</summary>
+    public static void WritePrincipal(this ReplicaState state, WorkflowId workflow, CellKind kind, Principal? by)
+    {
+        if (by is not null) state.Write(new CellKey(workflow, kind, default), CellPayloads.Write(by.Write));
+    }
 
     // Fixed with the submission: whoever owns the bucket later, these vote.
     private static NodeId[] VotersOf(ReplicaState state, SubmitCommand submit) => CanonicalWorkflow.IsMajority(submit.Definition.Span)

@@ -65,4 +65,11 @@ internal static class Packed
 
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
         Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
+
+    /// <summary>Looks at the type of the message that follows: an envelope that could hold itself would nest without end.</summary>
+    public static void ExpectOtherThan(this ref MessagePackReader reader, byte type)
+    {
+        var ahead = reader.CreatePeekReader();
+        Malformed.Unless(ahead.ReadArrayHeader() > 0 && ahead.ReadByte() != type, "an envelope does not hold its like");
+    }
 }

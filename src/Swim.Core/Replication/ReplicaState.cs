@@ -28,6 +28,9 @@ internal sealed class ReplicaState
     /// <summary>Who was removed.</summary>
     public Removals Removals { get; } = new();
 
+    /// <summary>The tokens that are refused.</summary>
+    public Revocations Revocations { get; } = new();
+
     /// <summary>The language level that the cluster uses.</summary>
     public ClusterLevel Level { get; } = new();
 

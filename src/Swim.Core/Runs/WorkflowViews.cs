@@ -62,6 +62,8 @@ internal static class WorkflowViews
             cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, OutputOf(cells, definition, outcome), definition.Layers,
             cells.Created.PhysicalMs, finished, durable, cells.SupersededBy)
         {
+            SubmittedBy = cells.Submitter?.Name ?? "",
+            CancelledBy = cells.Canceller?.Name ?? "",
             Merges = cells.Merges,
         };
     }

@@ -18,6 +18,9 @@ public static class QuarantinedLog
     /// <summary>The node was removed as it was up to <paramref name="epoch"/>: at the next start its log is put aside.</summary>
     public static void MarkRemoved(IDisk disk, ulong epoch) => Write(disk, Mark, epoch);
 
+    /// <summary>True from <see cref="MarkRemoved"/> until the log is set aside.</summary>
+    public static bool IsMarkedRemoved(IDisk disk) => disk.List().Contains(Mark);
+
     /// <summary>
     /// At a start with boot counter <paramref name="epoch"/>, before the log is opened: puts the files aside if they are marked. Gives the
     /// epoch in which the present state began; 0 where that was the first one. <paramref name="keep"/> names the files that are not the log's.

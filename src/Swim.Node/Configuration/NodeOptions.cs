@@ -27,7 +27,10 @@ public sealed record NodeOptions
     public IReadOnlyList<HostPort> Seeds { get; init; } = [];
 
     /// <summary>The address that all ports listen on; <c>0.0.0.0</c> or <c>::</c> means every address. Default <c>127.0.0.1</c>.</summary>
-    public string Bind { get; init; } = "127.0.0.1";
+    public string Bind { get; init => (field, IsBindGiven) = (value, true); } = "127.0.0.1";
+
+    /// <summary>False while <see cref="Bind"/> is its default, which joining may replace.</summary>
+    internal bool IsBindGiven { get; private init; }
 
     /// <summary>The name or address under which the others reach this node. Null: <see cref="Bind"/> where it is one address, else found by itself.</summary>
     public string? Advertise { get; init; }
@@ -94,6 +97,37 @@ public sealed record NodeOptions
     /// every node. Null: packets go in plain. Default null.
     /// </summary>
     public string? KeysFile { get; init; }
+
+    /// <summary>
+    /// Whether the ports are closed to strangers. Default: on with <see cref="Join"/>, and for a node that keeps its own keys in its
+    /// directory; else off, with a warning on any address but loopback.
+    /// </summary>
+    public TlsMode? Tls { get; init; }
+
+    /// <summary>A token of <c>swim token join</c>, with which the node fetches the cluster's key. Ignored once it has keys.</summary>
+    public string? Join { get; init; }
+
+    /// <summary>The value of <see cref="Audit"/> for no audit trail.</summary>
+    public const string NoAudit = "off";
+
+    /// <summary>The file of the audit trail; needs TLS. Default with TLS on: <c>audit.jsonl</c> in the data directory.</summary>
+    public string? Audit { get; init; }
+
+    /// <summary>With TLS on: the calls that one token may make a second here, and twice as many in a burst. Default 5,000.</summary>
+    public int CallsPerSecond { get; init; } = 5_000;
+
+    /// <summary>For certificates and tokens.</summary>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    internal bool HasTls => Tls is TlsMode.On or TlsMode.Offer;
+
+    /// <summary>The options without the join token.</summary>
+    public override string ToString()
+    {
+        var members = new System.Text.StringBuilder();
+        (this with { Join = null }).PrintMembers(members);
+        return $"{nameof(NodeOptions)} {{ {members} }}";
+    }
 
     /// <summary>Shown to people. Null: host name and gRPC port.</summary>
     public string? Name { get; init; }

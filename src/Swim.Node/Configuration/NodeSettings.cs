@@ -35,7 +35,13 @@ public static class NodeSettings
         new("http-allow", "CIDR[,CIDR]", "Address ranges that http:get and http:post may access from this node, besides public addresses.", HttpAllow),
         new("http-host", "NAME[,NAME]", "Additional host names that the HTTP port accepts from clients on this machine.", HttpHosts),
         Flag("bootstrap", "Serves at once, without waiting for a seed to answer.", (o, v) => o with { Bootstrap = v }),
-        Text("keys-file", "FILE", "File with the keys for membership packets, in base64, one per line. The first one encrypts. The same on every node.", (o, v) => o with { KeysFile = v }),
+        Text("keys-file", "FILE", "File with the cluster's keys, in base64, one per line. The first one is used. The same on every node.",
+            (o, v) => o with { KeysFile = v }),
+        new("tls", "on|offer|off", "on: nodes need the cluster's key, clients a token. offer: TLS beside clear text, open to all.", Tls),
+        Text("join", "TOKEN", "Joins a cluster with TLS, with a token of 'swim token join'.", (o, v) => o with { Join = v }),
+        Text("audit", "FILE|off", "File of the audit trail. Default with --tls on: audit.jsonl in the data directory.",
+            (o, v) => o with { Audit = SettingText.TryReadSwitch(v, out var isOn) ? isOn ? null : NodeOptions.NoAudit : v }),
+        Integer("calls-per-second", "N", "Number of calls that one token may make a second.", (o, v) => o with { CallsPerSecond = v }),
         Text("name", "NAME", "Name of the node, for display and for commands.", (o, v) => o with { Name = v }),
         new("replicas", "N|all", "Number of owners per workflow, or all for every member; the same on every node.", Replicas),
         Integer("checkpoint-mib", "N", "MiB of log after which a checkpoint replaces it.", (o, v) => o with { CheckpointMib = v }),
@@ -141,6 +147,14 @@ public static class NodeSettings
         fault = "must be a whole number or 'all'.";
         if (text.Equals("all", StringComparison.OrdinalIgnoreCase)) return options with { Replicas = ReplicaSettings.AllMembers };
         return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? options with { Replicas = number } : null;
+    }
+
+    // YAML turns a bare on into true.
+    private static NodeOptions? Tls(NodeOptions options, string text, out string fault)
+    {
+        fault = "must be on, offer or off.";
+        if (text.Equals("offer", StringComparison.OrdinalIgnoreCase)) return options with { Tls = TlsMode.Offer };
+        return SettingText.TryReadSwitch(text, out var isOn) ? options with { Tls = isOn ? TlsMode.On : TlsMode.Off } : null;
     }
 
     private static NodeOptions? Level(NodeOptions options, string text, out string fault)

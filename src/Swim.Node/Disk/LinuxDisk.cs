@@ -59,7 +59,8 @@ public sealed class LinuxDisk : IDisk, IDisposable
     public IDiskFile Create(string name, long length)
     {
         var path = PathOf(name);
-        var file = DiskErrors.Translated($"create {path}", () => new LinuxFile(this, name, File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite)));
+        DiskErrors.Translated($"create {path}", () => PrivateFile.Open(path, FileMode.CreateNew).Dispose());
+        var file = (LinuxFile)Open(name);
         try
         {
             // Written, not only reserved: a first write into reserved space changes the file's map, and syncing that is slow.

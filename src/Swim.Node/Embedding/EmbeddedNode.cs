@@ -9,6 +9,7 @@ using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
+using Swim.Node.Security.Joining;
 
 namespace Swim.Node.Embedding;
 
@@ -35,14 +36,17 @@ internal sealed class EmbeddedNode(
     private NodeHost? Running =>
         _starting is { IsCompletedSuccessfully: true, Result: { Completion.IsCompleted: false } node } ? node : null;
 
-    /// <summary>For the application's client: this node, then its seeds. A free port is known only once the node has started.</summary>
-    public IReadOnlyList<ServerAddress> Servers()
+    /// <summary>Leads a client to this node, then to its seeds. Starts the node if only that tells its address or token.</summary>
+    public void Configure(SwimClientOptions client)
     {
-        var bind = IPAddress.Parse(Options.Bind);
+        var node = Options.GrpcPort == 0 || Enrolment.ModeOf(Options) is not null ? StartOnceAsync().GetAwaiter().GetResult() : null;
+        var settled = node?.Parts.Options ?? Options;
+        var bind = IPAddress.Parse(settled.Bind);
         var host = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
-        var port = Options.GrpcPort != 0 ? Options.GrpcPort : StartOnceAsync().GetAwaiter().GetResult().GrpcPort;
-        return [.. Options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))
-            .Prepend(new(host.ToString(), port)).Distinct()];
+        client.Servers = [.. settled.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))
+            .Prepend(new(host.ToString(), node?.GrpcPort ?? settled.GrpcPort)).Distinct()];
+        if (node?.Parts.Security is { } security) client.TokenProvider = () => security.OwnToken;
+        else client.Token ??= "";
     }
 
     // A node whose handlers are wrong should not become a member.

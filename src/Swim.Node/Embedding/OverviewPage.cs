@@ -4,6 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
+using Swim.Node.Security.Access;
 
 namespace Swim.Node.Embedding;
 
@@ -12,31 +13,37 @@ internal static class OverviewPage
 {
     private const int WorkflowsShown = 50;
 
-    public static async Task WriteAsync(HttpContext context, Task<NodeParts> parts)
+    public static async Task WriteAsync(HttpContext context, Task<NodeParts> parts, string footer = "")
     {
         var (node, call) = (await parts.ConfigureAwait(false), new HttpCall(context, context.RequestAborted));
-        var workflows = await new WorkflowsService(node).ListWorkflows(new() { PageSize = WorkflowsShown }, call).ConfigureAwait(false);
+        var request = RequestOf(context, ApiCall.Of(call)?.Grants ?? Grants.All);
+        var workflows = await new WorkflowsService(node).ListWorkflows(request, call).ConfigureAwait(false);
         var workers = await new WorkersService(node).ListWorkers(new(), call).ConfigureAwait(false);
         var members = await new ClusterService(node).GetMembers(new(), call).ConfigureAwait(false);
         var root = Text(HttpApi.BaseOf(context.Request, ""));
-        context.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
-        await ProtoJson.WriteAsync(context, "text/html; charset=utf-8", $$"""
-            <!doctype html>
-            <html lang="en">
-            <meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
-            <title>Swim Orchestrator</title>
-            <style>body { font: 15px system-ui; margin: 2em } th, td { text-align: left; padding: .2em 2em .2em 0 }</style>
-            <h1>Swim Orchestrator</h1>
-            <p>As node {{Text(node.Name)}} sees it. <a href="{{root}}/openapi.json">API</a></p>
-            {{Table("Latest workflows", ["ID", "name", "state", "tasks done"], workflows.Workflows.Select(one => Row(one, root)))}}
-            {{Table("Workers", ["pool", "tasks", "node", "workers", "slots"], workers.Groups.Select(Row))}}
-            {{Table("Members", ["name", "state", "address"], members.Members.Select(Row))}}
-            </html>
-            """).ConfigureAwait(false);
+        var head = $"""<p>As node {Text(node.Name)} sees it. <a href="{root}/openapi.json">API</a></p>""";
+        await HtmlPage.WriteAsync(context, head + Tables(root, workflows, workers, members) + footer).ConfigureAwait(false);
     }
 
+    /// <summary>For the namespace in the query, else for the first that is granted.</summary>
+    public static V1.ListWorkflowsRequest RequestOf(HttpContext context, Grants grants) => new()
+    {
+        PageSize = WorkflowsShown,
+        Namespace = context.Request.Query["namespace"] is [{ Length: > 0 } asked] ? asked : grants.Namespaces is [var one, ..] ? one : "",
+    };
+
+    public static string Tables(
+        string root, V1.ListWorkflowsResponse workflows, V1.ListWorkersResponse workers, V1.GetMembersResponse members) => $"""
+        <form><label>Namespace <input name="namespace"></label> <button>Show</button></form>
+        {Table("Latest workflows", ["ID", "name", "state", "tasks done"], workflows.Workflows.Select(one => Row(one, root)))}
+        {Table("Workers", ["pool", "tasks", "node", "workers", "slots"], workers.Groups.Select(Row))}
+        {Table("Members", ["name", "state", "address"], members.Members.Select(Row))}
+        """;
+
+    private static string QueryOf(string @namespace) => @namespace == "default" ? "" : $"?namespace={Uri.EscapeDataString(@namespace)}";
+
     private static string Row(V1.WorkflowSummary workflow, string root) =>
-        $"""<td><a href="{root}/v1/workflows/{workflow.WorkflowId}">{workflow.WorkflowId[..8]}</a></td>"""
+        $"""<td><a href="{root}/v1/workflows/{workflow.WorkflowId}{QueryOf(workflow.Namespace)}">{workflow.WorkflowId[..8]}</a></td>"""
         + Cells("td", workflow.Name, EnumName.Of(workflow.State), $"{workflow.TasksDone} of {workflow.Tasks}");
 
     private static string Row(V1.WorkerGroup group) =>

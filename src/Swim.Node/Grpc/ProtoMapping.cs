@@ -23,6 +23,8 @@ internal static class ProtoMapping
             WorkflowId = view.Id.ToString(),
             Name = view.Name,
             Namespace = view.Namespace,
+            SubmittedBy = view.SubmittedBy,
+            CancelledBy = view.CancelledBy,
             State = (WorkflowState)view.State,
             OutputJson = Text(view.Output),
             Layers = view.Layers,

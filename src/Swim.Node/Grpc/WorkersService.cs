@@ -2,6 +2,7 @@ using Grpc.Core;
 using Swim.Core.Execution.Workers;
 using Swim.Core.Pools;
 using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
 
 namespace Swim.Node.Grpc;
 
@@ -16,7 +17,7 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
 
     public override Task Connect(
         IAsyncStreamReader<V1.WorkerMessage> requestStream, IServerStreamWriter<V1.NodeMessage> responseStream, ServerCallContext context) =>
-        ServeAsync(requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, context.CancellationToken);
+        ServeAsync(requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, ApiCall.Of(context), context.CancellationToken);
 
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {
@@ -41,7 +42,7 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
     {
         try
         {
-            await ServeAsync(incoming, Write, isInProcess: true, cancel).ConfigureAwait(false);
+            await ServeAsync(incoming, Write, isInProcess: true, null, cancel).ConfigureAwait(false);
             return "The node has closed the stream.";
         }
         catch (RpcException refusal)
@@ -59,13 +60,15 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
     /// <summary>Serves one connection. Throws <see cref="RpcException"/> unless the worker itself has ended it.</summary>
     public async Task ServeAsync(
         IAsyncEnumerable<V1.WorkerMessage> incoming, Func<V1.NodeMessage, CancellationToken, Task> write,
-        bool isInProcess, CancellationToken cancel)
+        bool isInProcess,
+        ApiCall? call, CancellationToken cancel)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel, parts.Stopping);
         var messages = incoming.GetAsyncEnumerator(over.Token);
         try
         {
             var hello = await HelloAsync(messages, over).ConfigureAwait(false) with { IsInProcess = isInProcess };
+            call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
             var why = await parts.State.Connections.ServeAsync(hello, InputsAsync(messages), WriteAsync, over).ConfigureAwait(false);
             if (why is not null) throw ApiErrors.Of(why);
         }

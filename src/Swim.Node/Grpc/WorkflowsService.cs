@@ -9,6 +9,7 @@ using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Documents;
 using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;
@@ -27,7 +28,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
 
     public override async Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context)
     {
-        var @namespace = NamespaceOf(request.Namespace);
+        var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
         var consistency = ReadConsistency(request.Consistency);
         var input = ReadInput(request.InputJson);
@@ -35,6 +36,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var reading =
             await ReadAsync(request.Document, request.Format, new ReaderOptions { Input = input }, context).ConfigureAwait(false);
         if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
+        ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
         var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
         if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
         var id = request.IdempotencyKey.Length > 0
@@ -42,6 +44,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
             : WorkflowId.FromRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), definition, inputBytes);
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
+            By = ApiCall.Of(context)?.ActOn(id),
             Trace = read.Level > 0 ? TraceOf(context.RequestHeaders) : "",
         };
         var reply = await AskAsync<Submitted>(command, Patience, context).ConfigureAwait(false);
@@ -61,7 +64,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         // Who reads on has waited already.
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
         Check("task_id", request.TaskId);
-        var command = new GetCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId), wait) { Task = request.TaskId };
+        var command = new GetCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), wait) { Task = request.TaskId };
         if (request.PageSize > 0 || request.PageToken.Length > 0)
             command = command with { Page = TaskPages.RangeOf(request.PageSize, request.PageToken) };
         var shown = await AskAsync<Shown>(command, wait + Patience, context).ConfigureAwait(false);
@@ -73,7 +76,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
 
     public override async Task<CancelWorkflowResponse> CancelWorkflow(CancelWorkflowRequest request, ServerCallContext context)
     {
-        var command = new CancelCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId));
+        var command = new CancelCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         var reply = await AskAsync<CancelAccepted>(command, Patience, context).ConfigureAwait(false);
         return new CancelWorkflowResponse { State = (V1.WorkflowState)reply.State };
     }
@@ -81,7 +85,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
     public override async Task<ExplainWorkflowResponse> ExplainWorkflow(ExplainWorkflowRequest request, ServerCallContext context)
     {
         Check("task_id", request.TaskId);
-        var command = new ExplainCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId), request.TaskId);
+        var command = new ExplainCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId);
         return ExplainMapping.ToProto(await AskAsync<Explained>(command, Patience, context).ConfigureAwait(false));
     }
 
@@ -90,7 +94,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         Check("task_id", request.TaskId);
         if (request.TaskId.Length == 0) throw ApiErrors.Invalid("task_id is missing: name the task whose log you want.");
         if (request.Attempt < 0 || request.From < 0) throw ApiErrors.Invalid("attempt and from must not be negative.");
-        var command = new LogsCommand(NamespaceOf(request.Namespace), IdOf(request.WorkflowId), request.TaskId, request.Attempt, request.From);
+        var command = new LogsCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt, request.From);
         return LogMapping.ToProto(await AskAsync<LogsShown>(command, Patience, context).ConfigureAwait(false), request.From);
     }
 
@@ -111,7 +115,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
 
     public override async System.Threading.Tasks.Task WatchWorkflow(WatchWorkflowRequest request, IServerStreamWriter<WatchWorkflowResponse> responseStream, ServerCallContext context)
     {
-        var (@namespace, id) = (NamespaceOf(request.Namespace), IdOf(request.WorkflowId));
+        var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         var feed = new WatchFeed(request.ResumeToken);
         using var place = parts.Watches.Enter() ?? throw ApiErrors.Of(StatusCode.ResourceExhausted, "BUSY", $"This node already serves {WatchPlaces.Max} clients that watch workflows. Use another node.", true);
         for (var isOpen = false; ; isOpen = true)
@@ -132,13 +136,13 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
 
     public override async Task<ListWorkflowsResponse> ListWorkflows(ListWorkflowsRequest request, ServerCallContext context)
     {
-        var command = ListMapping.FromProto(request, NamespaceOf(request.Namespace));
+        var command = ListMapping.FromProto(request, NamespaceOf(request.Namespace, context));
         return ListMapping.ToProto(await AskAsync<Listed>(command, Patience, context).ConfigureAwait(false), command.Namespace);
     }
 
     public override async Task<ListMergesResponse> ListMerges(ListMergesRequest request, ServerCallContext context)
     {
-        var command = MergeMapping.FromProto(request, NamespaceOf(request.Namespace));
+        var command = MergeMapping.FromProto(request, NamespaceOf(request.Namespace, context));
         return MergeMapping.ToProto(await AskAsync<Listed>(command, Patience, context).ConfigureAwait(false), command.Namespace);
     }
 
@@ -211,10 +215,13 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         }
     }
 
-    private static string NamespaceOf(string text)
+    // The only way to a namespace, so that no method can forget the check.
+    private static string NamespaceOf(string text, ServerCallContext context)
     {
         Check("namespace", text);
-        return text.Length == 0 ? "default" : text;
+        var name = text.Length == 0 ? "default" : text;
+        ApiCall.Of(context)?.RequireNamespace(name);
+        return name;
     }
 
     private static WorkflowId IdOf(string text) =>

@@ -4,6 +4,7 @@ using System.Text;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Node.Security;
 
 namespace Swim.Node.Hosting;
 
@@ -14,7 +15,7 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
     private const string KnownFile = "members";
 
     /// <summary>The files of a data directory that are not the log's.</summary>
-    public static IReadOnlyCollection<string> Files { get; } = [IdentityFile, KnownFile, "lock", "address"];
+    public static IReadOnlyCollection<string> Files { get; } = [IdentityFile, KnownFile, "lock", "address", .. new SecurityFiles("").Names];
 
     /// <summary>Reads it, or makes it in an empty directory; the new epoch is durable before anything uses it.</summary>
     public static Identity Open(IDisk disk)
@@ -40,6 +41,10 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
 
     /// <summary>Makes the member list durable.</summary>
     public static void SaveKnown(IDisk disk, MembersSnapshot members) => AtomicFile.Write(disk, KnownFile, KnownMembers.Encode(members));
+
+    /// <summary>True if the directory is of a node that had company.</summary>
+    public static bool KnowsOthers(IDisk disk) => AtomicFile.TryRead(disk, KnownFile) is { } bytes
+        && KnownMembers.TryDecode(bytes, out var known) && known.Count(static member => member.State != MemberState.Left) > 1;
 
     /// <summary>The cluster's id: from its name alone, so nobody has to make or pass one on.</summary>
     public static ulong ClusterIdOf(string cluster) => StableHash.Of(Encoding.UTF8.GetBytes(cluster));

@@ -7,6 +7,7 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Writers;
 using Swim.Node.Pools;
+using Swim.Node.Security;
 using Swim.Node.Transport.Sealing;
 
 namespace Swim.Node.Hosting;
@@ -19,6 +20,9 @@ internal sealed partial class NodeLog(ILogger logger)
 
     /// <summary>The lines about elastic pools and MCP servers.</summary>
     public PoolLog Pools { get; } = new(logger);
+
+    /// <summary>The lines about TLS.</summary>
+    public SecurityLog Security { get; } = new(logger);
 
     /// <summary>Something a core wants the operator to know.</summary>
     public void Notice(Notice notice)
@@ -75,8 +79,8 @@ internal sealed partial class NodeLog(ILogger logger)
     public partial void DiskHasSpace();
 
     [LoggerMessage(1006, LogLevel.Warning,
-        "Listening on {Address} without TLS or authentication: everyone who can reach it can use the cluster")]
-    public partial void Insecure(string address);
+        "OPEN: whoever reaches {Address} may do everything, in clear text. {Advice}")]
+    public partial void Insecure(string address, string advice);
 
     [LoggerMessage(1007, LogLevel.Error, "{Buckets} buckets of the checkpoint are damaged. {Next}. The damaged file is kept")]
     public partial void DamagedState(int buckets, string next);

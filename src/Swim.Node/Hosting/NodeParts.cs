@@ -1,6 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Configuration;
+using Swim.Node.Security;
 using Swim.Node.Transport;
 using Swim.Node.Transport.Sealing;
 
@@ -21,6 +22,9 @@ internal sealed record NodeParts(
 
     /// <summary>The keys that packets are sealed with; null where the node has none.</summary>
     public KeyKeeper? Keys { get; init; }
+
+    /// <summary>Null without TLS.</summary>
+    public NodeSecurity? Security { get; init; }
 
     /// <summary>The pools of this node's MCP servers, whether they are connected or not.</summary>
     public IReadOnlyList<string> McpPools { get; init; } = [];

@@ -41,6 +41,8 @@ internal sealed class StateLoop : IDisposable
     private volatile int _plansAmong;
     private volatile IReadOnlySet<NodeId> _flapping = new SortedSet<NodeId>();
     private volatile PoolDirectory _pools = PoolDirectory.Empty;
+    private volatile IReadOnlySet<ulong> _revoked = new SortedSet<ulong>();
+    private volatile IReadOnlyList<Removal> _removals = [];
     private volatile bool _isClockOff;
     private volatile bool _isDiskFull;
     private bool _standsStill;
@@ -52,6 +54,7 @@ internal sealed class StateLoop : IDisposable
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
         _workers = new WorkerPool(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
         {
+            ChecksGrants = options.Tls == TlsMode.On,
             OnOutput = (attempt, stream, text) => _loop.TryPost(now => _kernel.OnTaskOutput(now, attempt, stream, text)),
         };
         Connections = new WorkerConnections((connection, input, done) => Post(now =>
@@ -69,6 +72,12 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>Which workers the members said that they have.</summary>
     public PoolDirectory Pools => _pools;
+
+    /// <summary>The IDs of revoked tokens, known from the start. From any thread.</summary>
+    public IReadOnlySet<ulong> RevokedTokens => _revoked;
+
+    /// <summary>The members that were removed. From any thread.</summary>
+    public IReadOnlyList<Removal> Removals => _removals;
 
     /// <summary>Which workers this node has right now; null before it takes part.</summary>
     public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => LookAtRingAsync((_, _) => _scheduler.WorkerGroups);
@@ -153,7 +162,7 @@ internal sealed class StateLoop : IDisposable
 
     public void Start(DiskWriter disk, PeerStreams peers)
     {
-        (_disk, _peers) = (disk, peers);
+        (_disk, _peers, _revoked) = (disk, peers, _replica.RevokedTokens);
         Post(_kernel.Start);
         _loop.Start();
     }
@@ -312,6 +321,7 @@ internal sealed class StateLoop : IDisposable
         while (_kernel.TryTake(out var output)) Carry(output!);
         _isClockOff = _replica.ClockOffByMs != 0;
         _pools = _replica.Pools;
+        _revoked = _replica.RevokedTokens;
         // Whatever input it was that changed it: the window ends with a timer.
         if (_replica.RingFingerprint != _ring) _metrics.Membership.RingChanged();
         _ring = _replica.RingFingerprint;
@@ -329,7 +339,7 @@ internal sealed class StateLoop : IDisposable
             case WorkerOutput said: Connections.Send(said); break;
             case FollowClockStep: HostClock.FollowStep(); break;
             case StopTask task: _workers.Stop(task.Attempt); break;
-            case RemovalsChanged changed: Removed?.Invoke(changed.Removals); break;
+            case RemovalsChanged changed: _removals = changed.Removals; Removed?.Invoke(changed.Removals); break;
             case LevelRaised raised: LevelRaised?.Invoke(raised.Level); break;
             case AsideCovered: AllCovered?.Invoke(); break;
             case Answer answer: if (_commands.TryGetValue(answer.CommandId, out var waiting)) waiting.TrySetResult(answer.Reply); break;

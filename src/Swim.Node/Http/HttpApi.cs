@@ -32,9 +32,12 @@ internal sealed class HttpApi
     public IReadOnlyList<HttpRoute> Routes { get; }
 
     /// <summary>Serves the routes.</summary>
-    public void Map(WebApplication web)
+    public void Map(WebApplication web) => Map(web, Routes);
+
+    /// <summary>Under their names, by which the gate knows them.</summary>
+    public static void Map(WebApplication web, IEnumerable<HttpRoute> routes)
     {
-        foreach (var route in Routes) web.MapMethods(route.Pattern, MethodsOf(route), Guarded(route)).WithDisplayName(route.Name);
+        foreach (var route in routes) web.MapMethods(route.Pattern, MethodsOf(route), Guarded(route)).WithDisplayName(route.Name);
     }
 
     /// <summary>What stands before <paramref name="route"/> in the request's path: nothing on the node's own port.</summary>

@@ -6,6 +6,8 @@ namespace Swim.Node.Http;
 /// <summary>An HTTP request as the services of the API see a call, so that both faces share them. Ends when the client goes.</summary>
 internal sealed class HttpCall(HttpContext context, CancellationToken cancellation) : ServerCallContext
 {
+    public HttpContext Http => context;
+
     protected override string MethodCore => context.Request.Path;
 
     protected override string HostCore => context.Request.Host.Value ?? "";

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Swim.Node.Hosting;
+using Swim.Node.Security;
 
 namespace Swim.Node.Observability;
 
@@ -17,6 +18,8 @@ internal sealed class NodeGauges
         _parts = parts;
         _membership = new MembershipGauges(meter, parts);
         meter.CreateObservableGauge("swim_ready", () => _parts() is { IsReady: true } ? 1 : 0, description: "1 while the node has joined, its clock is correct and its disk is not full.");
+        meter.CreateObservableGauge("swim_open", () => OfParts(static parts => Openness.IsOpen(parts.Options) ? 1 : 0),
+            description: "1 if other machines can use this node without a token.");
         meter.CreateObservableGauge("swim_slots", () => slots, description: "Tasks that can run here at once.");
         meter.CreateObservableGauge("swim_loop_inputs", Inputs, description: "Inputs waiting to be processed, by loop.");
         meter.CreateObservableGauge("swim_watches", () => OfParts(static parts => parts.Watches.Taken), description: "Clients that watch a workflow.");

@@ -15,6 +15,9 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
     private readonly PoolScaler _scaler = new(pool);
     private readonly Dictionary<int, ChildProcess> _children = [];
 
+    /// <summary>Variables that lead to a token and the roots, unless the pool sets its own.</summary>
+    public required IReadOnlyDictionary<string, string> Credentials { get; init; }
+
     /// <summary>Until it is cancelled. No process is left then.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -32,6 +35,10 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
     }
 
     private string IdOf(int number) => $"{_prefix}-{number}";
+
+    // The tokens of whoever started the node are not for its workers.
+    private static bool IsInherited(string variable) =>
+        variable.ToUpperInvariant() is not ("SWIM_JOIN" or "SWIM__NODE__JOIN" or "SWIM_TOKEN" or "SWIM_TOKEN_FILE");
 
     private async Task TickAsync(CancellationToken stopping)
     {
@@ -68,10 +75,11 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
             [PoolVariables.Id] = id,
             [PoolVariables.Node] = node.ToString(),
         };
+        foreach (var (name, value) in Credentials) variables.TryAdd(name, value);
         try
         {
             var program = pool.Program with { Variables = variables };
-            var child = _children[number] = new ChildProcess(program, static _ => true, line => log.Printed(id, line), keepsOutput: false);
+            var child = _children[number] = new ChildProcess(program, IsInherited, line => log.Printed(id, line), keepsOutput: false);
             log.Started(id, child.Id);
         }
         catch (IOException fault)

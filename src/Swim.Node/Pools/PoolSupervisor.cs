@@ -18,7 +18,9 @@ internal sealed class PoolSupervisor(PoolFiles files, Action<Exception> onFatal)
     public void Start(NodeParts parts, int grpcPort, PoolLog log, PoolMetrics metrics)
     {
         var node = new HostPort(LocalAddress(IPAddress.Parse(parts.Options.Bind)).ToString(), grpcPort);
-        _running.AddRange(files.Pools.Select(pool => RunAsync(new ElasticPool(pool, parts.State, node, log, metrics).RunAsync)));
+        var credentials = parts.Security?.PoolVariables ?? [];
+        _running.AddRange(files.Pools.Select(
+            pool => RunAsync(new ElasticPool(pool, parts.State, node, log, metrics) { Credentials = credentials }.RunAsync)));
         _running.AddRange(files.Servers.Select(server => RunAsync(new McpPool(server, parts, log, metrics).RunAsync)));
     }
 

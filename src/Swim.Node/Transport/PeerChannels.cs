@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Grpc.Net.Client;
 using Swim.Client;
+using Swim.Client.Security;
+using Swim.Node.Security.Trust;
 
 namespace Swim.Node.Transport;
 
@@ -9,10 +11,31 @@ internal sealed class PeerChannels : IDisposable
 {
     private const int MessageBytesMax = 32 << 20;
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
-    private readonly ConcurrentDictionary<string, GrpcChannel> _channels = new(StringComparer.Ordinal);
+
+    // Longer than the deadline of any call between nodes.
+    private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(6);
+    private volatile Generation _current = new();
+
+    /// <summary>Null for clear text. Set before the first call.</summary>
+    public NodeTls? Tls { get; set; }
+
+    /// <summary>Cancelled when the channels of this moment are replaced; a stream should then move to a new one.</summary>
+    public CancellationToken Replaced => _current.Replaced.Token;
 
     /// <summary>The channel to <c>host:port</c>.</summary>
-    public GrpcChannel To(string address) => _channels.GetOrAdd(address, static address => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions
+    public GrpcChannel To(string address) => _current.Channels.GetOrAdd(address, Open);
+
+    /// <summary>Further calls get new connections, and so show the newest certificate. Those under way may finish.</summary>
+    public void Renew()
+    {
+        var old = Interlocked.Exchange(ref _current, new Generation());
+        _ = old.Replaced.CancelAsync();
+        _ = Task.Delay(Overlap).ContinueWith(_ => old.Close(), TaskScheduler.Default);
+    }
+
+    public void Dispose() => _current.Close();
+
+    private GrpcChannel Open(string address) => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions
     {
         InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
         MaxReconnectBackoff = TimeSpan.FromSeconds(1),
@@ -26,13 +49,22 @@ internal sealed class PeerChannels : IDisposable
             EnableMultipleHttp2Connections = true,
             KeepAlivePingDelay = TimeSpan.FromSeconds(10),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
-            ConnectTimeout = ConnectTimeout,
-            ConnectCallback = static (context, cancel) => EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel),
+            ConnectTimeout = Tls is null ? ConnectTimeout : TlsDial.Patience,
+            ConnectCallback = (context, cancel) => Tls is null
+                ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel) : Tls.ConnectAsync(context.DnsEndPoint, cancel),
         },
-    }));
+    });
 
-    public void Dispose()
+    private sealed class Generation
     {
-        foreach (var channel in _channels.Values) channel.Dispose();
+        public ConcurrentDictionary<string, GrpcChannel> Channels { get; } = new(StringComparer.Ordinal);
+
+        // Never disposed: it has no timer.
+        public CancellationTokenSource Replaced { get; } = new();
+
+        public void Close()
+        {
+            foreach (var channel in Channels.Values) channel.Dispose();
+        }
     }
 }

@@ -36,6 +36,9 @@ internal sealed class PeerStream : IAsyncDisposable
         _run = Task.Run(RunAsync);
     }
 
+    /// <summary>Gives the token that says when the channel of this moment is replaced.</summary>
+    public Func<CancellationToken> Replaced { get; init; } = static () => CancellationToken.None;
+
     /// <summary>Queues a frame.</summary>
     public void Send(byte[] frame)
     {
@@ -59,10 +62,12 @@ internal sealed class PeerStream : IAsyncDisposable
             try
             {
                 await _queue.Reader.WaitToReadAsync(_stop.Token).ConfigureAwait(false);
+                using var over = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, Replaced());
                 using var call = _client().Exchange(_identity, cancellationToken: _stop.Token);
-                await PumpAsync(call).ConfigureAwait(false);
+                await PumpAsync(call, over.Token).ConfigureAwait(false);
             }
-            catch (Exception broken) when (broken is RpcException or InvalidOperationException or IOException)
+            catch (Exception broken) when (broken is RpcException or InvalidOperationException or IOException
+                || (broken is OperationCanceledException && !_stop.IsCancellationRequested))
             {
                 _counters.Add("peer_streams_broken");
                 await Task.Delay(ReopenAfter, CancellationToken.None).ConfigureAwait(false);
@@ -74,16 +79,32 @@ internal sealed class PeerStream : IAsyncDisposable
         }
     }
 
-    private async Task PumpAsync(AsyncDuplexStreamingCall<PeerFrames, PeerCredit> call)
+    private async Task PumpAsync(AsyncDuplexStreamingCall<PeerFrames, PeerCredit> call, CancellationToken over)
     {
         var window = new SendWindow(WindowFrames);
-        var credits = ReadCreditsAsync(call.ResponseStream, window);
-        while (await _queue.Reader.WaitToReadAsync(_stop.Token).ConfigureAwait(false))
+        var credits = ReadCreditsAsync(call.ResponseStream, window, over);
+        while (await HasMoreAsync(over).ConfigureAwait(false))
         {
             var batch = NextBatch();
             await window.TakeAsync(batch.Frames.Count, _stop.Token).ConfigureAwait(false);
             await call.RequestStream.WriteAsync(batch, _stop.Token).ConfigureAwait(false);
             if (credits.IsCompleted) await credits.ConfigureAwait(false);
+        }
+
+        // The next stream begins when the peer has taken all of this one, so that no frame is lost or overtaken.
+        await call.RequestStream.CompleteAsync().ConfigureAwait(false);
+        await credits.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async ValueTask<bool> HasMoreAsync(CancellationToken over)
+    {
+        try
+        {
+            return await _queue.Reader.WaitToReadAsync(over).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!_stop.IsCancellationRequested)
+        {
+            return false;
         }
     }
 
@@ -99,7 +120,7 @@ internal sealed class PeerStream : IAsyncDisposable
         return batch;
     }
 
-    private async Task ReadCreditsAsync(IAsyncStreamReader<PeerCredit> credits, SendWindow window)
+    private async Task ReadCreditsAsync(IAsyncStreamReader<PeerCredit> credits, SendWindow window, CancellationToken over)
     {
         var wasOpen = false;
         try
@@ -115,7 +136,7 @@ internal sealed class PeerStream : IAsyncDisposable
         finally
         {
             window.Close();
-            if (wasOpen && !_stop.IsCancellationRequested) _onClosed();
+            if (wasOpen && !_stop.IsCancellationRequested && !over.IsCancellationRequested) _onClosed();
         }
     }
 }

@@ -9,7 +9,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Transport;
 
 /// <summary>Calls membership's push-pull at every address that a name stands for now, and pings members.</summary>
-internal sealed class PushPullClient(PeerChannels channels, Metadata identity)
+internal sealed class PushPullClient(PeerChannels channels, Metadata identity, Action<string, RpcException> onFailed)
 {
     /// <summary>Addresses tried for one name.</summary>
     private const int AddressesMax = 16;
@@ -68,8 +68,9 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity)
             var answer = await client.PushPullAsync(request, identity, DateTime.UtcNow + Deadline).ConfigureAwait(false);
             return answer.Body.Memory;
         }
-        catch (RpcException)
+        catch (RpcException failure)
         {
+            onFailed(target, failure);
             return null;
         }
     }

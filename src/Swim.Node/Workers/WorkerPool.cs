@@ -20,6 +20,12 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
     private readonly HttpTool _http = new(httpAccess);
 
+    // Addresses are judged when a connection is opened. With one pool for both, a task would reach whatever another has left open.
+    private readonly HttpTool _publicHttp = new(new HttpAccess([]) { Advice = "submit with a token that has the grant http:private" });
+
+    /// <summary>True: only tasks with the grant reach the inner addresses that this node allows.</summary>
+    public bool ChecksGrants { get; init; }
+
     /// <summary>Told what a program writes while it runs: attempt, stream, whole lines.</summary>
     public Action<AttemptId, string, string>? OnOutput { get; init; }
 
@@ -47,6 +53,7 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
         foreach (var run in runs) _ = run.Stop.CancelAsync();
         Task.WhenAll(runs.Select(run => run.Ended)).Wait(StopPatience);
         _http.Dispose();
+        _publicHttp.Dispose();
     }
 
     private async Task RunAsync(StartTask task, CancellationToken stop)
@@ -74,6 +81,8 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     }
 
     private static string KeyOf(AttemptId attempt) => attempt.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture);
+
+    private HttpTool HttpFor(StartTask task) => ChecksGrants && !task.HasPrivateHttp ? _publicHttp : _http;
 
     // A wall clock that is set meanwhile does not change how long an attempt took.
     private static long WallMsAfter(Now started) => started.WallMs + (long)Math.Round(HostClock.Now.Since(started.Ticks).TotalMilliseconds);
@@ -121,7 +130,7 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
                 ? await ShellTool.RunAsync(WithAttempt(fields, task.Attempt), onWritten, OnLines, cancellation).ConfigureAwait(false)
                 : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
-        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost) return await _http.RunAsync(task.Tool, fields, KeyOf(task.Attempt), cancellation).ConfigureAwait(false);
+        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost) return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task.Attempt), cancellation).ConfigureAwait(false);
         var outcome = BuiltinTools.Run(task.Tool, fields);
         await WaitAsync(outcome.Delay, cancellation).ConfigureAwait(false);
         return outcome;

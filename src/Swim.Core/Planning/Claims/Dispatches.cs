@@ -5,6 +5,7 @@ using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Claims;
 
@@ -19,6 +20,8 @@ internal static class Dispatches
         return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, arguments, task.Timeout)
         {
             TaskName = task.Id,
+            HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
+                && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && state.Placement.LevelOf(slot.Executor) >= Principal.Level,
             Preemptible = yields ? task.Scheduling.Priority : null,
             ForWorker = task.Need.IsForWorker ? TermsOf(cells, task, attempt, slot) : null,
         };

@@ -32,24 +32,19 @@ internal static class KeysFile
         return null;
     }
 
+    /// <exception cref="IOException">With every fault.</exception>
+    public static KeyRing Read(string path)
+    {
+        var faults = new List<string>();
+        return TryRead(path, faults) ?? throw new IOException(string.Join(' ', faults));
+    }
+
     /// <summary>Writes it anew, at once or not at all. Throws <see cref="IOException"/>, <see cref="DiskException"/> or <see cref="UnauthorizedAccessException"/> when it cannot.</summary>
     public static void Write(string path, KeyRing ring)
     {
         // A link, as where a secret is mounted, stays one.
-        var target = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-        var temporary = target + ".new";
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        // From its first moment: a file made readable and then closed was readable in between.
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        File.Delete(temporary);
-        using (var file = new FileStream(temporary, options))
-        {
-            foreach (var key in ring.Keys) file.Write(Encoding.ASCII.GetBytes(Convert.ToBase64String(key.Secret) + "\n"));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(temporary, target, overwrite: true);
-        if (OperatingSystem.IsLinux()) Libc.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(target))!);
+        var target = new FileInfo(path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : path;
+        PrivateFile.Replace(target, string.Concat(ring.Keys.Select(static key => Convert.ToBase64String(key.Secret) + "\n")));
     }
 
     private static KeyRing? Parse(string path, string[] lines, ICollection<string> faults)

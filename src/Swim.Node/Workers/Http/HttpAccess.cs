@@ -24,6 +24,9 @@ internal sealed class HttpAccess(IReadOnlyList<IPNetwork> allowed)
     private static readonly IPNetwork Nat64 = IPNetwork.Parse("64:ff9b::/96");
     private static readonly IPNetwork SixToFour = IPNetwork.Parse("2002::/16");
 
+    /// <summary>What would allow more, as the end of a sentence.</summary>
+    public string Advice { get; init; } = "start the nodes with --http-allow";
+
     /// <summary>True when a connection to <paramref name="address"/> may be opened.</summary>
     public bool IsAllowed(IPAddress address)
     {

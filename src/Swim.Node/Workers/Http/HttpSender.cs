@@ -48,7 +48,7 @@ internal sealed class HttpSender : IDisposable
         // Which addresses were found stays here: an author of workflows is not told what names mean inside this network.
         var addresses = found.Where(_access.IsAllowed).ToArray();
         if (addresses.Length == 0)
-            throw new HttpRefusedException($"this node must not connect to '{host}'. Use a public address, or start the nodes with --http-allow.");
+            throw new HttpRefusedException($"this node must not connect to '{host}'. Use a public address, or {_access.Advice}.");
         return await EachAddress.ConnectAsync(addresses, port, AddressShare, cancellation).ConfigureAwait(false);
     }
 }

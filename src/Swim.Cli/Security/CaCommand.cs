@@ -1,0 +1,55 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using Swim.Client;
+using Swim.Client.Security;
+using Swim.Node.Security.Trust;
+
+namespace Swim.Cli.Security;
+
+/// <summary><c>swim ca</c>: the roots for clients that know no pins. From the keys, else from a node that the token vouches for.</summary>
+internal static class CaCommand
+{
+    public static Command Create(CommandRunner runner, Terminal terminal)
+    {
+        var command = new Command("ca", "Prints the cluster's root certificates, for curl, browsers and other gRPC clients.");
+        LocalKeys.AddOptions(command);
+        command.SetAction((parsed, cancel) => new LocalKeys(parsed, terminal.Environment) is { Path: not null } keys
+            ? runner.RunHereAsync(parsed, isJson => Print(Authority.PemOf(keys.Ring.Keys.Select(static key => new Authority(key))), isJson))
+            : runner.RunAsync(
+                parsed, follows: false, async (run, limit) => Print(await FetchAsync(run, limit).ConfigureAwait(false), run.IsJson), cancel));
+        return command;
+
+        int Print(string pem, bool isJson)
+        {
+            terminal.Out.WriteLine(isJson ? new JsonObject { ["pem"] = pem }.ToJsonString() : pem.TrimEnd());
+            return ExitCode.Ok;
+        }
+    }
+
+    private static async Task<string> FetchAsync(CommandRun run, CancellationToken limit)
+    {
+        var token = Credential.Of(run.Options)?.Token
+            ?? throw new BadInputException("This needs a token ('swim login', SWIM_TOKEN) or the cluster's keys (--data, --keys-file).");
+        var reasons = new List<string>();
+        foreach (var server in run.Options.Servers)
+        {
+            try
+            {
+                using var stream = (SslStream)await TlsDial.For(token).ConnectAsync(new(server.Host, server.Port), limit).ConfigureAwait(false);
+                using var root = NodeProof.RootOf((X509Certificate2)stream.RemoteCertificate!);
+                return root.ExportCertificatePem();
+            }
+            catch (Exception failure) when (failure is HandshakeException or SocketException)
+            {
+                reasons.Add($"{server}: {failure.Message}.");
+            }
+        }
+
+        throw new SwimException(StatusCode.Unavailable, "TLS_FAILED", string.Join(' ', reasons), true);
+    }
+}

@@ -1,0 +1,50 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Swim.Cli.Contexts;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.Client.Security;
+
+namespace Swim.Cli.Security;
+
+/// <summary><c>swim login</c>: tries a token, and keeps it as the context in use.</summary>
+internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions connection, Terminal terminal)
+{
+    private readonly Argument<string> _token = new("TOKEN") { Description = "A token of 'swim token user', or - for standard input." };
+    private readonly Option<string?> _name = new("--as") { Description = "Name of the context. Default: the cluster's.", HelpName = "NAME" };
+
+    public Command Create()
+    {
+        var command = new Command("login", "Saves a token and its addresses as a context, and selects it.") { _token, _name };
+        command.SetAction((parsed, cancel) => runner.RunAsync(
+            parsed, _ => Task.FromResult(OptionsOf(parsed)), CommandRunner.DefaultTimeout, (run, limit) => SaveAsync(run, parsed, limit), cancel));
+        return command;
+    }
+
+    private SwimClientOptions OptionsOf(ParseResult parsed)
+    {
+        var given = parsed.GetRequiredValue(_token);
+        var text = ClusterToken.Clean(given == "-" ? Credential.ReadFrom(terminal.In()) : given);
+        if (ClusterToken.FaultIn(text, ClusterToken.User) is { } fault) throw new BadInputException($"TOKEN {fault}");
+        var isNamed = connection.NamesServers(parsed) || connection.NamesContext(parsed);
+        var servers = !isNamed && ClusterToken.Read(text)!.Servers is { Count: > 0 } own ? own : connection.Servers(parsed);
+        return new SwimClientOptions { Token = text, Servers = servers };
+    }
+
+    private async Task<int> SaveAsync(CommandRun run, ParseResult parsed, CancellationToken limit)
+    {
+        var file = connection.File ?? throw new BadInputException("There is no directory for contexts. Set XDG_CONFIG_HOME or HOME.");
+        var cluster = (await run.AskAsync(run.Client.StatusAsync(limit)).ConfigureAwait(false)).Cluster;
+        var name = parsed.GetValue(_name) ?? (connection.NamesContext(parsed) ? connection.ContextName(parsed) : null)
+            ?? (ContextSet.IsName(cluster) ? cluster : "swim");
+        var (contexts, token) = (file.Read(), ClusterToken.Read(run.Options.Token!)!);
+        contexts.Set(name, run.Options.Servers);
+        contexts.SetToken(name, run.Options.Token!);
+        contexts.Use(name);
+        file.Write(contexts);
+        var json = new JsonObject { ["context"] = name, ["name"] = token.Name, ["grants"] = token.Grants, ["expires"] = $"{token.Expires:s}Z" };
+        var text = Printable.Line($"using {name} as {token.Name}, who may '{token.Grants}' until {token.Expires:u}");
+        await terminal.Out.WriteLineAsync(run.IsJson ? json.ToJsonString() : text).ConfigureAwait(false);
+        return ExitCode.Ok;
+    }
+}

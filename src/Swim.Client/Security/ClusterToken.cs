@@ -1,0 +1,123 @@
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Swim.Client.Security;
+
+/// <summary>
+/// What a token says: whom to believe, where they are, who it is for, what that one may do, until when. Anybody can read it; only who has
+/// the key can sign or verify it. The bytes are in docs/PROTOCOL.md.
+/// </summary>
+internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expires)
+{
+    public const string Join = "swimj_", User = "swimu_";
+    public const int TextBytesMax = byte.MaxValue;
+    private const int LengthMax = 1_500, PrefixLength = 6;
+    private const int KeyAt = 1, PinAt = 9, EndAt = 41, IdAt = 45, TextsAt = 53, MacBytes = 16, CheckBytes = 4;
+    private const byte Format = 1;
+
+    /// <summary>The fingerprint of the key that signed.</summary>
+    public string Key { get; init; } = "";
+
+    /// <summary>The pin of that key's root.</summary>
+    public string Pin { get; init; } = "";
+
+    /// <summary>Empty for any cluster that has the key.</summary>
+    public string Cluster { get; init; } = "";
+
+    /// <summary>Of nodes, with commas between them.</summary>
+    public string Addresses { get; init; } = "";
+
+    public string Name { get; init; } = "";
+
+    public string Grants { get; init; } = "";
+
+    public string IdText => Id.ToString("x16", CultureInfo.InvariantCulture);
+
+    public IReadOnlyList<ServerAddress> Servers => ServerAddress.TryParseList(Addresses, out var servers, out _) ? servers : [];
+
+    // As they were read, up to and with the signature.
+    private byte[] Signed { get; init; } = [];
+
+    public static ulong NewId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+
+    public static bool TryParseId(string text, out ulong id) =>
+        ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out id) && text.Length == 2 * sizeof(ulong);
+
+    /// <summary>Without the quotes, line breaks and marks that mail, editors and terminals add.</summary>
+    public static string Clean(string text) =>
+        string.Concat(text.Where(static unit => !char.IsWhiteSpace(unit) && unit is not ('"' or '\'' or '\uFEFF')));
+
+    /// <summary>The end of a sentence on why the text is no token of that kind, or null. It never repeats the text.</summary>
+    public static string? FaultIn(string text, string prefix) => Read(text) switch
+    {
+        { } token when token.Prefix == prefix => null,
+        { Prefix: Join } => "is a join token, which is for 'swim node --join': ask for one of 'swim token user'.",
+        { } => "is a user token: ask for one of 'swim token join'.",
+        _ when text.StartsWith(prefix, StringComparison.Ordinal) => "is cut off or mistyped: copy the whole token again.",
+        _ => $"is not a token: one begins with {prefix}.",
+    };
+
+    /// <summary>What it says, not yet believed; null for what is no whole token.</summary>
+    public static ClusterToken? Read(string text)
+    {
+        if (BytesOf(text) is not { } bytes) return null;
+        if (TextsOf(bytes.AsSpan(TextsAt..^MacBytes)) is not [var cluster, var addresses, var name, var grants]) return null;
+        var expires = DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(EndAt)));
+        return new ClusterToken(text[..PrefixLength], BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(IdAt)), expires)
+        {
+            Key = Convert.ToHexStringLower(bytes.AsSpan(KeyAt..PinAt)),
+            Pin = Convert.ToHexStringLower(bytes.AsSpan(PinAt..EndAt)),
+            Cluster = cluster,
+            Addresses = addresses,
+            Name = name,
+            Grants = grants,
+            Signed = bytes,
+        };
+    }
+
+    /// <summary>The token as text. Each of its texts must have at most <see cref="TextBytesMax"/> bytes.</summary>
+    public string Sign(byte[] key)
+    {
+        byte[] head = [Format, .. Convert.FromHexString(Key), .. Convert.FromHexString(Pin), .. new byte[TextsAt - EndAt]];
+        BinaryPrimitives.WriteUInt32BigEndian(head.AsSpan(EndAt), checked((uint)Expires.ToUnixTimeSeconds()));
+        BinaryPrimitives.WriteUInt64BigEndian(head.AsSpan(IdAt), Id);
+        var texts = new[] { Cluster, Addresses, Name, Grants }.Select(Encoding.UTF8.GetBytes);
+        byte[] body = [.. head, .. texts.SelectMany(static text => text.Prepend(checked((byte)text.Length)))];
+        byte[] signed = [.. body, .. MacOf(key, body)];
+        return Prefix + Base64Url.EncodeToString([.. signed, .. CheckOf(signed)]);
+    }
+
+    /// <summary>Of a token that was read.</summary>
+    public bool IsSignedWith(byte[] key) =>
+        CryptographicOperations.FixedTimeEquals(MacOf(key, Signed.AsSpan(..^MacBytes)), Signed.AsSpan(^MacBytes..));
+
+    private static byte[] MacOf(byte[] key, ReadOnlySpan<byte> body) => HMACSHA256.HashData(key, body)[..MacBytes];
+
+    // It tells a bad copy and proves nothing.
+    private static byte[] CheckOf(ReadOnlySpan<byte> signed) => SHA256.HashData(signed)[..CheckBytes];
+
+    private static byte[]? BytesOf(string text)
+    {
+        if (text.Length is < PrefixLength or > LengthMax || text[..PrefixLength] is not (Join or User)) return null;
+        var bytes = new byte[text.Length];
+        var status = Base64Url.DecodeFromChars(text.AsSpan(PrefixLength), bytes, out _, out var length);
+        if (status != System.Buffers.OperationStatus.Done || length < TextsAt + MacBytes + CheckBytes || bytes[0] != Format) return null;
+        var signed = bytes[..(length - CheckBytes)];
+        return bytes.AsSpan(signed.Length, CheckBytes).SequenceEqual(CheckOf(signed)) ? signed : null;
+    }
+
+    private static List<string>? TextsOf(ReadOnlySpan<byte> rest)
+    {
+        var texts = new List<string>();
+        for (; rest.Length > 0; rest = rest[(1 + rest[0])..])
+        {
+            if (rest.Length <= rest[0]) return null;
+            texts.Add(Encoding.UTF8.GetString(rest.Slice(1, rest[0])));
+        }
+
+        return texts;
+    }
+}

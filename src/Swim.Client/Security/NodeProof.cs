@@ -1,0 +1,82 @@
+using System.Buffers.Text;
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Swim.Client.Security;
+
+/// <summary>
+/// What the certificate of a node proves. It carries its root among its names, since a handshake does not send roots: so a pin is all
+/// that the other end needs.
+/// </summary>
+/// <param name="Node">The node's ID; empty unless a trusted root signed it.</param>
+/// <param name="Pin">Of that root.</param>
+/// <param name="Fault">The end of a sentence on why the certificate is not accepted; null if it is.</param>
+internal sealed record NodeProof(string Node, string Pin, string? Fault)
+{
+    public const string NodeUri = "swim:node:", RootUri = "swim:root:";
+    private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
+    private static readonly NodeProof Foreign = new("", "", "is not signed with a known key: it is of another cluster, or keys were changed");
+
+    /// <summary>SHA-256 of a root's public key, in hexadecimal digits. The root's other bytes differ from node to node.</summary>
+    public static string PinOf(PublicKey key) => Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
+
+    /// <summary>Trusts nobody, and fetches nothing that a stranger's certificate points to.</summary>
+    public static X509ChainPolicy OfflinePolicy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+        // Judged apart, to say that it is the clocks.
+        VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
+    };
+
+    /// <summary>Judges a stranger's certificate; never throws.</summary>
+    public static NodeProof Of(X509Certificate? presented, Func<string, bool> isTrusted, DateTimeOffset now)
+    {
+        try
+        {
+            if (presented is not X509Certificate2 leaf) return Foreign;
+            using var root = RootOf(leaf);
+            var pin = PinOf(root.PublicKey);
+            return isTrusted(pin) && IsSigned(leaf, root) ? new NodeProof(NameIn(leaf, NodeUri), pin, TimeFault(leaf, now)) : Foreign;
+        }
+        catch (Exception fault) when (fault is CryptographicException or AsnContentException or FormatException)
+        {
+            return Foreign;
+        }
+    }
+
+    /// <summary>The root that a certificate claims.</summary>
+    public static X509Certificate2 RootOf(X509Certificate2 leaf) =>
+        X509CertificateLoader.LoadCertificate(Base64Url.DecodeFromChars(NameIn(leaf, RootUri)));
+
+    private static bool IsSigned(X509Certificate2 leaf, X509Certificate2 root)
+    {
+        using var chain = new X509Chain { ChainPolicy = OfflinePolicy() };
+        chain.ChainPolicy.CustomTrustStore.Add(root);
+        var isSigned = chain.Build(leaf) && chain.ChainElements.Count == 2;
+        foreach (var element in chain.ChainElements) element.Certificate.Dispose();
+        return isSigned;
+    }
+
+    private static string? TimeFault(X509Certificate2 leaf, DateTimeOffset now)
+    {
+        var (from, to) = (leaf.NotBefore.ToUniversalTime(), leaf.NotAfter.ToUniversalTime());
+        return now >= from && now <= to ? null : $"holds from {from:u} to {to:u}, but here it is {now:u}: one of the two clocks is wrong";
+    }
+
+    // The framework lists the DNS names and addresses of this extension, but not its URIs.
+    private static string NameIn(X509Certificate2 leaf, string prefix)
+    {
+        var names = new AsnReader(leaf.Extensions["2.5.29.17"]?.RawData, AsnEncodingRules.DER).ReadSequence();
+        while (names.HasData)
+        {
+            if (names.PeekTag() != UriTag) names.ReadEncodedValue();
+            else if (names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag) is var uri
+                && uri.StartsWith(prefix, StringComparison.Ordinal)) return uri[prefix.Length..];
+        }
+
+        throw new FormatException($"The certificate has no name {prefix}.");
+    }
+}

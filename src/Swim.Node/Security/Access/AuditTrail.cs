@@ -1,0 +1,65 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swim.Core.Primitives;
+
+namespace Swim.Node.Security.Access;
+
+/// <summary>Says who changed what and who was refused, one JSON object a line. It never holds arguments or tokens.</summary>
+internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock)
+{
+    private const int RefusalsMax = 10, AddressesMax = 100, SubjectLengthMax = 255;
+    private static readonly JsonSerializerOptions Json = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+    private readonly Dictionary<string, int> _refusals = [];
+
+    /// <summary>Before anything is changed. False if the call must not go on.</summary>
+    public bool TryBegin(ApiCall call) => Write(call, "BEGUN");
+
+    /// <summary>Before the answer leaves.</summary>
+    public void End(ApiCall call, bool hasBegun)
+    {
+        if (hasBegun || (call.Denied is not null && HasRoom(call.Address))) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
+    }
+
+    /// <summary>Every second: counts the refusals that got no line of their own.</summary>
+    public void Flush()
+    {
+        lock (_refusals)
+        {
+            foreach (var (address, count) in _refusals.Where(static one => one.Value > RefusalsMax))
+                Append(new { time = clock.GetUtcNow(), node = $"{self}", address, result = "MORE_REFUSED", count = count - RefusalsMax });
+            _refusals.Clear();
+        }
+    }
+
+    private bool HasRoom(string address)
+    {
+        lock (_refusals)
+        {
+            if (_refusals.Count >= AddressesMax && !_refusals.ContainsKey(address)) address = "others";
+            return (_refusals[address] = _refusals.GetValueOrDefault(address) + 1) <= RefusalsMax;
+        }
+    }
+
+    // A gRPC call that fails before its first message has its status among the headers.
+    private static string ResultOf(HttpContext http) => http.RequestAborted.IsCancellationRequested ? "CANCELLED"
+        : Enum.TryParse<StatusCode>(http.Response.Headers.GrpcStatus, out var status) && status != StatusCode.OK ? EnumName.Of(status)
+        : http.Response.StatusCode < StatusCodes.Status400BadRequest ? "OK" : $"HTTP_{http.Response.StatusCode}";
+
+    private bool Write(ApiCall call, string result) => Append(new
+    {
+        time = clock.GetUtcNow(),
+        node = $"{self}",
+        call = call.Http.TraceIdentifier,
+        name = call.Name,
+        token_id = call.Token?.IdText,
+        address = call.Address,
+        method = call.Rule.Name,
+        @namespace = call.Namespace,
+        subject = call.Subject?[..Math.Min(call.Subject.Length, SubjectLengthMax)],
+        result,
+    });
+
+    private bool Append<T>(T line) => file.TryAppend(JsonSerializer.Serialize(line, Json));
+}

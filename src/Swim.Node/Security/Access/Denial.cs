@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Text;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swim.Node.Grpc;
+using Swim.Node.Http;
+
+namespace Swim.Node.Security.Access;
+
+/// <summary>Why a call is not served, for whoever made it.</summary>
+internal sealed record Denial(StatusCode Status, string Code, string Message)
+{
+    public static readonly Denial InTheClear = new(StatusCode.Unauthenticated, "TLS_REQUIRED",
+        "This node takes only TLS. Get a token ('swim token user' on a node), then use 'swim login', SWIM_TOKEN, or https "
+        + "with the root of 'swim ca'. On the node's machine, set SWIM_DATA to its data directory. A node needs --tls or --join.");
+
+    public static readonly Denial NoToken = new(StatusCode.Unauthenticated, "TOKEN_REQUIRED",
+        "This needs a token in the header 'authorization: Bearer TOKEN'. 'swim token user' on a node makes one.");
+
+    public static readonly Denial Removed = new(StatusCode.PermissionDenied, "NODE_REMOVED", "The caller was removed from the cluster.");
+
+    public static readonly Denial NoAudit = new(StatusCode.Unavailable, "AUDIT_FAILED",
+        "This node cannot write its audit trail, so it accepts no changes. Its log says why. Use another node.");
+
+    public TimeSpan RetryAfter { get; init; }
+
+    public static Denial Unproven(string code, string message) => new(StatusCode.Unauthenticated, code, message);
+
+    public static Denial Forbidden(string message) => new(StatusCode.PermissionDenied, "PERMISSION_DENIED", message);
+
+    public RpcException ToException() =>
+        ApiErrors.Of(Status, Code, Message, Status is StatusCode.Unavailable or StatusCode.ResourceExhausted, RetryAfter);
+
+    /// <summary>In the caller's own protocol: a gRPC client takes any HTTP error for a broken server.</summary>
+    public Task WriteAsync(HttpContext context)
+    {
+        if (context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) != true) return WriteHttpAsync(context);
+        var headers = context.Response.Headers;
+        headers.ContentType = "application/grpc";
+        headers.GrpcMessage = string.Concat(Encoding.UTF8.GetBytes(Message).Select(Escaped));
+        headers.GrpcStatus = ((int)Status).ToString(CultureInfo.InvariantCulture);
+        foreach (var entry in ToException().Trailers)
+            headers[entry.Key] = entry.IsBinary ? Convert.ToBase64String(entry.ValueBytes) : entry.Value;
+        return Task.CompletedTask;
+    }
+
+    // No more than gRPC demands: some clients leave other escapes as they are.
+    private static string Escaped(byte unit) => unit is < 0x20 or > 0x7E or (byte)'%' ? $"%{unit:X2}" : $"{(char)unit}";
+
+    // 401 asks for a token, which nobody should send in the clear.
+    private Task WriteHttpAsync(HttpContext context)
+    {
+        var problem = this == InTheClear ? Problem.Of(StatusCodes.Status403Forbidden, Code, Message) : Problem.Of(ToException());
+        if (problem.Status == StatusCodes.Status401Unauthorized) context.Response.Headers.WWWAuthenticate = "Bearer";
+        (context.Response.Headers.XContentTypeOptions, context.Response.Headers.CacheControl) = ("nosniff", "no-store");
+        return problem.WriteAsync(context);
+    }
+}

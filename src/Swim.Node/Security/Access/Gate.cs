@@ -1,0 +1,87 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Hosting;
+
+namespace Swim.Node.Security.Access;
+
+/// <summary>Every call to a node with TLS passes here before its body is read: who is it, may it, how often, and the audit trail.</summary>
+internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? audit)
+{
+    /// <summary>Of a request that anybody may send.</summary>
+    public const int OpenBodyBytesMax = 4_096;
+
+    private const int NameLengthMax = 255;
+    private readonly OpenCalls _open = new();
+    private readonly RecentNames _unproven = new();
+
+    public CallerCheck Callers { get; } = new(parts, security.Tls);
+
+    /// <summary>While TLS is only offered: the addresses that still come without a token or certificate.</summary>
+    public IReadOnlyList<string> Unproven => _unproven.All;
+
+    public async Task InvokeAsync(HttpContext http, RequestDelegate next)
+    {
+        var call = Callers.Identify(http);
+        // The key is never given away for nothing.
+        var isGuarded = parts.Options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
+        using var turn = isGuarded && call.Token?.Id != security.OwnTokenId ? security.Limits.Enter(call) : null;
+        if (isGuarded) call.Denied = turn is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerCheck.Judge(call);
+        else call.Grants = Grants.All;
+        if (!isGuarded) NoteIfUnproven(call);
+        if (call.Rule.Audience is Audience.Probes or Audience.Visitors or Audience.Joiners)
+            http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = OpenBodyBytesMax;
+        using var open = _open.Add(call);
+        await ServeAsync(call, next).ConfigureAwait(false);
+    }
+
+    /// <summary>For the routes of <c>MapSwim</c>: the application has authorized the call already.</summary>
+    public Task InvokeHostedAsync(HttpContext http, MethodRule rule, RequestDelegate next)
+    {
+        var name = http.User.Identity?.Name ?? "application";
+        var call = new ApiCall(http, rule) { Name = name[..Math.Min(name.Length, NameLengthMax)], Grants = Grants.All };
+        return ServeAsync(call, next);
+    }
+
+    /// <summary>Every second.</summary>
+    public void Tend()
+    {
+        audit?.Flush();
+        if (parts.Options.Tls != TlsMode.On) _open.ForEach(NoteIfUnproven);
+        else if (_open.EndLapsed(Callers.HasLapsed) is > 0 and var ended) parts.Counters.Add("calls_cut_off", ended);
+    }
+
+    private void NoteIfUnproven(ApiCall call)
+    {
+        if (call.Doubt is not null && call.Rule.Audience != Audience.Probes) _unproven.Note(call.Address);
+    }
+
+    private async Task ServeAsync(ApiCall call, RequestDelegate next)
+    {
+        call.Http.Features.Set(call);
+        if (call.Denied is null && call.Rule.IsAudited && audit?.TryBegin(call) == false) call.Denied = Denial.NoAudit;
+        var (hasBegun, hasEnded) = (call.Denied is null && call.Rule.IsAudited, false);
+        call.Http.Response.OnStarting(End);
+        await (call.Denied is { } denial ? RefuseAsync(call, denial) : next(call.Http)).ConfigureAwait(false);
+        // For a caller that has gone, no answer ever starts.
+        await End().ConfigureAwait(false);
+
+        Task End()
+        {
+            if (Interlocked.Exchange(ref hasEnded, true)) return Task.CompletedTask;
+            if (call.Denied is { } denied) parts.Counters.Add($"denied_{denied.Code.ToLowerInvariant()}");
+            audit?.End(call, hasBegun);
+            return Task.CompletedTask;
+        }
+    }
+
+    // A node is judged by its connection, so it needs a new one to do better.
+    private static Task RefuseAsync(ApiCall call, Denial denial)
+    {
+        if (call.Doubt is not null && call.Rule.Audience == Audience.Nodes)
+            call.Http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        return denial.WriteAsync(call.Http);
+    }
+}

@@ -1,0 +1,122 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Swim.Client.Security;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
+using Swim.Node.Security.Joining;
+using Swim.Node.Security.Trust;
+using Swim.Node.Transport.Sealing;
+
+namespace Swim.Node.Security;
+
+/// <summary>Puts together what a node with <c>--tls on</c> or <c>offer</c> has, and keeps it fresh.</summary>
+internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog log) : IAsyncDisposable
+{
+    public static readonly TimeSpan JoinTokenLife = TimeSpan.FromHours(1);
+    private static readonly TimeSpan OwnTokenLife = TimeSpan.FromDays(7);
+    private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
+    private readonly SecurityFiles _files = new(options.DataDirectory);
+    private readonly Dictionary<string, string> _written = [];
+    private Task _tending = Task.CompletedTask;
+    private NodeParts _parts = null!;
+    private int _grpcPort;
+    private volatile string _ownToken = "", _workerToken = "";
+
+    /// <summary>Has its certificates before the ports open.</summary>
+    public NodeTls Tls { get; } = new(options, self, KeysFile.Read(options.KeysFile!), log);
+
+    public CallLimits Limits { get; } = new(options.CallsPerSecond);
+
+    public Gate Gate { get; private set; } = null!;
+
+    public Contact Contact => Contact.Of(_parts, _grpcPort);
+
+    /// <summary>For the application that this node is part of. It has no limits here.</summary>
+    public string OwnToken => _ownToken;
+
+    public ulong OwnTokenId { get; } = ClusterToken.NewId();
+
+    /// <summary>Tell the processes of a pool where their token is; the token itself stays out of the environment.</summary>
+    public Dictionary<string, string> PoolVariables => new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.Roots };
+
+    public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.Join, options.Clock.GetUtcNow() + JoinTokenLife));
+
+    /// <summary>Puts the gate before all that is added after it.</summary>
+    public void Guard(WebApplication web, Task<NodeParts> parts)
+    {
+        web.Use(async (HttpContext http, RequestDelegate next) =>
+        {
+            await parts.ConfigureAwait(false);
+            await Gate.InvokeAsync(http, next).ConfigureAwait(false);
+        });
+        web.MapGrpcService<JoinService>();
+        if (options.Tls == TlsMode.On) new LoginPages(parts, this, options.Clock).Map(web);
+    }
+
+    /// <summary>Before the first call is served.</summary>
+    public void Start(NodeParts parts, int grpcPort, Action<Exception> onFatal)
+    {
+        (_parts, _grpcPort) = (parts, grpcPort);
+        var path = options.Audit ?? (options.Tls == TlsMode.On ? _files.Audit : NodeOptions.NoAudit);
+        Gate = new Gate(parts, this, path == NodeOptions.NoAudit ? null : new AuditTrail(new AuditFile(path, log), self, options.Clock));
+        Tls.Renewed += parts.Channels.Renew;
+        Tls.Renewed += SignTokens;
+        SignTokens();
+        _tending = TendAsync().ContinueWith(
+            ended => onFatal(ended.Exception!.InnerException!), default, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _timer.Dispose();
+        await _tending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Limits.Dispose();
+    }
+
+    private async Task TendAsync()
+    {
+        while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
+        {
+            Tls.RenewIfDue();
+            Gate.Tend();
+            WriteFiles();
+        }
+    }
+
+    private void SignTokens()
+    {
+        var (trust, token) = (Tls.Trust, new ClusterToken(ClusterToken.User, OwnTokenId, Tls.Trust.Made + OwnTokenLife));
+        _ownToken = trust.Primary.Sign(token with { Name = "application", Grants = "admin" });
+        _workerToken = trust.Primary.Sign(token with { Id = ClusterToken.NewId(), Name = "pools", Grants = "serve=*" });
+        WriteFiles();
+    }
+
+    private void WriteFiles()
+    {
+        lock (_written)
+        {
+            Write(_files.Contact, Contact.ToJson());
+            Write(_files.Roots, Authority.PemOf(Tls.Trust.Authorities));
+            if (options.PoolsFile is not null) Write(_files.WorkerToken, _workerToken + "\n");
+        }
+    }
+
+    // A full disk does not stop a node: it is tried again in a second.
+    private void Write(string path, string text)
+    {
+        try
+        {
+            if (_written.GetValueOrDefault(path) != text) PrivateFile.Replace(path, text);
+            _written[path] = text;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or Swim.Core.Storage.DiskException)
+        {
+            log.NotWritten(path, failure);
+        }
+    }
+}

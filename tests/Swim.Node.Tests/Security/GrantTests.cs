@@ -1,0 +1,122 @@
+using System.Net;
+using System.Security.Claims;
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Swim.Client;
+using Swim.Client.Security;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Security;
+using Swim.Node.Security.Access;
+using Swim.Node.Security.Trust;
+using Swim.Node.Tests.Disk;
+using Swim.Node.Tests.Transport.Sealing;
+using Swim.Node.Tests.Workers.Http;
+using Swim.Node.Transport.Sealing;
+using Xunit;
+using static Swim.Node.Tests.Security.ClosedCluster;
+
+namespace Swim.Node.Tests.Security;
+
+public sealed class GrantTests
+{
+    private const string OfWorker = "{ tasks: [{ id: a, tool: 'shop:one' }], output: '$OUTPUT[a]' }";
+
+    [Fact]
+    public async Task Programs_and_inner_addresses_need_their_grant_also_after_another_has_used_the_host()
+    {
+        // The node that is asked runs nothing, so the grant has to travel.
+        await using var cluster = await StartAsync(2, static options =>
+            options with { AllowShell = true, HttpAllow = [IPNetwork.Parse("127.0.0.1/32")], Slots = options.Name == "n0" ? 0 : 4 });
+        await using var inner = await HttpServer.StartAsync(static context => context.Response.WriteAsync("inside"));
+        var (granted, plain) = (cluster.Client(Token("submit@a shell:exec http:private")), cluster.Client(Token("submit@b")));
+        const string Shell = "tasks: [{ id: a, tool: 'shell:exec', arguments: { argv: [env] } }]";
+        var fetch = $$"""
+            tasks:
+              - { id: a, tool: 'builtin:echo', arguments: { value: '{{inner.Url()}}' } }
+              - { id: b, tool: 'http:get', arguments: { url: '$OUTPUT[a]' } }
+            """;
+
+        Assert.Equal("PERMISSION_DENIED", await RefusalAsync(plain.SubmitAsync(new() { Document = Shell, Namespace = "b" })));
+        Assert.Equal(V1.WorkflowState.Succeeded, (await granted.RunAsync(new() { Document = Shell, Namespace = "a" })).State);
+        for (var round = 1; round <= 6; round++)
+        {
+            Assert.Equal(V1.WorkflowState.Succeeded, (await granted.RunAsync(new() { Document = fetch, Namespace = "a" })).State);
+            Assert.Contains("grant http:private", (await plain.RunAsync(new() { Document = fetch, Namespace = "b" })).Tasks[1].Error.Message);
+            Assert.Equal(round, inner.Requests);
+        }
+    }
+
+    [Fact]
+    public async Task A_worker_serves_only_its_pools_and_a_submitter_uses_only_the_granted_ones()
+    {
+        await using var cluster = await StartAsync(1);
+        await File.WriteAllTextAsync(cluster.Folder["token"], Token("serve=other"));
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSwimClient(options => options.TokenFile = cluster.Folder["token"])
+            .AddSwimWorker($"{cluster.Address()}").AddTask("shop:one", static () => 1);
+        using var worker = builder.Build();
+        await worker.StartAsync();
+        await UntilAsync(() => cluster[0].Parts.Counters["denied_permission_denied"] > 0);
+        Assert.Empty((await cluster.Client(Token()).WorkersAsync()).Groups);
+
+        await File.WriteAllTextAsync(cluster.Folder["token"], Token("serve=shop"));
+        var request = new V1.SubmitWorkflowRequest { Document = OfWorker, Format = "yaml" };
+        Assert.Equal("1", (await cluster.Client(Token("submit shop:*")).RunAsync(request).WaitAsync(AtMost)).OutputJson);
+        Assert.Equal("PERMISSION_DENIED", await RefusalAsync(cluster.Client(Token("submit shop:two sho:* serve=shop")).RunAsync(request)));
+        await worker.StopAsync();
+    }
+
+    [Fact]
+    public async Task An_application_closes_its_node_and_keeps_its_own_client_and_its_own_users()
+    {
+        await using var cluster = await StartAsync(1);
+        var builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.Services.AddRoutingCore().AddSwimNode(node =>
+        {
+            (node.Data, node.GrpcPort, node.Join) = (cluster.Folder["app"], 0, cluster[0].Parts.Security!.NewJoinToken());
+            node.Node = static options => options with { CheckpointMib = 1, CallsPerSecond = 1 };
+        }).AddTask("shop:one", static () => 1);
+        await using var app = builder.Build();
+        app.Use(static (HttpContext http, RequestDelegate next) =>
+        {
+            http.User = new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, "clerk")], "test"));
+            return next(http);
+        });
+        app.MapSwim().AllowAnonymous();
+        await app.StartAsync();
+        var (client, node) = (app.Services.GetRequiredService<SwimClient>(), await app.Services.GetRequiredService<Embedding.EmbeddedNode>().Parts);
+        await UntilAsync(() => node.State.PlansAmong == 2);
+
+        using var posted = await cluster.Http().PostAsync($"{app.Urls.First()}/swim/v1/workflows", new StringContent(OfWorker, null, "application/yaml"));
+        var run = await client.WaitAsync(Path.GetFileName($"{posted.Headers.Location}")).WaitAsync(AtMost);
+        Assert.Equal(("1", "clerk"), (run.OutputJson, run.SubmittedBy));
+        Assert.Equal("application", (await client.RunAsync(new() { Document = Echo })).SubmittedBy);
+        Assert.Equal(("on", 0), ((await client.StatusAsync()).Tls, node.Counters["denied_rate_limited"]));
+        Assert.Contains("\"name\":\"clerk\"", await File.ReadAllTextAsync(cluster.Folder["app/audit.jsonl"]));
+        await app.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("", "is not a role")]
+    [InlineData("shell:exec", "is not a role")]
+    [InlineData("submit@", "namespace is missing")]
+    [InlineData("submit@a, b", "namespace is missing")]
+    [InlineData("submit@*", "leave out '@'")]
+    [InlineData("admin@a", "whole cluster")]
+    [InlineData("read submit", "is not a grant")]
+    [InlineData("submit shell:exec,http:private", "is not a grant")]
+    [InlineData("submit *:*", "is not a grant")]
+    public void Grants_that_cannot_be_read_say_why_and_allow_nothing(string text, string reason)
+    {
+        Assert.Null(Grants.Read(text, out var fault));
+        Assert.Contains(reason, fault);
+        Assert.Same(Grants.None, Grants.Of(text));
+    }
+}
