@@ -60,6 +60,8 @@ public static class CommandLine
         root.Add(ExplainCommand.Create(runner));
         root.Add(LogsCommand.Create(runner));
         root.Add(CancelCommand.Create(runner));
+        root.Add(SignalCommand.Create(runner));
+        root.Add(SignalCommand.CreateApprove(runner));
         root.Add(ValidateCommand.Create(runner));
         root.Add(WorkersCommand.Create(runner));
         root.Add(McpCommand.Create(runner));

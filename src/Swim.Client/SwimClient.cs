@@ -11,7 +11,7 @@ namespace Swim.Client;
 /// Submits workflows to a cluster and reads what became of them. Any node answers for any workflow, so the client asks whichever of
 /// its servers answers. May be used from many threads; hold one for the life of the program.
 /// </summary>
-public sealed class SwimClient : IDisposable
+public sealed partial class SwimClient : IDisposable
 {
     private readonly Caller _caller;
     private readonly Follower _follower;

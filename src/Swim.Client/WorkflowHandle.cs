@@ -74,6 +74,11 @@ public sealed class WorkflowHandle
     public async Task<WorkflowState> CancelAsync(CancellationToken cancel = default) =>
         (await _client.CancelAsync(Id, Namespace, cancel).ConfigureAwait(false)).State;
 
+    /// <summary>Sends the event that a <c>wait_for</c> names. The payload becomes the output of the waiting task.</summary>
+    /// <exception cref="SwimException">The workflow has ended or has no such wait, or no server answered.</exception>
+    public Task<SignalWorkflowResponse> SignalAsync(string name, string payloadJson = "", CancellationToken cancel = default) =>
+        _client.SignalAsync(new() { Namespace = Namespace, WorkflowId = Id, Name = name, PayloadJson = payloadJson }, cancel);
+
     /// <inheritdoc/>
     public override string ToString() => Id;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Swim.Core.Workflows.Documents;
+using Swim.Node.Documents;
 
 namespace Swim.Cli.Commands;
 
@@ -7,6 +8,7 @@ namespace Swim.Cli.Commands;
 internal sealed class DocumentFile
 {
     private const int BytesMax = 16 * 1024 * 1024;
+    private const int IncludedMax = 1_000;
 
     private readonly Argument<string> _file = new("FILE") { Description = "The workflow document, YAML or JSON; - reads standard input." };
     private readonly Option<string?> _format = new("--format") { Description = "yaml or json. By default, the file extension decides.", HelpName = "yaml|json", CompletionSources = { "yaml", "json" } };
@@ -25,6 +27,26 @@ internal sealed class DocumentFile
     public Task<string> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel) =>
         Name(parsed) == "-" ? TextAsync(terminal.In(), "Standard input", cancel) : ReadFileAsync(Name(parsed), cancel);
 
+    /// <summary>The files that <c>run</c> names in the document and in those. The node reports a missing one, with its place.</summary>
+    /// <exception cref="BadInputException">One cannot be read.</exception>
+    public async Task<Dictionary<string, string>> IncludedAsync(ParseResult parsed, string document, CancellationToken cancel)
+    {
+        var found = new Dictionary<string, string>(StringComparer.Ordinal);
+        var named = new Queue<string>(WorkflowDocument.PathsIn(document, Format(parsed)).Select(static path => IncludedPath.Of("", path)));
+        while (found.Count < IncludedMax && named.TryDequeue(out var path))
+        {
+            var file = Path.Combine(Path.GetDirectoryName(Name(parsed)) ?? "", path);
+            if (found.ContainsKey(path) || !IsDocument(file)) continue;
+            var text = found[path] = await ReadFileAsync(file, cancel).ConfigureAwait(false);
+            foreach (var next in WorkflowDocument.PathsIn(text, WorkflowDocument.FormatOf(path))) named.Enqueue(IncludedPath.Of(path, next));
+        }
+
+        return found;
+    }
+
+    // In other engines 'run' names a program.
+    private static bool IsDocument(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml" or ".json" && File.Exists(file);
+
     /// <summary>yaml or json.</summary>
     /// <exception cref="BadInputException">It is neither.</exception>
     public string Format(ParseResult parsed) => parsed.GetValue(_format)?.ToLowerInvariant() switch
@@ -32,7 +54,7 @@ internal sealed class DocumentFile
         "yaml" or "yml" => "yaml",
         "json" => "json",
         { } given => throw new BadInputException($"--format '{given}' is not a format: use yaml or json."),
-        _ => Path.GetExtension(Name(parsed)).Equals(".json", StringComparison.OrdinalIgnoreCase) ? "json" : "yaml",
+        _ => WorkflowDocument.FormatOf(Name(parsed)),
     };
 
     /// <summary>The text of a file.</summary>

@@ -34,7 +34,7 @@ internal sealed class DocumentSource
     public async Task<SubmitWorkflowRequest> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel)
     {
         if (_document.Name(parsed) == "-" && _input.IsStandardInput(parsed)) throw new BadInputException("Standard input cannot be both the document and its input. Use a file for one of them.");
-        return new SubmitWorkflowRequest
+        var request = new SubmitWorkflowRequest
         {
             Namespace = parsed.GetValue(Namespace),
             Format = _document.Format(parsed),
@@ -44,6 +44,8 @@ internal sealed class DocumentSource
             Ack = AckOf(parsed.GetValue(_ack)),
             Document = await _document.ReadAsync(parsed, terminal, cancel).ConfigureAwait(false),
         };
+        request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
+        return request;
     }
 
     private static AckLevel AckOf(string? given) =>

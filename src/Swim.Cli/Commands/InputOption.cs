@@ -10,9 +10,13 @@ internal sealed class InputOption
 {
     private const string StandardInput = "@-";
 
-    private readonly Option<string?> _input = new("--input") { Description = "JSON value for $INPUT, or @FILE with a value in JSON or YAML; @- reads standard input.", HelpName = "JSON|@FILE" };
+    private readonly Option<string?> _input;
 
-    public InputOption(Command command) => command.Add(_input);
+    public InputOption(Command command, string name = "--input", string purpose = "$INPUT") => command.Add(_input = new(name)
+    {
+        Description = $"JSON value for {purpose}, or @FILE with a value in JSON or YAML; @- reads standard input.",
+        HelpName = "JSON|@FILE",
+    });
 
     /// <summary>True where it comes from standard input.</summary>
     public bool IsStandardInput(ParseResult parsed) => parsed.GetValue(_input) == StandardInput;
@@ -28,13 +32,14 @@ internal sealed class InputOption
             : OfFile(given[1..], await DocumentFile.ReadFileAsync(given[1..], cancel).ConfigureAwait(false));
     }
 
-    private static string Inline(string given)
+    private string Inline(string given)
     {
-        if (string.IsNullOrWhiteSpace(given)) throw new BadInputException("--input is empty: give a JSON value, or omit the option.");
+        if (string.IsNullOrWhiteSpace(given))
+            throw new BadInputException($"{_input.Name} is empty: give a JSON value, or omit the option.");
         if (JsonDocumentReader.Read(Encoding.UTF8.GetBytes(given)).Error is not { } error) return given;
-        if (File.Exists(given)) throw new BadInputException($"To read --input from a file, write @{given}.");
+        if (File.Exists(given)) throw new BadInputException($"To read {_input.Name} from a file, write @{given}.");
         var hint = given.Contains('"', StringComparison.Ordinal) ? "" : " Some shells remove the quotes: if so, put the value into a file and use @FILE.";
-        throw new BadInputException($"--input, {Place(error)}{error.Message}{hint}");
+        throw new BadInputException($"{_input.Name}, {Place(error)}{error.Message}{hint}");
     }
 
     private static string OfFile(string name, string text)

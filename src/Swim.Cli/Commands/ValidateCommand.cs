@@ -18,6 +18,7 @@ internal static class ValidateCommand
                 Format = document.Format(parsed),
                 Document = await document.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false),
             };
+            request.Documents.Add(await document.IncludedAsync(parsed, request.Document, limit).ConfigureAwait(false));
             var answer = await run.AskAsync(run.Client.ValidateAsync(request, limit)).ConfigureAwait(false);
             run.Print(answer, (writer, shown) => Write(writer, document.Name(parsed), request.Document, shown, run.Terminal.OutScreen));
             return answer.Valid ? ExitCode.Ok : ExitCode.BadInput;

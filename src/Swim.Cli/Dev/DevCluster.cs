@@ -64,6 +64,7 @@ internal sealed class DevCluster : IAsyncDisposable
             Tls = plan.HasTls ? TlsMode.On : TlsMode.Off,
             Join = node == 0 ? null : cluster._nodes[0].Parts.Security?.NewJoinToken(),
             AllowShell = plan.AllowShell,
+            Secrets = plan.Secrets,
             PoolsFile = node == 0 ? plan.PoolsFile : null,
             McpServersFile = node == 0 ? plan.McpServersFile : null,
             HttpAllow = [IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")],

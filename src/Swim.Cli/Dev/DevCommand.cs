@@ -21,6 +21,7 @@ internal static class DevCommand
         var servers = new Option<string?>("--mcp-servers") { Description = "MCP servers, for the first node.", HelpName = "FILE" };
         var tls = new Option<string?>("--tls") { Description = "on: the nodes ask for tokens, as on a network.", HelpName = "on|off" };
         tls.AcceptOnlyFromAmong("on", "off");
+        var secrets = new Option<string?>("--secrets") { Description = "Where $SECRET[name] is found.", HelpName = "DIR|env:PREFIX" };
         var level = new Option<string>("--log-level")
         {
             Description = "Lowest severity that is logged: trace, debug, information, warning, error, critical or none.",
@@ -30,13 +31,14 @@ internal static class DevCommand
         var command = new Command(
             "dev", "Runs a cluster of several nodes in one process until Ctrl-C. Prints their addresses when all are ready.")
         {
-            nodes, port, data, shell, pools, servers, tls, level,
+            nodes, port, data, shell, pools, servers, tls, secrets, level,
         };
         command.SetAction((parsed, cancel) =>
         {
             var plan = new DevPlan(parsed.GetValue(nodes), parsed.GetValue(port) ?? DevPlan.PortDefault, parsed.GetValue(data), parsed.GetValue(shell), parsed.GetValue(level)!);
             plan = plan with { PoolsFile = parsed.GetValue(pools), McpServersFile = parsed.GetValue(servers) };
-            return DevRun.RunAsync(plan with { HasTls = parsed.GetValue(tls) == "on" }, () => connection.IsJson(parsed), terminal, cancel);
+            plan = plan with { HasTls = parsed.GetValue(tls) == "on", Secrets = parsed.GetValue(secrets) };
+            return DevRun.RunAsync(plan, () => connection.IsJson(parsed), terminal, cancel);
         });
         return command;
     }

@@ -29,6 +29,9 @@ internal sealed record DevPlan(int? Nodes, int Port, string? Data, bool AllowShe
     /// <summary>True: the nodes ask for tokens.</summary>
     public bool HasTls { get; init; }
 
+    /// <summary>The secrets of all nodes; null for none.</summary>
+    public string? Secrets { get; init; }
+
     /// <summary>How many nodes to start where the directory holds <paramref name="held"/>.</summary>
     /// <exception cref="BadInputException">The number is out of range, or less than the directory holds.</exception>
     public int NodesOver(int held)

@@ -45,6 +45,8 @@ public static class WorkflowText
     public static void WriteOutcome(TextWriter writer, Workflow workflow)
     {
         AttemptsText.WriteEnds(writer, workflow);
+        foreach (var task in workflow.Tasks.Where(static task => task.ChildId.Length > 0))
+            writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}"));
         writer.WriteLine(Outcome(workflow));
         if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which has the same idempotency key");
         if (workflow.OutputJson.Length > 0) writer.WriteLine(Output(workflow.OutputJson));

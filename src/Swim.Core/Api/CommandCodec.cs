@@ -41,6 +41,7 @@ internal static class CommandCodec
             case CancelCommand c:
                 Head(ref writer, 3, 0, c.Namespace, c.Id);
                 break;
+            case SignalCommand c: WriteSignal(ref writer, c); break;
             case ExplainCommand c:
                 Head(ref writer, 6, 1, c.Namespace, c.Id);
                 writer.Write(c.Task);
@@ -97,6 +98,7 @@ internal static class CommandCodec
                 TakesChanges = type == 9,
             },
             (2, 8) => new GetCommand(@namespace, id, Wait(ref reader), reader.ReadUInt64()) { Task = reader.ReadText(), Page = reader.ReadPair() },
+            (10, 7) => new SignalCommand(@namespace, id, reader.ReadText(1_024), reader.ReadText(1_024), Payload(ref reader)),
             (3, 4) => new CancelCommand(@namespace, id),
             (6, 5) => new ExplainCommand(@namespace, id, reader.ReadString() ?? ""),
             (PrincipalCodec.Type, 6) => PrincipalCodec.ReadCommand(ref reader),
@@ -112,6 +114,16 @@ internal static class CommandCodec
 
     private static int Level(ref MessagePackReader reader) =>
         reader.ReadInt32() is > 0 and var level ? level : throw new MessagePackSerializationException("No language level.");
+
+    private static void WriteSignal(ref MessagePackWriter writer, SignalCommand signal)
+    {
+        Head(ref writer, 10, 3, signal.Namespace, signal.Id);
+        writer.Write(signal.Name);
+        writer.Write(signal.EventId);
+        writer.Write(signal.Payload.Span);
+    }
+
+    private static byte[] Payload(ref MessagePackReader reader) => reader.ReadBinary(SignalCommand.PayloadBytesMax);
 
     private static void Head(ref MessagePackWriter writer, byte type, int more, string @namespace, WorkflowId id)
     {

@@ -15,7 +15,7 @@ namespace Swim.Core.Api;
 /// Takes commands in: an owner serves them itself, any other node passes them to the owners in turn until one answers. Every
 /// command is answered exactly once, at the latest with a refusal when its time is up.
 /// </summary>
-internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, Readiness readiness, InitialSync initialSync)
+internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks acks, Readiness readiness, InitialSync initialSync)
 {
     /// <summary>Commands that may wait here at once; more are refused.</summary>
     public const int PendingMax = 50_000;
@@ -50,7 +50,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     public void OnCommand(long commandId, Command command)
     {
         if (_relays.Count >= PendingMax) Answer(commandId, Relay.Busy);
-        else if (command is LogsCommand && OwnersOf(command) is [] && NeededLevel.WhyNot(state, WorkerTool.Level) is { } old)
+        else if (NeededLevel.OfOwner(command) is > 0 and var least && OwnersOf(command) is [] && NeededLevel.WhyNot(state, least) is { } old)
             Answer(commandId, old);
         else if (NeededLevel.Of(command) is var level && level <= state.Level.Value) Begin(commandId, command, null);
         else if (NeededLevel.WhyNot(state, level) is { } refusal) Answer(commandId, refusal);
@@ -155,7 +155,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
     private NodeId[] OwnersOf(Command command)
     {
         var owners = state.Placement.ActingOwners(BucketOf(command));
-        if (command is LogsCommand) owners = Array.FindAll(owners, owner => state.Placement.LevelOf(owner) >= WorkerTool.Level);
+        if (NeededLevel.OfOwner(command) is > 0 and var least) owners = Array.FindAll(owners, one => state.Placement.LevelOf(one) >= least);
         return state.StandsStill && Array.IndexOf(owners, state.Self) < 0 ? [.. owners, state.Self] : [.. owners];
     }
 
@@ -219,6 +219,7 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
             case GetCommand get: Get(origin, get); break;
             case LogsCommand logs: Reply(origin, Logs(logs)); break;
             case CancelCommand cancel: Cancel(origin, cancel); break;
+            case SignalCommand signal: Signal(origin, signal); break;
             case RemoveMemberCommand remove: System.Serve(remove, reply => Reply(origin, reply)); break;
             case RevokeTokenCommand revoke: System.Serve(revoke, reply => Reply(origin, reply)); break;
             case RaiseLevelCommand raise: System.Serve(raise, reply => Reply(origin, reply)); break;
@@ -284,26 +285,6 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
 
     private Reply Logs(LogsCommand logs) =>
         Known(logs.Namespace, logs.Id) is { } cells ? LogViews.Of(cells, logs) : Unknown(logs.Namespace, logs.Id);
-
-    private void Cancel(Origin origin, CancelCommand cancel)
-    {
-        if (Known(cancel.Namespace, cancel.Id) is not { } cells)
-        {
-            Reply(origin, Unknown(cancel.Namespace, cancel.Id));
-            return;
-        }
-
-        var outcome = cells.Run!.Outcome;
-        if (!outcome.IsTerminal() && cells.Phase < WorkflowPhase.Cancelling)
-        {
-            state.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
-            state.Write(new CellKey(cancel.Id, CellKind.Phase, default), CellPayloads.Encode(WorkflowPhase.Cancelling));
-            Plan(cancel.Id);
-            outcome = cells.Run!.Outcome;
-        }
-
-        Reply(origin, new CancelAccepted(outcome));
-    }
 
     private WorkflowCells? Known(string @namespace, WorkflowId id) =>
         state.Store.Find(id) is { Definition: not null } cells && cells.Submission!.Namespace == @namespace ? cells : null;
@@ -385,12 +366,14 @@ internal sealed class CommandHandler(ReplicaState state, ReplicationAcks acks, R
         SubmitCommand submit => submit.Id.Place,
         GetCommand get => get.Id.Place,
         CancelCommand cancel => cancel.Id.Place,
+        SignalCommand signal => signal.Id.Place,
         ExplainCommand explain => explain.Id.Place,
         LogsCommand logs => logs.Id.Place,
         _ => 0,
     });
 
-    private void Reply(Origin origin, Reply reply) => state.Send(origin.Node, new ForwardAnswer(origin.Request, reply));
+    private void Reply(Origin origin, Reply reply) =>
+        state.Send(origin.Node, new ForwardAnswer(origin.Request, NeededLevel.ReadableAt(state.Placement.LevelOf(origin.Node), reply)));
 
     private void Answer(long commandId, Reply reply) => state.Outbox.Add(new Answer(commandId, reply));
 

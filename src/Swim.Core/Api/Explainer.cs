@@ -10,6 +10,7 @@ using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -35,7 +36,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
                     RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
         }
 
-        var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(run[task.Index]) : task.Id == command.Task).ToList();
+        var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(cells, task) : task.Id == command.Task).ToList();
         if (command.Task.Length > 0 && tasks.Count == 0)
             return new Refused(RefusalReason.NotFound, "TASK_NOT_FOUND", "The workflow has no task with this name. 'swim get' shows its tasks.");
         var first = tasks.Take(Explained.TasksMax).ToList();
@@ -45,7 +46,16 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         return new Explained(cells.Id, run.Outcome, state.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
     }
 
-    private static bool IsWaiting(TaskState task) => !task.IsTerminal() && task != TaskState.Running;
+    private static bool IsWaiting(WorkflowCells cells, TaskDefinition task) =>
+        cells.Run![task.Index] is var state && state == TaskState.Running ? cells.StatusOf(task.Index)!.IsControl : !state.IsTerminal();
+
+    private static TaskExplanation Control(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var (progress, since) = (FlowWords.ProgressOf(cells, task, status).Message, status.Detail.StartedUnixMs);
+        return cells.ChildIdOf(task.Index) is { } child
+            ? Of(task, TaskState.Running, WaitReason.Child, $"Runs a child: {progress}. More: swim explain {child}", since)
+            : Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, status.DeadlineMs);
+    }
 
     private static string EndOf(TaskStatus status) => status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})" : "was interrupted";
 
@@ -54,13 +64,17 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
     private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task, int? ahead)
     {
         var (current, status) = (run[task.Index], cells.StatusOf(task.Index));
+        if (current == TaskState.Skipped && run.Rules is not null)
+            return Of(task, current, WaitReason.Ended, $"Skipped. {FlowWords.WhySkipped(cells, task).Message}");
         if (current == TaskState.Skipped) return Of(task, current, WaitReason.Ended, $"Skipped: dependency {run.FailedDependency(task)?.Id} did not succeed.");
         if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, Ended(cells, task, status!), status!.Timestamp.PhysicalMs);
-        if (current == TaskState.Running) return Running(cells, task, status!);
+        if (current == TaskState.Running) return status!.IsControl ? Control(cells, task, status!) : Running(cells, task, status!);
         // One that was handed back waits for a slot again.
         if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);
-        if (run.Phase >= WorkflowPhase.Cancelling) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
+        if (run.Stops(task)) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
+        if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > state.Now.WallMs)
+            return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - state.Now.WallMs)}.", 0, dueMs);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > state.Now.WallMs)
             return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - state.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
         return Ready(cells, task, current, ahead);
@@ -83,7 +97,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
 
     private static TaskExplanation Dependencies(RunState run, TaskDefinition task)
     {
-        var open = task.DependsOn.Where(dependency => run[dependency] != TaskState.Succeeded).ToList();
+        if (FlowWords.WhyHeld(run, task) is { } why) return Of(task, TaskState.Pending, WaitReason.Dependencies, why);
+        var open = task.DependsOn.Where(dependency => !run[dependency].IsTerminal()).ToList();
         var names = open.Take(NamedMax).Select(dependency => $"{run.Definition.Tasks[dependency].Id} ({EnumName.Of(run[dependency])})");
         return Of(task, TaskState.Pending, WaitReason.Dependencies, $"Waits for {string.Join(", ", names)}{(open.Count > NamedMax ? $" and {open.Count - NamedMax} more" : "")}.");
     }

@@ -2,6 +2,8 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api;
 
@@ -31,6 +33,24 @@ internal static class NeededLevel
         GetCommand get when level == 0 => get with { Page = null },
         GetCommand { Seen: not null, Page: null } get => get with { TakesChanges = true },
         _ => command,
+    };
+
+    /// <summary>The answer as a node of that level reads it.</summary>
+    public static Reply ReadableAt(int level, Reply reply) => reply switch
+    {
+        _ when level >= TaskFlow.Level => reply,
+        LogsShown logs => logs with { Task = logs.Task with { Child = null } },
+        Shown { View: var view } shown when view.Tasks.Any(static task => task.Child is not null) =>
+            shown with { View = view with { Tasks = [.. view.Tasks.Select(static task => task with { Child = null })] } },
+        _ => reply,
+    };
+
+    /// <summary>The level that an owner needs to read the command.</summary>
+    public static int OfOwner(Command command) => command switch
+    {
+        LogsCommand => WorkerTool.Level,
+        SignalCommand => TaskFlow.Level,
+        _ => 0,
     };
 
     /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>

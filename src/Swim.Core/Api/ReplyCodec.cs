@@ -202,7 +202,7 @@ internal static class ReplyCodec
 
     private static void WriteTask(ref MessagePackWriter writer, TaskView task, bool withAttempts)
     {
-        writer.WriteArrayHeader(task.Progress is not null ? 17 : withAttempts ? 16 : 15);
+        writer.WriteArrayHeader(task.Child is not null ? 18 : task.Progress is not null ? 17 : withAttempts ? 16 : 15);
         writer.Write(task.Id);
         writer.Write(task.Tool);
         writer.WriteArrayHeader(task.DependsOn.Count);
@@ -222,8 +222,10 @@ internal static class ReplyCodec
         writer.Write(task.Generation);
         writer.WriteArrayHeader(task.StaleInputs.Count);
         foreach (var input in task.StaleInputs) writer.Write(input);
-        if (withAttempts || task.Progress is not null) WriteAttempts(ref writer, withAttempts ? task.Attempts : []);
-        if (task.Progress is not null) TaskProgress.Write(ref writer, task.Progress);
+        var hasMore = task is not { Progress: null, Child: null };
+        if (withAttempts || hasMore) WriteAttempts(ref writer, withAttempts ? task.Attempts : []);
+        if (hasMore) TaskProgress.Write(ref writer, task.Progress);
+        if (task.Child is { } child) writer.WriteId(child);
     }
 
     private static void WriteAttempts(ref MessagePackWriter writer, IReadOnlyList<AttemptView> attempts)
@@ -259,7 +261,7 @@ internal static class ReplyCodec
     private static TaskView ReadTask(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
-        if (fields is < 15 or > 17) throw new MessagePackSerializationException("A task must have 15 to 17 fields.");
+        if (fields is < 15 or > 18) throw new MessagePackSerializationException("A task must have 15 to 18 fields.");
         var id = Text(ref reader);
         var tool = Text(ref reader);
         var dependsOn = Texts(ref reader);
@@ -271,6 +273,7 @@ internal static class ReplyCodec
             StaleInputs = Texts(ref reader),
             Attempts = fields > 15 ? ReadAttempts(ref reader) : [],
             Progress = fields > 16 ? TaskProgress.Read(ref reader) : null,
+            Child = fields > 17 ? reader.ReadId() : null,
         };
     }
 

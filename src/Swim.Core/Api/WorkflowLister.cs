@@ -34,6 +34,7 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
         run.Namespace == list.Namespace
+        && (cells.Lineage is null || list.IdPrefix.Length > 0 || list.MergedSinceUnixMs >= 0)
         && run.Name.StartsWith(list.NamePrefix, StringComparison.Ordinal)
         && (list.IdPrefix.Length == 0 || cells.Id.ToString().StartsWith(list.IdPrefix, StringComparison.Ordinal))
         && (list.States == 0 || (list.States & (1 << (int)StateOf(cells, run))) != 0)

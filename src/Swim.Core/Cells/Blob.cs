@@ -34,6 +34,10 @@ public sealed class Blob
     /// <summary>64 bits of the content: equal bytes have equal ones.</summary>
     public ulong Fingerprint => ChunkCount == 0 ? StableHash.Of(_inline.Span) : (ulong)_hash;
 
+    /// <summary>The <see cref="Fingerprint"/> of bytes of any length.</summary>
+    internal static ulong FingerprintOf(ReadOnlySpan<byte> bytes) =>
+        bytes.Length <= InlineBytesMax ? StableHash.Of(bytes) : (ulong)StableHash.Of128(bytes);
+
     /// <summary>What a cell says of <paramref name="bytes"/>.</summary>
     public static Blob Of(ReadOnlyMemory<byte> bytes)
     {

@@ -51,6 +51,9 @@ public sealed class Bucket
     /// <summary>Where definitions are read.</summary>
     internal SharedDefinitions Definitions { get; init; } = new();
 
+    /// <summary>Pays for what is computed from its cells.</summary>
+    internal CallBudget Budget { get; init; } = new();
+
     /// <summary>How many results did not stay, since their task had <see cref="ResultValue.PerTaskMax"/> that come before them.</summary>
     public long CappedCount { get; private set; }
 
@@ -190,7 +193,7 @@ public sealed class Bucket
 
     private WorkflowCells Open(WorkflowId id)
     {
-        var workflow = _workflows[id] = new WorkflowCells(id, Number, _pages, Definitions);
+        var workflow = _workflows[id] = new WorkflowCells(id, Number, _pages, Definitions) { Home = this };
         Opened?.Invoke(workflow);
         if (!_byPlace.TryAdd(id.Place, workflow)) workflow.ShareWith(_byPlace[id.Place]);
         return workflow;

@@ -38,6 +38,9 @@ public enum CellKind : byte
     /// <summary>Register: a page of an attempt's log. Subkey (task, generation and attempt, place in the ring of pages).</summary>
     LogPage = 0x0A,
 
+    /// <summary>Register: whose child a workflow is, and what it was given. One per child.</summary>
+    Lineage = 0x0B,
+
     /// <summary>Register: who submitted the workflow, with what grants. At most one per workflow.</summary>
     Submitter = 0x10,
 
@@ -71,8 +74,20 @@ public enum CellKind : byte
     /// <summary>Presence: the home of a task that another node took. Subkey (task, generation and attempt, executor).</summary>
     Stolen = 0x87,
 
+    /// <summary>Presence: an event that was sent to a top-level workflow. Subkey (hash of name, hash of ID, stamp).</summary>
+    Event = 0x88,
+
+    /// <summary>Presence: a phase that the workflow entered. Subkey (generation, phase, cause): the greatest counts.</summary>
+    PhaseEntered = 0x89,
+
     /// <summary>Presence, gone only with its workflow: a part of a <see cref="Blob"/>. Subkey (hash, hash, number of the part).</summary>
     Chunk = 0x8A,
+
+    /// <summary>Presence: a task's condition is false for certain values. Subkey (task, hash of what the condition reads).</summary>
+    ConditionFalse = 0x8B,
+
+    /// <summary>Presence, of a top-level workflow: an event met a wait. Subkey (path of the wait, inverted stamp, round).</summary>
+    EventUsed = 0x8C,
 }
 
 /// <summary>How two values of one cell become one.</summary>

@@ -65,6 +65,16 @@ public static class CellPayloads
     /// <summary>Bytes of a plan.</summary>
     public static byte[] Encode(Blob plan) => Write((ref MessagePackWriter writer) => plan.Write(ref writer));
 
+    /// <summary>Bytes of a cell whose key says all.</summary>
+    internal static byte[] Empty => Write(static (ref writer) => writer.WriteArrayHeader(0));
+
+    /// <summary>Reads a cell that was checked.</summary>
+    internal static T Read<T>(Cell cell, Packed.Reading<T> read)
+    {
+        var reader = new MessagePackReader(cell.Payload);
+        return read(ref reader);
+    }
+
     /// <summary>Reads a plan cell that was checked.</summary>
     public static Blob Plan(Cell cell)
     {
@@ -159,6 +169,9 @@ public static class CellPayloads
             case CellKind.Submitter or CellKind.Canceller: Principal.Read(ref reader); break;
             case CellKind.LevelRaised: SystemCells.ReadLevel(cell.Key, ref reader); break;
             case CellKind.Plan: Blob.Read(ref reader); break;
+            case CellKind.Lineage: Lineage.Read(ref reader); break;
+            case CellKind.Event: EventValue.Read(ref reader); break;
+            case CellKind.PhaseEntered: PhaseEntry.Read(cell, ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

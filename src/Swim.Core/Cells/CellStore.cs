@@ -49,6 +49,9 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     /// <summary>How many cells are held.</summary>
     public long CellCount { get; private set; }
 
+    /// <summary>What this call may still plan.</summary>
+    public CallBudget Budget { get; } = new();
+
     /// <summary>Writes under a new id from now on.</summary>
     public void UseWriter(ulong writerId)
     {
@@ -255,6 +258,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     /// </summary>
     public IReadOnlyList<DeltaFrame> Commit(Outbox outbox)
     {
+        Budget.Renew();
         if (_record.IsEmpty && !_writerChanged) return [];
         var own = _record.OwnFrames(Writer);
         outbox.Add(_record.Close(Writer, own, clock.Bound));
@@ -345,6 +349,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
             Flipped = (before, after) => _flips.Add((before, after)),
             Opened = number == Swim.Core.Primitives.Buckets.System ? null : Opened,
             Definitions = _definitions,
+            Budget = Budget,
         };
     }
 
@@ -367,6 +372,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     {
         var before = bucket.CellCount;
         if (!bucket.Merge(cell)) return false;
+        Budget.Spend(cell.Payload.Length + CallBudget.OfItem);
         CellCount += bucket.CellCount - before;
         if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changed.Add(cell.Key.Workflow);
         return true;

@@ -9,7 +9,7 @@ public static class PrincipalCells
     extension(WorkflowCells cells)
     {
         /// <summary>Who submitted it, with what grants; null if that was to a node without TLS.</summary>
-        public Principal? Submitter => Find(cells, CellKind.Submitter);
+        public Principal? Submitter => Find(cells.Root ?? cells, CellKind.Submitter);
 
         /// <summary>Who cancelled it; null if nobody did, or through a node without TLS.</summary>
         public Principal? Canceller => Find(cells, CellKind.Canceller);

@@ -18,11 +18,16 @@ public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, u
 
     /// <summary>64 bits of the output: equal results have equal hashes.</summary>
     public ulong Hash => Output.Fingerprint;
+
+    /// <summary>
+    /// True where the output only names the child that holds the values, which are too large. No attempt has the number 0.
+    /// </summary>
+    internal bool NamesChild => Attempt == 0;
 }
 
 /// <summary>One result that an attempt was given.</summary>
 /// <param name="Task">Index of the task that gave it.</param>
-/// <param name="Dot">The write of the result.</param>
+/// <param name="Dot">The write of the result. Zero where the task ended without one; the hash is then its state.</param>
 /// <param name="Hash">Its <see cref="ResultValue.Hash"/>.</param>
 public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 

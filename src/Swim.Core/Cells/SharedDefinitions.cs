@@ -37,6 +37,8 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken)
         while (_bytes > 0 && _bytes + canonical.Length > BytesMax && _known.Remove(_order.Dequeue(), out var oldest))
             _bytes -= oldest.Canonical.Length;
         var definition = WorkflowReader.FromCanonical(canonical.Span, level).Definition;
+        // A few bytes may stand for very many tasks.
+        if (definition?.Template is not null && definition.Tasks.Count > canonical.Length) return definition;
         _known[hash] = new Known(canonical, definition);
         _order.Enqueue(hash);
         _bytes += canonical.Length;

@@ -6,7 +6,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>The cells of one workflow, ordered by kind and subkey, with its definition read once.</summary>
-public sealed class WorkflowCells
+public sealed partial class WorkflowCells
 {
     private readonly CellList _cells;
     private readonly SharedDefinitions _definitions;
@@ -50,7 +50,7 @@ public sealed class WorkflowCells
     /// <summary>True once all of the submission arrived.</summary>
     public bool IsComplete =>
         Submission is { } submission && IsWhole(submission.Definition) && IsWhole(submission.Input)
-            && (Level == 0 || (Plan is { } plan && IsWhole(plan)));
+            && (Level == 0 || (Plan is { } plan && IsWhole(plan) && !LacksLineage));
 
     /// <summary>True for what this node holds for others, complete or not, since it cannot read it.</summary>
     public bool IsAboveThisNode => Level > _definitions.Level;
@@ -89,6 +89,7 @@ public sealed class WorkflowCells
         get
         {
             if (InjectedBugs.Is(Mutant.KeyByArrival)) return Rivals.Where(rival => rival.Version > Version).MaxBy(static rival => rival.Version)?.Id;
+            if (Entered is { Cause: StopCause.Superseded, By: var by } && by != default) return by;
             var holder = Rivals.Select(static rival => rival.Id).Append(Id).Min();
             return holder == Id ? null : holder;
         }
@@ -104,7 +105,7 @@ public sealed class WorkflowCells
     public HlcTimestamp Created => Find(CellKind.Definition, default)?.Timestamp ?? HlcTimestamp.Zero;
 
     /// <summary>The written phase.</summary>
-    public WorkflowPhase Phase => Find(CellKind.Phase, default) is { } cell ? CellPayloads.Phase(cell) : WorkflowPhase.Active;
+    public WorkflowPhase Phase => Entered?.Phase ?? (Find(CellKind.Phase, default) is { } cell ? CellPayloads.Phase(cell) : default);
 
     /// <summary>The winning status of a task, or null while none was written.</summary>
     public TaskStatus? StatusOf(int task) => Find(CellKind.Status, new Subkey((ulong)task))?.Status;
@@ -191,6 +192,7 @@ public sealed class WorkflowCells
         Version = version;
         if (cell.Key.Kind == CellKind.OutputTail) TailBytes += cell.Payload.Length - (Find(cell.Key.Kind, cell.Key.Subkey)?.Payload.Length ?? 0);
         if (cell.Key.Kind == CellKind.LogPage) LogBytes += cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
+        NoteFlow(cell, isNew: !spot.IsFound);
         _cells.Put(spot, cell);
         Follower?.OnCell(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _definition = null;

@@ -75,6 +75,20 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
 /// <summary>Ask for the end of a workflow.</summary>
 public sealed record CancelCommand(string Namespace, WorkflowId Id) : Command;
 
+/// <summary>
+/// Store an event for a workflow's tree. Answered with <see cref="Submitted"/>, at the workflow's acknowledgement level.
+/// </summary>
+/// <param name="Namespace">Must be the one it was submitted to.</param>
+/// <param name="Id">The workflow, or a child of it.</param>
+/// <param name="Name">What waits name.</param>
+/// <param name="EventId">The same ID is the same event.</param>
+/// <param name="Payload">Canonical JSON.</param>
+public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name, string EventId, ReadOnlyMemory<byte> Payload) : Command
+{
+    /// <summary>Bytes of <see cref="Payload"/>.</summary>
+    public const int PayloadBytesMax = 32 * 1024;
+}
+
 /// <summary>Take a member off the ring for good.</summary>
 /// <param name="Node">Which: Dead or Left, as who serves this sees it.</param>
 /// <param name="Force">Also where most members cannot be reached.</param>
@@ -206,6 +220,9 @@ public sealed record TaskView(
 
     /// <summary>How far its running attempt is; null where that has said nothing.</summary>
     public TaskProgress? Progress { get; init; }
+
+    /// <summary>The child that it runs; null for none.</summary>
+    public WorkflowId? Child { get; init; }
 
     /// <summary>Its attempts that gave no result, the newest first, as many as fit.</summary>
     public IReadOnlyList<AttemptView> Attempts { get; init; } = [];

@@ -74,4 +74,10 @@ public enum WaitReason : byte
 
     /// <summary>A concurrency key, a rate or the limit of its workflow holds it back.</summary>
     Limit = 14,
+
+    /// <summary>It waits for an event or a time.</summary>
+    Event = 15,
+
+    /// <summary>It waits for its child.</summary>
+    Child = 16,
 }

@@ -73,6 +73,12 @@ public sealed record StartTask(AttemptId Attempt, string Tool, ReadOnlyMemory<by
 
     /// <summary>The task's name within its workflow, for people.</summary>
     public string TaskName { get; init; } = "";
+
+    /// <summary>Null where the attempt's ID says all.</summary>
+    public CallTerms? Call { get; init; }
+
+    /// <summary>The same for all attempts that are to have one effect.</summary>
+    public ulong IdempotencyKey => Call?.IdempotencyKey ?? Attempt.IdempotencyKey;
 }
 
 /// <summary>Stop this attempt if it still runs; its end is reported all the same.</summary>

@@ -197,6 +197,7 @@ public sealed class SchedulerCore
         {
             TaskName = dispatch.TaskName,
             HasPrivateHttp = dispatch.HasPrivateHttp,
+            Call = dispatch.Call,
         });
         return true;
     }

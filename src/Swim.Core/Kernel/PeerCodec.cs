@@ -100,6 +100,7 @@ public static class PeerCodec
             case CreditGrant { IsPlain: true } m: Head(ref writer, 10, 4); SchedulingCodec.Write(ref writer, m); break;
             case CreditDemand m: Head(ref writer, 43, 8); SchedulingCodec.Write(ref writer, m); break;
             case CreditGrant m: Head(ref writer, 49, 11); SchedulingCodec.Write(ref writer, m); break;
+            case Dispatch { Call: { } call } m: WriteCall(ref writer, call, m); break;
             case Dispatch { Preemptible: { } priority } m: WritePreemptible(ref writer, priority, m); break;
             case Preempt m: Head(ref writer, 51, 3); SchedulingCodec.Write(ref writer, m); break;
             case PermitAsks m:
@@ -182,6 +183,7 @@ public static class PeerCodec
             (46, 2) => WorkerCodec.ReadNotes(AttemptId.Read(ref reader), ref reader),
             (47, 5) => WorkerCodec.ReadNotesAck(ref reader),
             (48, 5) => WorkerCodec.ReadRest(new AttemptEnded(AttemptId.Read(ref reader), ReadOutcome(ref reader)), ref reader),
+            (54, 5) when !isPart => ReadCall(CallTerms.Read(ref reader), ref reader),
             (50, 2) when !isPart => ReadPreemptible(SchedulingCodec.ReadPriority(ref reader), ref reader),
             (51, 3) => new Preempt(reader.ReadUInt64(), reader.ReadCount(), SchedulingCodec.ReadPriority(ref reader)),
             (52, 2) => new PermitAsks(reader.ReadInt64(), reader.ReadList(SchedulingCodec.ReadAsk)),
@@ -197,10 +199,22 @@ public static class PeerCodec
         Write(ref writer, dispatch with { Preemptible = null });
     }
 
-    private static Dispatch ReadPreemptible(Priority priority, ref MessagePackReader reader) =>
+    private static Dispatch ReadPreemptible(Priority? priority, ref MessagePackReader reader) =>
         Read(ref reader, isPart: true) is Dispatch dispatch
             ? dispatch with { Preemptible = priority }
             : throw new MessagePackSerializationException("Only a dispatch can be preemptible.");
+
+    private static void WriteCall(ref MessagePackWriter writer, CallTerms call, Dispatch dispatch)
+    {
+        Head(ref writer, 54, 5);
+        call.Write(ref writer);
+        if (dispatch.Preemptible is { } priority) writer.Write((byte)priority);
+        else writer.WriteNil();
+        Write(ref writer, dispatch with { Call = null, Preemptible = null });
+    }
+
+    private static Dispatch ReadCall(CallTerms call, ref MessagePackReader reader) =>
+        ReadPreemptible(reader.TryReadNil() ? null : SchedulingCodec.ReadPriority(ref reader), ref reader) with { Call = call };
 
     private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end)
     {

@@ -166,7 +166,7 @@ public sealed class Placement
     /// <summary>True when the member meets the need, and does not flap unless all who meet it do.</summary>
     public bool MayRun(NodeId node, TaskNeed need)
     {
-        var (capabilities, level) = (ToolCatalog.CapabilitiesFor(need), ToolCatalog.Find(need.Tool)?.Level ?? 0);
+        var (capabilities, level) = (ToolCatalog.CapabilitiesFor(need), Math.Max(need.Level, ToolCatalog.Find(need.Tool)?.Level ?? 0));
         return Can(node) && (!IsFlapping(node) || !_members.Members.Keys.Any(other => !IsFlapping(other) && Can(other)));
 
         bool Can(NodeId member) => CanRun(member) && Understands(member) && capabilities.All(_members.Members[member].Meta.Has);

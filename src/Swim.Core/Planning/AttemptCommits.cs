@@ -2,17 +2,19 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
 
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
 internal sealed class AttemptCommits(
-    ReplicaState state, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes)
+    ReplicaState state, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes, ControlFlow flow)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -31,7 +33,10 @@ internal sealed class AttemptCommits(
         switch (ended.Outcome.Kind)
         {
             case AttemptOutcomeKind.Succeeded when definition.Tasks[attempt.Task].StrictFencing && IsFenced(attempt, status): break;
-            case AttemptOutcomeKind.Succeeded: CommitSuccess(executor, cells, attempt, ended.Outcome, status); break;
+            case AttemptOutcomeKind.Succeeded:
+                if (IsLastRound(executor, cells, ended, status) is not { } isLast) return false;
+                if (isLast) CommitSuccess(executor, cells, attempt, ended.Outcome, status);
+                break;
             case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, definition.Tasks[attempt.Task], ended, status); break;
             default: CommitStop(executor, cells, ended, status); break;
         }
@@ -56,6 +61,15 @@ internal sealed class AttemptCommits(
         state.Store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Forgotten is { } forgotten
         && (forgotten.Find(attempt.Workflow) is not null || (state.Store.Find(attempt.Workflow) is null && attempt.Token < forgotten.Floor.Value));
 
+    private bool? IsLastRound(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
+    {
+        var (attempt, task) = (ended.Attempt, cells.Definition!.Tasks[ended.Attempt.Task]);
+        if (task.Flow.Until is null || status is { State: TaskState.Succeeded }) return true;
+        var detail = TaskStatusDetail.Empty with { Executor = executor, Token = attempt.Token };
+        var round = status is { Rank: > 0 } ? status : new(attempt.Generation, TaskState.Running, attempt.Attempt, default, default, detail);
+        return flow.Rounds.IsLast(cells, task, round, _ => Values.Of(ended.Outcome.Output));
+    }
+
     // A causally later success loses to the first: only that it happened is written. It still outranks FAILED and CANCELLED.
     private void CommitSuccess(NodeId executor, WorkflowCells cells, AttemptId attempt, AttemptOutcome outcome, TaskStatus? status)
     {
@@ -66,10 +80,8 @@ internal sealed class AttemptCommits(
             return;
         }
 
-        var stamp = state.Clock.Tick(state.Now);
-        var result = state.WriteResult(attempt.Workflow, attempt.Task, stamp, value, outcome.Output);
-        var detail = TaskStatusDetail.Empty with { Executor = executor, Result = result, StartedUnixMs = outcome.StartedUnixMs };
-        state.WriteStatus(attempt.Workflow, attempt.Task, stamp, new TaskStatus(attempt.Generation, TaskState.Succeeded, attempt.Attempt, stamp, state.Self, detail));
+        var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
+        state.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
     }
 
     // An end is repeated until an owner has it: the winner's own is no other run.
@@ -102,7 +114,8 @@ internal sealed class AttemptCommits(
             : new TaskFailure("STOPPED", "The executor stopped.", true);
         if (status is null || status.State.IsTerminal() || status.Attempt != attempt.Attempt) return;
         var cancellation = claims.Find(attempt)?.Cancellation;
-        if (cells.Phase >= WorkflowPhase.Cancelling || cancellation is not null) ends.Cancel(cells, attempt.Task, status, cancellation);
+        if (cells.Run!.Stops(cells.Definition.Tasks[attempt.Task]) || cancellation is not null)
+            ends.Cancel(cells, attempt.Task, status, cancellation);
         else ends.Lose(attempt.Workflow, attempt.Task, status, executor, new AttemptEndValue(true, why));
     }
 }

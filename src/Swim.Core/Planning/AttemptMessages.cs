@@ -18,6 +18,12 @@ public sealed record Dispatch(
     /// <summary>The task's name within its workflow, for people: executors need not hold the definition.</summary>
     public string TaskName { get; init; } = "";
 
+    /// <summary>Null where the attempt's ID says all.</summary>
+    public CallTerms? Call { get; init; }
+
+    /// <summary>The same for all attempts that are to have one effect.</summary>
+    public ulong IdempotencyKey => Call?.IdempotencyKey ?? Attempt.IdempotencyKey;
+
     /// <summary>Stop it by then, by the receiver's wall clock, unless <see cref="LeaseExtended"/> says otherwise; 0 where it may run as long as it likes.</summary>
     public long LeaseUntilUnixMs { get; init; }
 

@@ -28,7 +28,7 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
         {
             if (!state.PlansSomeOf(Buckets.BucketOf(id.Place)) || state.Store.Find(id) is not { } workflow || !state.Plans(workflow))
                 continue;
-            if (!workflow.IsOpen && !ReplacedResults.IsDue(workflow)) continue;
+            if (!workflow.IsOpen && !ReplacedResults.IsDue(workflow) && !DerivedRun.Of(workflow).IsToReview) continue;
             workflow.Run!.TouchAll();
             mine.Add(id);
         }

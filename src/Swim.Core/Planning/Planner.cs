@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
@@ -29,6 +30,7 @@ internal sealed class Planner
     private readonly TaskEnds _ends;
     private readonly ClaimGrants _grants;
     private readonly ReplacedResults _flips;
+    private readonly ControlFlow _flow;
 
     /// <summary>A planner that watches nothing yet.</summary>
     public Planner(ReplicaState state, ReplicationAcks acks)
@@ -44,7 +46,8 @@ internal sealed class Planner
         Renewals = new MajorityRenewals(state, Claims, Majority.IsUndurable);
         _grants = new ClaimGrants(state, Waiting, Claims, Majority, _ends);
         _flips = new ReplacedResults(state, Claims, Majority);
-        Commits = new AttemptCommits(state, Claims, Majority, _ends, Moves, Notes);
+        _flow = new ControlFlow(state, new Agenda(Waiting.Retries), _ends);
+        Commits = new AttemptCommits(state, Claims, Majority, _ends, Moves, Notes, _flow);
     }
 
     /// <summary>Where ready tasks wait.</summary>
@@ -86,7 +89,7 @@ internal sealed class Planner
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
         _state.Outbox.Notify(new KeyYielded(cells.Id, holder));
-        _state.Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(WorkflowPhase.Cancelling));
+        _state.WriteStop(cells, StopCause.Cancelled);
         Advance(cells);
     }
 
@@ -95,17 +98,30 @@ internal sealed class Planner
         _flips.Answer(cells);
         var run = cells.Run!;
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();
-        foreach (var index in run.TakeTouched()) Look(cells, run, run.Definition.Tasks[index]);
+        if (!_flow.Prepare(cells, run)) return;
+        if (!_state.Store.Budget.IsSpent) LookAtTouched(cells, run);
+        if (_state.Store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
         TellOfEnd(cells, run);
+        if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
+    }
+
+    private void LookAtTouched(WorkflowCells cells, RunState run)
+    {
+        foreach (var index in run.TakeTouched())
+        {
+            if (_state.Store.Budget.IsSpent) run.Touch(index);
+            else Look(cells, run, run.Definition.Tasks[index]);
+        }
     }
 
     private void Look(WorkflowCells cells, RunState run, TaskDefinition task)
     {
+        if (_flow.Follow(cells, run, task)) return;
         if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(run.Definition, cells.Id, task.Index);
-        else if (run.Phase >= WorkflowPhase.Cancelling) Cancel(cells, run, task, null);
+        else if (run.Stops(task)) Cancel(cells, run, task, null);
         else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
         else Advance(cells, run, task);
-        if (run.Definition.Level >= Scheduling.Level) FollowLimits(cells, run, task);
+        if (run.Definition.Level >= Scheduling.Level && !task.IsControl) FollowLimits(cells, run, task);
     }
 
     // An attempt holds its limits from its claim to its end. Between two attempts the task holds nothing.
@@ -154,10 +170,16 @@ internal sealed class Planner
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
         Waiting.Follow();
-        for (var turn = 0; turn < TurnsMax; turn++)
+        for (var turn = 0; turn < TurnsMax && !_state.Store.Budget.IsSpent; turn++)
         {
             if (_grants.NextTurn() is not { } next) return;
             if (!plans(next.Workflow) || _state.Store.Find(next.Workflow) is not { Run: { } run } cells) continue;
+            if (Agenda.IsWhole(next) || run.Rules is not null)
+            {
+                TakeTurn(cells, run, next);
+                continue;
+            }
+
             Look(cells, run, run.Definition.Tasks[next.Task]);
             // It may have ended while this node was not ready to plan: its other tasks then still wait here.
             if (run.Outcome.IsTerminal()) Advance(cells);
@@ -166,6 +188,20 @@ internal sealed class Planner
 
         _grants.EndTurn();
         Waiting.CallSoon();
+    }
+
+    // With control flow a look may end a task, and others follow.
+    private void TakeTurn(WorkflowCells cells, RunState run, TaskRef due)
+    {
+        if (!Agenda.IsWhole(due) && _flow.Prepare(cells, run)) Look(cells, run, run.Definition.Tasks[due.Task]);
+        else if (!Agenda.IsWhole(due)) run.Touch(due.Task);
+        Advance(cells);
+    }
+
+    private void Start(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
+    {
+        if (task.IsControl) _flow.Begin(cells, task, generation);
+        else _grants.Claim(cells, task, generation, attempt);
     }
 
     private void Forget(WorkflowDefinition definition, WorkflowId id, int task)
@@ -179,7 +215,7 @@ internal sealed class Planner
     {
         Waiting.Backlog.Follow(cells.Id, run);
         var outcome = run.Outcome;
-        if (outcome.IsTerminal() && cells.WasSeenOpen) _state.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
+        if (outcome.IsTerminal() && cells.WasSeenOpen && cells.Lineage is null) _state.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
         cells.WasSeenOpen = !outcome.IsTerminal();
     }
 
@@ -189,13 +225,14 @@ internal sealed class Planner
         switch (run[task.Index])
         {
             case TaskState.Pending when run.IsReady(task):
-                _grants.Claim(cells, task, status?.Generation ?? 0, 1);
+                if (_flow.Allows(cells, task, status?.Generation ?? 0)) Start(cells, task, status?.Generation ?? 0, 1);
                 break;
             // Granted once, so what it depends on has ended; where that is not seen here yet, nothing can be made of it.
             case TaskState.RetryWait or TaskState.Claimed or TaskState.Running when !run.IsReady(task): break;
             case TaskState.RetryWait:
-                var wait = TimeSpan.FromMilliseconds(Math.Clamp(status!.Detail.RetryAtUnixMs - _state.Now.WallMs, 0, (long)task.Retry.MaxBackoff.TotalMilliseconds));
-                if (wait <= TimeSpan.Zero) _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
+                var longestMs = (long)(status!.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
+                var wait = TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _state.Now.WallMs, 0, longestMs));
+                if (wait <= TimeSpan.Zero) Start(cells, task, status.Generation, status.Attempt + 1);
                 else _grants.Pause(cells, task, wait);
                 break;
             case TaskState.Claimed or TaskState.Running:

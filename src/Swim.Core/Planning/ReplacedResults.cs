@@ -5,6 +5,7 @@ using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
@@ -23,7 +24,7 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
     /// <summary>True when there is something to answer: also a workflow that had ended is then to be planned.</summary>
     public static bool IsDue(WorkflowCells cells) =>
         cells.Run is { Phase: WorkflowPhase.Active } run && run.Definition.OnWinnerChange != WinnerChangePolicy.Accept
-        && run.Definition.Tasks.Any(task => task.Inputs.Count > 0 && StaleInputs.OfTask(cells, run, task).Any());
+        && run.Definition.Tasks.Any(task => task.RecordsInputs && StaleInputs.OfTask(cells, run, task).Any());
 
     /// <summary>Answers all that can be answered now; who was given the results of tasks that run again is answered when those ended.</summary>
     public void Answer(WorkflowCells cells)
@@ -45,7 +46,8 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
 
     private void Answer(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        var fails = run.Definition.OnWinnerChange == WinnerChangePolicy.Fail || task.AtMostOnce;
+        var fails = run.Definition.OnWinnerChange == WinnerChangePolicy.Fail || task.AtMostOnce
+            || task.Flow.Body?.AllTasks.Any(static inner => inner.AtMostOnce) == true;
         var status = cells.StatusOf(task.Index)!;
         if (fails && status.State == TaskState.Failed) return;
         Stop(cells, task, status);
@@ -58,12 +60,14 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
     }
 
     // Cells of the other side may be on their way: what is not seen yet, result and status that names it, may still be the winner.
-    private bool IsKnown(WorkflowCells cells, TaskInput input) =>
-        state.Store.Find(cells.Bucket) is { } bucket && bucket.Context.Contains(input.Dot) && bucket.Context.Contains(new Dot(input.Dot.Writer, input.Dot.Seq + 1));
+    private bool IsKnown(WorkflowCells cells, TaskInput input) => input.Dot == default
+        || (state.Store.Find(cells.Bucket)?.Context is { } seen && seen.Contains(input.Dot)
+            && seen.Contains(new Dot(input.Dot.Writer, input.Dot.Seq + 1)));
 
     private void Stop(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        if (status.State is TaskState.Claimed or TaskState.Running) state.Send(status.Detail.Executor, new StopAttempt(ClaimedAttempt.Of(cells.Id, task.Index, status)));
+        if (status.State is TaskState.Claimed or TaskState.Running && !status.IsControl)
+            state.Send(status.Detail.Executor, new StopAttempt(ClaimedAttempt.Of(cells.Id, task.Index, status)));
         claims.Forget(cells.Id, task.Index);
         if (cells.Definition!.Consistency == WorkflowConsistency.Majority) majority.Forget(cells.Id, task.Index);
     }

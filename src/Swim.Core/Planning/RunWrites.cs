@@ -46,6 +46,50 @@ internal static class RunWrites
         if (by is not null) state.Write(new CellKey(workflow, kind, default), CellPayloads.Write(by.Write));
     }
 
+    /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
+    public static void WriteChild(this ReplicaState state, WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
+    {
+        var value = parent with { Key = "", Definition = WriteParts(state, id, definition), Input = WriteParts(state, id, input) };
+        state.Write(new CellKey(id, CellKind.Lineage, default), lineage);
+        state.Write(new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(Blob.Of(default)));
+        state.Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
+    }
+
+    /// <summary>Has the tasks of a workflow end. In generation 0 the cell that every version reads says so.</summary>
+    public static void WriteStop(this ReplicaState state, WorkflowCells cells, StopCause cause, WorkflowId by = default)
+    {
+        var entry = new PhaseEntry(cells.Entered?.Generation ?? 0, WorkflowPhase.Cancelling, cause, by);
+        if (entry.Generation > 0 || cells.Definition!.HasFlow) state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+        if (entry.Generation == 0) state.Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
+    }
+
+    /// <summary>Writes what an attempt was decided on, in the record of its claim.</summary>
+    public static void WriteInputs(this ReplicaState state, AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
+    {
+        if (given.Count == 0) return;
+        var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
+        state.Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
+    }
+
+    /// <summary>What a result was decided on holds for a later generation too.</summary>
+    public static void CopyInputs(this ReplicaState state, WorkflowCells cells, int task, ResultValue result, int generation, int? attempt = null)
+    {
+        var to = new AttemptId(cells.Id, task, generation, attempt ?? result.Attempt, result.Token);
+        var from = RunPayloads.InputsKey(task, result.Generation, to.Attempt, result.Token, result.Executor);
+        if (cells.Find(CellKind.Inputs, from) is { } cell) state.WriteInputs(to, result.Executor, RunPayloads.Inputs(cell).Inputs);
+    }
+
+    /// <summary>Writes a result and the status that names it.</summary>
+    public static void WriteSuccess(
+        this ReplicaState state, WorkflowId workflow, int task, ResultValue result, ReadOnlyMemory<byte> json, TaskStatusDetail detail,
+        int? attempt = null)
+    {
+        var stamp = state.Clock.Tick(state.Now);
+        detail = detail with { Executor = result.Executor, Result = state.WriteResult(workflow, task, stamp, result, json) };
+        state.WriteStatus(
+            workflow, task, stamp, new TaskStatus(result.Generation, TaskState.Succeeded, attempt ?? result.Attempt, stamp, state.Self, detail));
+    }
+
     // Fixed with the submission: whoever owns the bucket later, these vote.
     private static NodeId[] VotersOf(ReplicaState state, SubmitCommand submit) => CanonicalWorkflow.IsMajority(submit.Definition.Span)
         ? [.. state.Placement.Map.HomeOwners(Buckets.BucketOf(submit.Id.Place)).ToArray().Take(DefinitionValue.VotersMax).Order()]

@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
@@ -18,11 +19,12 @@ internal sealed class TaskEnds(ReplicaState state)
     public void Cancel(WorkflowCells cells, int task, TaskStatus? status, TaskFailure? why)
     {
         var stamp = state.Clock.Tick(state.Now);
+        why ??= FlowWords.WhyStopped(cells);
         var (code, message) = why is not null ? (why.Code, CellPayloads.Clip(why.Message, ErrorMessageBytesMax))
             : cells.SupersededBy is { } holder
             ? ("SUPERSEDED", $"Workflow {holder} has the same idempotency key: both were submitted during a split.")
             : ("CANCELLED", "The workflow was cancelled.");
-        var detail = TaskStatusDetail.Empty with { Executor = status?.Detail.Executor ?? NodeId.None, Failure = new TaskFailure(code, message, false) };
+        var detail = KeptOf(status) with { Failure = new TaskFailure(code, message, false) };
         state.WriteStatus(cells.Id, task, stamp, new TaskStatus(status?.Generation ?? 0, TaskState.Cancelled, status?.Attempt ?? 0, stamp, state.Self, detail));
     }
 
@@ -30,9 +32,22 @@ internal sealed class TaskEnds(ReplicaState state)
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
         var stamp = state.Clock.Tick(state.Now);
-        var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false), Token = TokenOf(workflow, task, status) };
+        var failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false);
+        var detail = KeptOf(status) with { Failure = failure, Token = TokenOf(workflow, task, status) };
         state.WriteStatus(workflow, task, stamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, stamp, state.Self, detail));
     }
+
+    /// <summary>The task fails before an attempt is claimed: its values cannot be made.</summary>
+    public void FailUnclaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt, TaskFailure failure)
+    {
+        state.WriteInputs(new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.Winners(cells, task));
+        var status = new TaskStatus(generation, TaskState.Pending, attempt, default, NodeId.None, TaskStatusDetail.Empty);
+        Fail(cells.Id, task.Index, status, failure.Code, failure.Message);
+    }
+
+    // A control task goes on naming what it followed.
+    private static TaskStatusDetail KeptOf(TaskStatus? status) =>
+        status?.IsControl == true ? status.Detail : TaskStatusDetail.Empty with { Executor = status?.Detail.Executor ?? NodeId.None };
 
     /// <summary>An attempt has failed. Gives how long the task waits for its retry; null where it is FAILED.</summary>
     public TimeSpan? FailAttempt(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report)
@@ -63,7 +78,7 @@ internal sealed class TaskEnds(ReplicaState state)
     {
         var failures = cells.EndsOf(task.Index, report.Attempt.Generation).Count(static ended => !ended.End.Lost);
         var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
-        if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Phase != WorkflowPhase.Active) return null;
+        if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.Stops(task)) return null;
         return task.Retry.WaitAfter(failures, (long)report.Outcome.Failure.RetryAfter.TotalMilliseconds);
     }
 

@@ -263,6 +263,66 @@ internal enum Mutant : byte
 
     /// <summary>A node that stood still holds what it has not read yet against the others.</summary>
     StandstillUnseen,
+
+    /// <summary>A child succeeds however many of its elements fail.</summary>
+    FailuresAlwaysTolerated,
+
+    /// <summary>A loop ignores its max_concurrency.</summary>
+    LoopsWithoutLimit,
+
+    /// <summary>A task whose rule is met starts before the tasks that it names have ended.</summary>
+    StartsBeforeValues,
+
+    /// <summary>A task runs although a dependency was skipped by its condition.</summary>
+    SkipNotPassedOn,
+
+    /// <summary>The tasks of finally do not wait for the others.</summary>
+    FinallyAtOnce,
+
+    /// <summary>A cancel ends the tasks of finally too.</summary>
+    CancelEndsFinally,
+
+    /// <summary>A condition that was false stays so when another result wins.</summary>
+    ConditionsStayFalse,
+
+    /// <summary>A condition that cannot be evaluated counts as false.</summary>
+    FailedConditionIsFalse,
+
+    /// <summary>Replicas count for a majority whatever their outputs are.</summary>
+    MajorityOfAnyOutputs,
+
+    /// <summary>The idempotency key of a task in a child is made from the child's ID.</summary>
+    KeysFromChildId,
+
+    /// <summary>Children that were started with different values have the same ID.</summary>
+    ChildIdWithoutInput,
+
+    /// <summary>A child that nothing follows is not stopped.</summary>
+    SupersededChildRunsOn,
+
+    /// <summary>A child is not stopped with its parent.</summary>
+    ChildOutlivesCancel,
+
+    /// <summary>The result of a control task is not corrected after a merge.</summary>
+    ChildResultsStay,
+
+    /// <summary>A child is collected by its own age, while its parent needs it.</summary>
+    ChildCollectedAlone,
+
+    /// <summary>An event meets a wait again in its next round.</summary>
+    EventsCountAgain,
+
+    /// <summary>A wait that timed out ignores an event that came in time on the other side.</summary>
+    TimeoutBeatsEvent,
+
+    /// <summary>A workflow runs on beyond its timeout.</summary>
+    TimeoutForgotten,
+
+    /// <summary>A loop ends with its first success, whatever until says.</summary>
+    FirstRoundIsLast,
+
+    /// <summary>The end of a loop is lost to a higher round of the other side.</summary>
+    LaterRoundWins,
 }
 
 /// <summary>

@@ -63,6 +63,21 @@ internal static class Packed
         return ((int)reader.ReadCount(int.MaxValue), (int)reader.ReadCount(int.MaxValue));
     }
 
+    public static void WriteId(this ref MessagePackWriter writer, WorkflowId id)
+    {
+        writer.WriteArrayHeader(2);
+        writer.Write(id.Place);
+        writer.Write(id.Content);
+    }
+
+    public static WorkflowId ReadId(this ref MessagePackReader reader)
+    {
+        reader.ExpectFields(2);
+        return new WorkflowId(reader.ReadUInt64(), reader.ReadUInt64());
+    }
+
+    public static int ReadIndex(this ref MessagePackReader reader) => (int)reader.ReadCount(int.MaxValue);
+
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
         Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
 

@@ -23,7 +23,7 @@ internal sealed class Comparisons
     /// <summary>The task is to be compared, if its arguments refer to results.</summary>
     public void Add(int task)
     {
-        if (_definition.Tasks[task].Inputs.Count > 0) _due.Add(_places[task]);
+        if (_definition.Tasks[task].RecordsInputs) _due.Add(_places[task]);
     }
 
     /// <summary>Takes the next task, or gives null where none is left.</summary>

@@ -14,6 +14,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     private RunState? _state;
     private MergeReport? _merges;
     private RunSummary? _summary;
+    private bool _isReviewed;
 
     /// <summary>Whose run it is.</summary>
     public WorkflowCells Cells => cells;
@@ -47,6 +48,19 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     /// <summary>True while a task has not ended. Of one that rests its summary tells.</summary>
     public bool IsOpen => Summary is { } run && !run.Outcome.IsTerminal();
 
+    /// <summary>
+    /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait or a loop ends.
+    /// </summary>
+    public bool IsToReview => !_isReviewed && State is { Rules: not null } run
+        && (cells.EventCount > 0 || (cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run));
+
+    /// <summary>A planner has seen it as it is.</summary>
+    public void NoteReviewed()
+    {
+        _isReviewed = true;
+        table?.Note(this);
+    }
+
     /// <summary>The merge report; null where there is nothing to tell.</summary>
     public MergeReport? Merges
     {
@@ -79,7 +93,9 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     public void OnCell(in CellKey key)
     {
         _state?.OnCell(key);
-        _summary = null;
+        (_summary, _isReviewed) = (null, false);
+        // The parent shows how far its child is.
+        if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
         table?.Note(this);
         if (key.Kind == CellKind.Definition) table?.Place(this, cells.Created);
@@ -91,4 +107,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         IsGone = true;
         table?.Remove(this);
     }
+
+    private bool HasLostRound(RunState run) => run.Rules!.Elements.All.Failed > 0
+        && run.Definition.Tasks.Any(task => task.Flow.Until is not null && run[task.Index] != TaskState.Succeeded);
 }

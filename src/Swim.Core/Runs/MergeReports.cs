@@ -33,7 +33,7 @@ internal static class MergeReports
         };
 
     // Without two results of a task, a failure that somebody reported and an end that did not stay, nothing was run twice and nobody was given what lost.
-    private static bool IsPlain(WorkflowCells cells)
+    public static bool IsPlain(WorkflowCells cells)
     {
         if (cells.OfKind(CellKind.Duplicate).Any() || cells.OfKind(CellKind.Displaced).Any() || cells.OfKind(CellKind.AttemptEnd).Any(static cell => !CellPayloads.AttemptEnd(cell).Lost)) return false;
         var last = ulong.MaxValue;

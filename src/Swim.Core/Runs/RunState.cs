@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
@@ -11,7 +12,7 @@ namespace Swim.Core.Runs;
 /// replicas with equal cells show the same. Follows the cells one by one: a change costs a look at its task and at those that depend
 /// on it, however many tasks there are. Remembers which tasks moved since the planner last asked.
 /// </summary>
-public sealed class RunState
+public sealed partial class RunState
 {
     private static readonly int StateCount = (int)Enum.GetValues<TaskState>().Max() + 1;
 
@@ -27,6 +28,7 @@ public sealed class RunState
     private readonly Stack<int> _toDerive = [];
     private SortedSet<int> _touched = [];
     private bool _isAllTouched = true;
+    private RunMemory? _memory;
 
     private RunState(WorkflowCells cells, WorkflowDefinition definition)
     {
@@ -37,6 +39,7 @@ public sealed class RunState
         _counts[(int)TaskState.Pending] = count;
         for (var task = 0; task < count; task++) _unmet[task] = definition.Tasks[task].DependsOn.Count;
         if (definition.OnWinnerChange != WinnerChangePolicy.Accept) Comparisons = new Comparisons(definition);
+        if (definition.HasFlow) Rules = new StartRules(cells, definition, _dependents, Review);
     }
 
     /// <summary>What runs.</summary>
@@ -74,15 +77,16 @@ public sealed class RunState
     /// <summary>How many tasks have ended.</summary>
     public int EndedCount => CountOf(TaskState.Succeeded) + CountOf(TaskState.Failed) + CountOf(TaskState.Cancelled) + CountOf(TaskState.Skipped);
 
-    /// <summary>True when all its dependencies succeeded.</summary>
-    public bool IsReady(TaskDefinition task) => _unmet[task.Index] == 0 || (InjectedBugs.Is(Mutant.PlansBeforeDependencies) && _unmet[task.Index] < task.DependsOn.Count);
+    /// <summary>True when its dependencies let it start.</summary>
+    public bool IsReady(TaskDefinition task) => Rules is not null ? MayRun(task)
+        : _unmet[task.Index] == 0 || (InjectedBugs.Is(Mutant.PlansBeforeDependencies) && _unmet[task.Index] < task.DependsOn.Count);
 
     /// <summary>The first dependency that ended without success, or null.</summary>
     public TaskDefinition? FailedDependency(TaskDefinition task)
     {
         foreach (var dependency in task.DependsOn)
         {
-            if (IsFailed(_states[dependency])) return Definition.Tasks[dependency];
+            if (IsFailed(_states[dependency]) && Rules?[dependency] is null or Ending.Failed) return Definition.Tasks[dependency];
         }
 
         return null;
@@ -94,6 +98,7 @@ public sealed class RunState
         get
         {
             if (EndedCount < _states.Length) return Open;
+            if (Rules is not null) return FlowOutcome;
             var succeeded = CountOf(TaskState.Succeeded);
             if (Phase >= WorkflowPhase.Cancelling && CountOf(TaskState.Cancelled) > 0) return WorkflowState.Cancelled;
             if (succeeded == _states.Length) return WorkflowState.Succeeded;
@@ -127,7 +132,11 @@ public sealed class RunState
     }
 
     /// <summary>Has the planner look at every task.</summary>
-    public void TouchAll() => _isAllTouched = true;
+    public void TouchAll()
+    {
+        _isAllTouched = true;
+        _memory?.Doubt();
+    }
 
     /// <summary>A cell under that key was put or taken out.</summary>
     internal void OnCell(in CellKey key)
@@ -138,7 +147,9 @@ public sealed class RunState
         {
             case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
             case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: Comparisons?.Add((int)key.Subkey.A); break;
-            case CellKind.Phase: TouchAll(); break;
+            case CellKind.ConditionFalse when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
+            case CellKind.Phase or CellKind.PhaseEntered: OnPhase(); break;
+            case CellKind.Event: _memory?.OnEvent(key.Subkey.A); break;
             case CellKind.Chunk: foreach (var task in _withoutResult.ToList()) Follow(task); break;
             default: break;
         }
@@ -147,8 +158,13 @@ public sealed class RunState
     // Whoever depends on a task that moved follows, and so on down the graph. Not by recursion: chains are long.
     private void Follow(int changed)
     {
-        Touch(changed);
-        _toDerive.Push(changed);
+        if (Rules is not null && _states[changed].IsTerminal()) ReviewConditionsOn(changed);
+        Review(changed);
+        DeriveAll();
+    }
+
+    private void DeriveAll()
+    {
         while (_toDerive.TryPop(out var task))
         {
             var (before, after) = (_states[task], Derive(task));
@@ -193,7 +209,15 @@ public sealed class RunState
     {
         var status = _cells.StatusOf(task);
         // A success whose result has not arrived yet counts as under way: nobody may be shown it, or build on it, without.
-        if (IsWithoutResult(task, status)) return TaskState.Running;
+        var isWithout = IsWithoutResult(task, status);
+        if (Rules is not null)
+        {
+            var (state, ending) = isWithout ? (TaskState.Running, Ending.Open) : DeriveByRules(Definition.Tasks[task], status);
+            Rules.Set(task, ending);
+            return state;
+        }
+
+        if (isWithout) return TaskState.Running;
         if (status is { State: var written } && written.IsTerminal()) return written;
         return _failed[task] > 0 ? TaskState.Skipped : status?.State ?? TaskState.Pending;
     }

@@ -28,6 +28,6 @@ internal sealed record RunSummary(
             if (cells.StatusOf(task.Index) is { } status && status.State.IsTerminal()) last = Math.Max(last, status.Timestamp.PhysicalMs);
         }
 
-        return last;
+        return last == 0 ? cells.Created.PhysicalMs : last;
     }
 }

@@ -117,7 +117,7 @@ internal sealed class RunTable
     {
         var wasAwake = run.IsAwake;
         if (run.State is not { } state) return;
-        if (MayPlan(state)) _open.Add(run.Cells.Id);
+        if (MayPlan(state) || run.IsToReview) _open.Add(run.Cells.Id);
         else _open.Remove(run.Cells.Id);
         if (!state.Outcome.IsTerminal()) return;
         // Nobody but this table asked for it.

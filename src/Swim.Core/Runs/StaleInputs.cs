@@ -1,7 +1,9 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs;
 
@@ -14,16 +16,24 @@ internal static class StaleInputs
     /// <summary>The code of a task that <see cref="WinnerChangePolicy.Fail"/> ended.</summary>
     public const string Code = "WINNER_CHANGED";
 
-    /// <summary>What a claim made now gives: the winners of the tasks that the arguments refer to.</summary>
-    public static IReadOnlyList<TaskInput> Winners(WorkflowCells cells, TaskDefinition task) =>
-    [
-        .. task.Inputs.Select(cells.WinnerOf).OfType<Cell>().Select(static cell => new TaskInput((int)cell.Key.Subkey.A, cell.Dot, RunPayloads.Result(cell).Hash)),
-    ];
+    /// <summary>What a claim made now is decided on: the ends of the tasks that it names, and the failure that it follows.</summary>
+    public static IReadOnlyList<TaskInput> Winners(WorkflowCells cells, TaskDefinition task)
+    {
+        if (!task.RecordsInputs) return [];
+        var run = cells.Run!;
+        var failed = !task.FollowsFailure ? null : task.Flow.Section == Section.OnFailure ? run.FirstFailed() : run.FailedDependency(task)?.Index;
+        var decisive = failed is null ? task.Inputs : [.. task.Inputs.Union([failed.Value]).Order()];
+        return [.. decisive.Select(other => Now(cells, run, other)).Where(input => run.Rules is not null || input.Dot != default)];
+    }
+
+    /// <summary>The winning result of a task, or else its state.</summary>
+    public static TaskInput Now(WorkflowCells cells, RunState run, int task) =>
+        cells.WinnerOf(task) is { } cell ? new(task, cell.Dot, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
 
     /// <summary>What the attempt was given that the task's status names; null when nothing was, or nothing is known of it.</summary>
     public static InputsValue? OfStatus(WorkflowCells cells, TaskDefinition task)
     {
-        if (task.Inputs.Count == 0 || cells.StatusOf(task.Index) is not { } status || TokenOf(cells, task.Index, status) is not { } token) return null;
+        if (!task.RecordsInputs || cells.StatusOf(task.Index) is not { } status || TokenOf(cells, task.Index, status) is not { } token) return null;
         var key = RunPayloads.InputsKey(task.Index, status.Generation, status.Attempt, token, status.Detail.Executor);
         return cells.Find(CellKind.Inputs, key) is { } cell ? RunPayloads.Inputs(cell) : null;
     }
@@ -37,6 +47,7 @@ internal static class StaleInputs
     {
         if (InjectedBugs.Is(Mutant.StaleInputsUnseen)) return false;
         if (input.Task >= run.Definition.Tasks.Count || !run[input.Task].IsTerminal()) return false;
+        if (input.Dot == default) return (ulong)run[input.Task] != input.Hash;
         return cells.WinnerOf(input.Task) is not { } winner || (winner.Dot != input.Dot && RunPayloads.Result(winner).Hash != input.Hash);
     }
 

@@ -3,7 +3,9 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs;
@@ -56,7 +58,7 @@ internal static class WorkflowViews
         var definition = run.Definition;
         var outcome = run.Outcome;
         var finished = !outcome.IsTerminal() ? 0
-            : tasks.Count == definition.Tasks.Count ? tasks.Max(static task => task.FinishedUnixMs)
+            : tasks.Count == definition.Tasks.Count && !definition.HasFlow ? tasks.Max(static task => task.FinishedUnixMs)
                 : DerivedRun.Of(cells).Summary!.FinishedMs;
         return new WorkflowView(
             cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, OutputOf(cells, definition, outcome), definition.Layers,
@@ -92,7 +94,7 @@ internal static class WorkflowViews
         if (isShown) left.Outputs -= length;
         var state = run[task.Index];
         var status = state == TaskState.Skipped ? null : cells.StatusOf(task.Index);
-        var failure = FailureOf(run, task, status);
+        var failure = state == TaskState.Skipped ? FlowWords.WhySkipped(cells, task) : FailureOf(status);
         if (failure?.Message.Length > BeginningLength && (left.Messages -= failure.Message.Length) < 0)
             failure = failure with { Message = BeginningOf(failure.Message) };
         var detail = status?.Detail ?? TaskStatusDetail.Empty;
@@ -107,7 +109,10 @@ internal static class WorkflowViews
         {
             Generation = cells.StatusOf(task.Index)?.Generation ?? 0,
             Attempts = attempts,
-            Progress = state == TaskState.Running ? ProgressOf(run, task.Index, detail.Token) : null,
+            Child = status?.IsControl == true ? cells.ChildIdOf(task.Index) : null,
+            Progress = state != TaskState.Running ? null
+                : status!.IsControl ? FlowWords.ProgressOf(cells, task, status!)
+                : ProgressOf(run, task.Index, detail.Token),
             StaleInputs = [.. StaleInputs.OfTask(cells, run, task).Take(MergeReport.NamedMax).Select(input => run.Definition.Tasks[input.Task].Id)],
         };
     }
@@ -119,11 +124,8 @@ internal static class WorkflowViews
     private static long StartedOf(TaskStatus? status, TaskStatusDetail detail) =>
         status is { State: TaskState.Running } ? new HlcTimestamp(detail.Token).PhysicalMs : detail.StartedUnixMs;
 
-    private static TaskFailure? FailureOf(RunState run, TaskDefinition task, TaskStatus? status)
-    {
-        if (run[task.Index] == TaskState.Skipped) return new TaskFailure("DEPENDENCY_FAILED", $"Dependency {run.FailedDependency(task)?.Id} failed", false);
-        return status?.Detail.Failure is { } failure && (failure.Code.Length > 0 || failure.Retryable) ? failure : null;
-    }
+    private static TaskFailure? FailureOf(TaskStatus? status) =>
+        status?.Detail.Failure is { } failure && (failure.Code.Length > 0 || failure.Retryable) ? failure : null;
 
     // No character is cut in two.
     private static string BeginningOf(string message) =>
@@ -132,7 +134,14 @@ internal static class WorkflowViews
     // A reference to a task without an output leaves the output empty: the tasks say why.
     private static ReadOnlyMemory<byte> OutputOf(WorkflowCells cells, WorkflowDefinition definition, WorkflowState outcome)
     {
-        if (!definition.HasOutput || !outcome.IsTerminal()) return default;
+        if (!definition.HasOutput || !outcome.IsTerminal() || definition.Template is not null) return default;
+        if (definition.HasFlow)
+        {
+            var values = new FlowValues { NeedsSuccess = true };
+            var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
+            return values.Failure is null ? CanonicalJson.Write(value) : default;
+        }
+
         return ArgumentResolver.TryResolveValue(definition.Output, RunValues.Of(cells), out var output, out _)
             ? CanonicalJson.Write(output)
             : default;

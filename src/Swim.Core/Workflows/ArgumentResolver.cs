@@ -10,6 +10,9 @@ namespace Swim.Core.Workflows;
 /// <summary>Finds the whole value that a reference points into; false when there is none (a task not finished, failed, not there; a run without input). A JSON null is a value.</summary>
 public delegate bool ValueLookup(ValueReference reference, out JsonNode? value);
 
+/// <summary>Gives the value at the end of a reference's path, or why there is none.</summary>
+internal delegate JsonNode? ValueSource(ValueReference reference, out TaskFailure? failure);
+
 /// <summary>
 /// Puts values in the place of <c>$OUTPUT[...]</c> and <c>$INPUT</c> in arguments or in a workflow's <c>output</c>. Leaves its inputs as they are
 /// and answers a fresh tree. Bounded: the result has at most <see cref="WorkflowLimits.ArgumentsBytesMax"/> bytes and <see cref="DocumentLimits.DepthMax"/> levels.
@@ -38,27 +41,65 @@ public static class ArgumentResolver
     }
 
     /// <summary>The arguments of a task, as its tool wants them; else the failure, also where a value is of a kind that the tool cannot take.</summary>
-    public static bool TryResolve(TaskDefinition task, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
+    public static bool TryResolve(
+        TaskDefinition task, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
     {
-        if (!TryResolve(task.Arguments, lookup, out resolved, out failure)) return false;
-        if (ToolCatalog.Find(task.Tool)?.Prepare(resolved, task.Arguments) is not { } fault) return true;
-        failure = new TaskFailure(ToolFailureCode.InvalidArgument, fault.Message, Retryable: false);
-        resolved = null;
-        return false;
+        resolved = Resolve(task, Over(lookup), out failure);
+        return resolved is not null;
     }
 
-    /// <summary>As <see cref="TryResolve(JsonObject, ValueLookup, out JsonObject?, out TaskFailure?)"/>, for any value, such as a workflow's output.</summary>
+    /// <summary>The same for any value, such as a workflow's output.</summary>
     public static bool TryResolveValue(
         JsonNode? value, ValueLookup lookup, out JsonNode? resolved, [NotNullWhen(false)] out TaskFailure? failure)
     {
-        var pass = new Pass(lookup);
-        resolved = pass.Resolve(value, 0);
-        failure = pass.Failure;
-        if (failure is not null) resolved = null;
+        resolved = Resolve(value, Over(lookup), out failure);
         return failure is null;
     }
 
-    private sealed class Pass(ValueLookup lookup)
+    /// <summary>The arguments of a task, as its tool wants them; null with a failure.</summary>
+    internal static JsonObject? Resolve(TaskDefinition task, ValueSource source, out TaskFailure? failure)
+    {
+        if (Resolve(task.Arguments, source, out failure) is not JsonObject resolved) return null;
+        if (ToolCatalog.Find(task.Tool)?.Prepare(resolved, task.Arguments) is not { } fault) return resolved;
+        failure = new TaskFailure(ToolFailureCode.InvalidArgument, fault.Message, Retryable: false);
+        return null;
+    }
+
+    internal static JsonNode? Resolve(JsonNode? value, ValueSource source, out TaskFailure? failure)
+    {
+        var pass = new Pass(source);
+        var resolved = pass.Resolve(value, 0);
+        return (failure = pass.Failure) is null ? resolved : null;
+    }
+
+    /// <summary>Follows paths into what a look-up finds.</summary>
+    internal static ValueSource Over(ValueLookup lookup) => (reference, out failure) =>
+    {
+        JsonNode? found = null;
+        failure = !lookup(reference, out var root) ? Unavailable(reference)
+            : reference.TryFollow(root, out found) ? null
+            : NothingAt(reference, other => other.TryFollow(root, out _));
+        return found;
+    };
+
+    internal static TaskFailure Unavailable(ValueReference reference)
+    {
+        var cause = reference.IsInput ? "The run has no input" : $"Task '{reference.Task}' failed or has no output";
+        return new TaskFailure(NotAvailable, $"{cause}, so {reference.ToShown()} has no value.", Retryable: false);
+    }
+
+    // Tools give bytes that are no text under another name.
+    internal static TaskFailure NothingAt(ValueReference reference, Func<ValueReference, bool> isThere)
+    {
+        var last = reference.Steps[^1] + "_base64";
+        var advice = isThere(reference with { Steps = [.. reference.Steps.SkipLast(1), last] })
+            ? $"it is no UTF-8 text. Its bytes stand in '{last}', for a program that converts them "
+                + "(base64 -d | iconv -f windows-1252 -t utf-8)."
+            : "correct the path, or what it points into.";
+        return new TaskFailure(PathNotFound, $"There is nothing at {reference.ToShown()}: {advice}", Retryable: false);
+    }
+
+    private sealed class Pass(ValueSource source)
     {
         private int _bytes;
 
@@ -107,19 +148,9 @@ public static class ArgumentResolver
         private JsonNode? ValueOf(ValueReference reference)
         {
             if (Failure is not null) return null;
-            if (!lookup(reference, out var root)) return Fail(NotAvailable, $"{Name(reference)}, so {reference.ToShown()} has no value.");
-            return reference.TryFollow(root, out var found) ? found : Fail(PathNotFound, $"There is nothing at {reference.ToShown()}: {WhatToDo(reference, root)}");
+            var value = source(reference, out var failure);
+            return (Failure = failure) is null ? value : null;
         }
-
-        // Tools give bytes that are no text under another name.
-        private static string WhatToDo(ValueReference reference, JsonNode? root)
-        {
-            if (reference.Steps is not [.., var last] || !(reference with { Steps = [.. reference.Steps.SkipLast(1), last + "_base64"] }).TryFollow(root, out _))
-                return "correct the path, or what it points into.";
-            return $"it is no UTF-8 text. Its bytes stand in '{last}_base64', for a program that converts them (base64 -d | iconv -f windows-1252 -t utf-8).";
-        }
-
-        private static string Name(ValueReference reference) => reference.IsInput ? "The run has no input" : $"Task '{reference.Task}' failed or has no output";
 
         private JsonNode? Spend(JsonNode? value, int bytes)
         {

@@ -25,7 +25,7 @@ internal static class CanonicalScheduling
     private static JsonNode Of(Limit limit) =>
         Fields(("key", limit.Key), ("max", limit.IsRate ? limit.Rate : limit.Max), ("on_limit", Word(limit.OnLimit, OnLimit.Queue)));
 
-    private static string? Word<T>(T value, T usual)
+    public static string? Word<T>(T value, T usual)
         where T : struct, Enum => value.Equals(usual) ? null : EnumName.Lower(value);
 
     private static JsonArray? List(IEnumerable<JsonNode> items) => new JsonArray([.. items]) is { Count: > 0 } list ? list : null;

@@ -1,5 +1,7 @@
 using System.Buffers.Text;
 using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
@@ -14,48 +16,22 @@ public static class CanonicalWorkflow
     private const string LevelName = "$level";
 
     /// <summary>The bytes of <paramref name="definition"/>, which <see cref="WorkflowReader.FromCanonical"/> reads back.</summary>
-    public static byte[] Write(WorkflowDefinition definition)
+    public static byte[] Write(WorkflowDefinition definition) => WriteChild(definition, null);
+
+    /// <summary>With <paramref name="elements"/>, the bytes of a child that has this body.</summary>
+    internal static byte[] WriteChild(WorkflowDefinition definition, int? elements)
     {
         var buffer = new CanonicalBuffer();
         buffer.Open('{');
-        if (definition.Level > 0)
-        {
-            buffer.Name(LevelName);
-            buffer.Integer(definition.Level);
-        }
-        if (definition.Consistency == WorkflowConsistency.Majority)
-        {
-            buffer.Name("consistency");
-            buffer.Text("majority");
-        }
-        if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
-        if (definition.Name != WorkflowDefaults.Name)
-        {
-            buffer.Name("name");
-            buffer.Text(definition.Name);
-        }
-        if (definition.OnWinnerChange != WinnerChangePolicy.Accept)
-        {
-            buffer.Name("on_winner_change");
-            buffer.Text(definition.OnWinnerChange == WinnerChangePolicy.Rerun ? "rerun" : "fail");
-        }
-        if (definition.HasOutput)
-        {
-            buffer.Name("output");
-            CanonicalJson.Write(buffer, definition.Output);
-        }
-        if (definition.Retention is { } retention)
-        {
-            buffer.Name("retention");
-            buffer.Text(DurationText.Of(retention));
-        }
-        buffer.Name("tasks");
-        buffer.Open('[');
-        foreach (var task in definition.Tasks) WriteTask(buffer, definition, task);
-        buffer.Close(']');
+        if (definition.Level > 0) WriteField(buffer, LevelName, definition.Level);
+        WriteField(buffer, "$of", elements);
+        WriteFields(buffer, definition);
         buffer.Close('}');
         return buffer.ToArray();
     }
+
+    /// <summary>True when these canonical bytes are of a child; the first of them are enough.</summary>
+    internal static bool IsChild(ReadOnlySpan<byte> canonical) => Split(canonical, out var rest) > 0 && rest.StartsWith("\"$of\":"u8);
 
     /// <summary>True when these canonical bytes are of a workflow of <see cref="WorkflowConsistency.Majority"/>: told without reading them all.</summary>
     public static bool IsMajority(ReadOnlySpan<byte> canonical)
@@ -96,11 +72,51 @@ public static class CanonicalWorkflow
         return level;
     }
 
+    private static void WriteFields(CanonicalBuffer buffer, WorkflowDefinition definition)
+    {
+        var group = definition.Group;
+        if (group is not null) WriteField(buffer, "$type", EnumName.Lower(group.Kind));
+        if (group?.Aggregate is { } aggregate) WriteValue(buffer, "aggregate", aggregate.Json);
+        WriteField(buffer, "complete", CanonicalFlow.Of(group?.Completion ?? default));
+        WriteField(buffer, "consistency", CanonicalScheduling.Word(definition.Consistency, WorkflowConsistency.Any));
+        if (group?.Fallback is { } fallback) WriteValue(buffer, "fallback", fallback.Json);
+        WriteTasks(buffer, definition, "finally", Section.Finally);
+        if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
+        if (definition.Name != WorkflowDefaults.Name) WriteField(buffer, "name", definition.Name);
+        WriteTasks(buffer, definition, "on_failure", Section.OnFailure);
+        WriteField(buffer, "on_partial_failure", CanonicalScheduling.Word(group?.OnPartialFailure ?? default, PartialFailure.Abort));
+        WriteField(buffer, "on_winner_change", CanonicalScheduling.Word(definition.OnWinnerChange, WinnerChangePolicy.Accept));
+        if (definition.HasOutput) WriteValue(buffer, "output", definition.Output);
+        if (group?.IsSequential == true) WriteField(buffer, "parallelism", "sequential");
+        if (definition.Retention is { } retention) WriteField(buffer, "retention", DurationText.Of(retention));
+        WriteTasks(buffer, definition, "tasks", Section.Tasks);
+        WriteField(buffer, "timeout", CanonicalFlow.Of(definition.Timeout));
+    }
+
+    private static void WriteTasks(CanonicalBuffer buffer, WorkflowDefinition definition, string name, Section section)
+    {
+        var tasks = definition.Tasks.Where(task => task.Flow.Section == section).ToList();
+        if (tasks.Count == 0) return;
+        buffer.Name(name);
+        buffer.Open('[');
+        foreach (var task in tasks) WriteTask(buffer, definition, task);
+        buffer.Close(']');
+    }
+
+    private static void WriteBody(CanonicalBuffer buffer, WorkflowDefinition body)
+    {
+        buffer.Name("$body");
+        buffer.Open('{');
+        WriteFields(buffer, body);
+        buffer.Close('}');
+    }
+
     // Members in sorted order; a test compares with CanonicalJson, which sorts.
     private static void WriteTask(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task)
     {
         buffer.Item();
         buffer.Open('{');
+        if (task.Flow.Body is { } body) WriteBody(buffer, body);
         if (task.Arguments.Count > 0)
         {
             buffer.Name("arguments");
@@ -114,14 +130,17 @@ public static class CanonicalWorkflow
         WriteList(buffer, "capabilities", task.Need.CapabilityList());
         WriteField(buffer, "concurrency", CanonicalScheduling.Of(task.Scheduling.Limits, rates: false));
         WriteDependsOn(buffer, definition, task);
+        if (task.Flow.Every != TaskFlow.Default.Every) WriteField(buffer, "every", CanonicalFlow.Of(task.Flow.Every));
         WriteField(buffer, "fairness", CanonicalScheduling.Of(task.Scheduling.Fairness));
         buffer.Name("id");
         buffer.Text(task.Id);
+        if (task.Flow.MaxRounds != TaskFlow.Default.MaxRounds) WriteField(buffer, "max_rounds", task.Flow.MaxRounds);
         WriteField(buffer, "placement", CanonicalScheduling.Of(task.Scheduling.Placement));
         if (task.Scheduling.IsPreemptible) WriteField(buffer, "preemptible", true);
         WriteField(buffer, "priority", CanonicalScheduling.Of(task.Scheduling.Priority));
         WriteField(buffer, "rate", CanonicalScheduling.Of(task.Scheduling.Limits, rates: true));
         if (!IsDefault(task.Retry, task.Need)) WriteRetry(buffer, task.Retry);
+        WriteField(buffer, "run_if", CanonicalFlow.RuleOf(task.Flow));
         if (task.StrictFencing)
         {
             buffer.Name("strict_fencing");
@@ -130,19 +149,22 @@ public static class CanonicalWorkflow
         if (task.Timeout != WorkflowDefaults.TimeoutOf(task.Need)) WriteMilliseconds(buffer, "timeout_ms", task.Timeout);
         buffer.Name("tool");
         buffer.Text(task.Tool);
+        WriteField(buffer, "until", task.Flow.Until);
+        WriteField(buffer, "when", task.Flow.When);
         buffer.Close('}');
     }
 
-    private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task)
-    {
-        var implied = ValueTemplate.ReferencesIn(task.Arguments).Where(static reference => !reference.IsInput).Select(reference => reference.Task).ToHashSet(StringComparer.Ordinal);
-        var named = task.DependsOn.Select(index => definition.Tasks[index].Id).Where(id => !implied.Contains(id)).ToList();
-        WriteList(buffer, "depends_on", named);
-    }
+    // With control flow a reference alone may mean less than a dependency.
+    private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task) => WriteList(buffer,
+        "depends_on", [.. task.DependsOn.Except(definition.HasFlow ? task.Flow.Watched : task.Inputs).Select(at => definition.Tasks[at].Id)]);
 
     private static void WriteField(CanonicalBuffer buffer, string name, JsonNode? value)
     {
-        if (value is null) return;
+        if (value is not null) WriteValue(buffer, name, value);
+    }
+
+    private static void WriteValue(CanonicalBuffer buffer, string name, JsonNode? value)
+    {
         buffer.Name(name);
         CanonicalJson.Write(buffer, value);
     }

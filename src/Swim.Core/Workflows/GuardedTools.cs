@@ -6,6 +6,6 @@ namespace Swim.Core.Workflows;
 public static class GuardedTools
 {
     /// <summary>Each of them that a run of the definition can start, once.</summary>
-    public static IEnumerable<string> Of(WorkflowDefinition definition) => definition.Tasks
+    public static IEnumerable<string> Of(WorkflowDefinition definition) => definition.AllTasks
         .Where(static task => task.Tool == ToolCatalog.Shell || task.Need.IsForWorker).Select(static task => task.Tool).Distinct();
 }

@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Replication;
+using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows;
@@ -22,6 +23,9 @@ public sealed record ReaderOptions
 
     /// <summary>What is wrong with the arguments of a worker's tool, given in their stored form. Default nothing.</summary>
     public Func<string, JsonObject, IReadOnlyList<SchemaFault>> SchemaFaults { get; init; } = static (_, _) => [];
+
+    /// <summary>The document that <c>run</c> names, by its path from the submitted one; null where there is none. Default none.</summary>
+    public Func<string, DocumentReading?> Documents { get; init; } = static _ => null;
 
     /// <summary>
     /// True for the form that is stored: references in it are as every version reads them, and whatever else looks like one is text. Fields

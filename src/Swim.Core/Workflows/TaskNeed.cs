@@ -11,10 +11,13 @@ public sealed record TaskNeed(string Tool, string Capabilities = "")
     internal static readonly Comparer<TaskNeed> Order = Comparer<TaskNeed>.Create(static (one, other) =>
         string.CompareOrdinal(one.Tool, other.Tool) is not 0 and var order
             ? order
-            : string.CompareOrdinal(one.Capabilities, other.Capabilities));
+            : (string.CompareOrdinal(one.Capabilities, other.Capabilities), one.Level).CompareTo((0, other.Level)));
 
     /// <summary>True where a worker runs it; false for the tools of the nodes themselves.</summary>
     public bool IsForWorker { get; } = WorkerTool.Is(Tool);
+
+    /// <summary>The language level that its node must understand, beyond that of the tool.</summary>
+    internal int Level { get; init; }
 
     /// <summary>The part of the tool before the colon.</summary>
     public string Pool => WorkerTool.PoolOf(Tool);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
@@ -29,6 +30,12 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     /// <summary>True for a pointer into the run's input.</summary>
     public bool IsInput => Task.Length == 0;
 
+    /// <summary>True for one of the <see cref="Variables"/>.</summary>
+    internal bool IsExtended => IsSigned(Task);
+
+    /// <summary>False where what follows it is always text.</summary>
+    internal bool TakesPath => TakesPathAfter(Task);
+
     /// <summary>True when a reference, well formed or not, begins with the first character of <paramref name="text"/>; gives the characters of its marker.</summary>
     public static bool Begins(ReadOnlySpan<char> text, out int markerLength)
     {
@@ -52,8 +59,12 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
             var close = text[length..].IndexOf(']');
             if (close < 0) return Fail("the bracket after $OUTPUT is not closed", out fault);
             task = text.Slice(length, close).ToString();
-            if (!TaskId.IsValid(task)) return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
+            if (!TaskId.IsValid(task) && (asSubmitted || !IsSigned(task)))
+                return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
             length += close + 1;
+            if (task[0] == Variables.Formula && !Variables.TryReadExpression(ref task, text, ref length))
+                return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
+            if (!TakesPathAfter(task)) return new ValueReference(task, []);
         }
 
         var steps = new List<string>();
@@ -87,8 +98,12 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     /// <summary>The reference as people write it, for messages: cut where it is too long to show.</summary>
     public string ToShown() => DocumentPath.Shorten(Write(anyScript: true));
 
-    private string Write(bool anyScript) =>
-        $"{(IsInput ? InputMarker : $"{OutputMarker}{Task}]")}{string.Concat(Steps.Select(step => WriteStep(step, anyScript)))}";
+    internal string Write(bool anyScript) =>
+        Variables.Write(Task, anyScript) + string.Concat(Steps.Select(step => WriteStep(step, anyScript)));
+
+    private static bool IsSigned(string task) => task is [Variables.Variable or Variables.Secret or Variables.Formula, _, ..];
+
+    private static bool TakesPathAfter(string task) => task is not ([Variables.Secret or Variables.Formula, ..] or "@" + Variables.Index);
 
     private static string WriteStep(string step, bool anyScript) => step switch
     {
@@ -125,7 +140,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         return step.ToString();
     }
 
-    private static bool IsWord(ReadOnlySpan<char> rest) => !rest.IsEmpty && (char.IsAsciiLetterOrDigit(rest[0]) || rest[0] == '_');
+    internal static bool IsWord(ReadOnlySpan<char> rest) => !rest.IsEmpty && (char.IsAsciiLetterOrDigit(rest[0]) || rest[0] == '_');
 
     private static int LengthOfName(ReadOnlySpan<char> text, bool anyScript)
     {

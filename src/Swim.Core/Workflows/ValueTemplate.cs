@@ -58,7 +58,7 @@ public sealed class ValueTemplate
             }
         }
         template.AddLiteral(literal);
-        if (template._parts is not [(_, not null), (".", null)]) return template;
+        if (template._parts is not [(_, { TakesPath: true }), (".", null)]) return template;
         fault = "the path ends in a dot";
         return null;
     }
@@ -80,6 +80,11 @@ public sealed class ValueTemplate
         foreach (var (literal, reference) in _parts) filled.Append(reference is null ? literal : TextOf(valueOf(reference)));
         return filled.ToString();
     }
+
+    /// <summary>A stored string with its references as people write them.</summary>
+    public static string ToShown(string text) => IsIn(text) && Parse(text, out _) is { } template
+        ? template.Fill(static reference => reference.Write(anyScript: true))
+        : text;
 
     /// <summary>How a value reads inside a text: a string as it is, anything else as canonical JSON.</summary>
     internal static string TextOf(JsonNode? value) =>

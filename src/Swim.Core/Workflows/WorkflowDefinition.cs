@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
@@ -19,6 +20,7 @@ public sealed record WorkflowDefinition(
     JsonNode? Output)
 {
     private Dictionary<string, TaskDefinition>? _byId;
+    private Dictionary<string, TaskDefinition>? _stageOf;
 
     /// <summary>The <see cref="LanguageLevel"/> that a node must understand to run it.</summary>
     public int Level { get; init; }
@@ -37,6 +39,36 @@ public sealed record WorkflowDefinition(
 
     /// <summary>What happens to a task that was given a result which, after a split, another one displaces.</summary>
     public WinnerChangePolicy OnWinnerChange { get; init; }
+
+    /// <summary>How long it may take as a whole; null for any time.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>The settings of a child; null for a workflow that is submitted.</summary>
+    public TaskGroup? Group { get; init; }
+
+    /// <summary>Its tasks and those of all bodies in it, each once.</summary>
+    public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => task.Flow.Body?.AllTasks.Prepend(task) ?? [task]);
+
+    /// <summary>True where it may have control flow.</summary>
+    internal bool HasFlow => Level >= TaskFlow.Level;
+
+    /// <summary>The body that <see cref="Tasks"/> repeats for each element; null where nothing is repeated.</summary>
+    internal WorkflowDefinition? Template { get; init; }
+
+    /// <summary>How many tasks make an element.</summary>
+    internal int Width => Template?.Tasks.Count ?? 1;
+
+    /// <summary>The events that its tree waits for; null where a name is made at run time.</summary>
+    internal SortedSet<string>? EventNames => (field ??= new(AllTasks.Where(static task => task.Tool == ControlTools.Wait)
+        .Select(static task => task.Arguments["event"]).OfType<JsonNode>().Select(ValueTemplate.TextOf)
+        .Select(static name => ValueTemplate.IsIn(name) ? "" : name), StringComparer.Ordinal)).Contains("") ? null : field;
+
+    /// <summary>The stage that has a task of that name, or null.</summary>
+    internal TaskDefinition? StageOf(string id) => (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
+        .SelectMany(static stage => stage.Flow.Body!.Tasks.Select(task => (task.Id, stage))).ToDictionary()).GetValueOrDefault(id);
+
+    /// <summary>The ID of a task as the document has it.</summary>
+    internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
 
     /// <summary>The task of that name, or null.</summary>
     public TaskDefinition? Find(string id) => (_byId ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
@@ -95,6 +127,18 @@ public sealed record TaskDefinition(
 
     /// <summary>What runs: <c>pool:name</c>.</summary>
     public string Tool => Need.Tool;
+
+    /// <summary>When it starts, whether it repeats, and what it runs as a child.</summary>
+    public TaskFlow Flow { get; init; } = TaskFlow.Default;
+
+    /// <summary>True where the planner ends it itself.</summary>
+    public bool IsControl => ControlTools.Has(Tool);
+
+    /// <summary>True where it starts because another task failed.</summary>
+    internal bool FollowsFailure => Flow.Rule == StartRule.AnyFailed || Flow.Section == Section.OnFailure;
+
+    /// <summary>True where a claim records what it was decided on.</summary>
+    internal bool RecordsInputs => Inputs.Count > 0 || FollowsFailure;
 }
 
 /// <summary>Retries of a task after a failure its tool reported, or a timeout. Lost attempts do not count.</summary>

@@ -33,9 +33,21 @@ public static class WorkflowLimits
     /// <summary>Attempts that a retry policy may ask for.</summary>
     public const int AttemptsMax = 1_000;
 
+    /// <summary>Children inside children.</summary>
+    public const int NestingMax = 8;
+
+    /// <summary>Replicas of a task.</summary>
+    public const int ReplicasMax = 100;
+
+    /// <summary>Rounds that <c>max_rounds</c> may allow.</summary>
+    public const int RoundsMax = 100_000;
+
     /// <summary>Longest timeout of an attempt, and longest <c>builtin:delay</c>: 7 days.</summary>
     public static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(7);
 
     /// <summary>Longest wait before a retry: 1 day.</summary>
     public static readonly TimeSpan BackoffMax = TimeSpan.FromDays(1);
+
+    /// <summary>Longest wait of <c>wait_for</c>, and longest <c>timeout</c> of a workflow: 3,650 days.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromDays(3_650);
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Replication;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Reading;
 
@@ -10,19 +11,21 @@ namespace Swim.Core.Workflows;
 /// </summary>
 public static class WorkflowReader
 {
-    private const int CycleShownMax = 16;
-
-    private static readonly string[] Fields =
+    internal static readonly string[] Fields =
     [
         "name", "tasks", "output", "error_handling", "consistency", "retention", "on_winner_change", "max_concurrency",
-        .. SchedulingReader.Fields, "stages",
+        .. SchedulingReader.Fields, "stages", "timeout", "defaults", "on_failure", "finally",
     ];
+
+    private static readonly string[] StoredFields = [.. Fields, .. GroupReader.Fields, "parallelism", "on_partial_failure"];
 
     /// <summary>The workflow, or all its faults up to <see cref="ReaderOptions.ErrorsMax"/>.</summary>
     public static WorkflowReading Read(DocumentNode document, ReaderOptions? options = null)
     {
         var context = new ReadingContext(options ?? new ReaderOptions());
-        var definition = ReadWorkflow(context, new PlacedNode(document, "$"));
+        var place = new PlacedNode(document, "$");
+        var definition = ReadWorkflow(context, place, null);
+        if (definition is { HasFlow: true } && context is { Options.IsStored: false, Errors: [] }) CheckWhole(context, place, definition);
         return context.Errors.Count > 0 || definition is null ? new WorkflowReading(context.Errors) : new WorkflowReading(definition);
     }
 
@@ -41,38 +44,37 @@ public static class WorkflowReader
         new(DocumentErrorCode.Unimplemented, $"The workflow needs language level {needed}, but this node understands only {level}.",
             0, 0, "$");
 
-    private static WorkflowDefinition? ReadWorkflow(ReadingContext context, PlacedNode place)
+    /// <summary>A document, or a stored child. <paramref name="outer"/> is as for <see cref="BodyReader"/>.</summary>
+    internal static WorkflowDefinition? ReadWorkflow(
+        ReadingContext context, PlacedNode place, List<TaskWait>? outer, GroupKind? kind = null, Scheduling? usual = null)
     {
-        if (ObjectFields.Of(context, place, "A workflow", Fields) is not { } fields) return null;
-        var name = ReadName(context, fields);
-        RefuseWhatDoesNotRunYet(context, fields);
-        var onWinnerChange = ReadWinnerChange(context, fields);
-        var retention = ReadRetention(context, fields);
-        var consistency = ReadConsistency(context, fields);
-        var retry = fields.TryGet("error_handling", out var handling) ? RetryReader.ReadErrorHandling(context, handling) : default;
-        var maxConcurrency = (int?)fields.Integer("max_concurrency", 1, WorkflowLimits.TasksMax) ?? 0;
-        if (maxConcurrency > 0) context.Need(Scheduling.Level);
-        var drafts = ReadTasks(context, fields, retry);
-        var outputWaits = new List<TaskWait>();
-        var hasOutput = fields.TryGetEvenNull("output", out var output);
-        var written = hasOutput ? ReferenceScan.Read(context, output, outputWaits) : null;
-        if (drafts is null) return null;
-        var linker = new TaskLinker(context, drafts);
-        var links = linker.Link();
-        linker.Check(outputWaits);
-        CheckInputs(context, drafts);
-        CheckNeeds(context, drafts);
-        return Order(context, drafts, links) is { } order
-            ? new WorkflowDefinition(name, Build(drafts, links), order.Order, order.Layers, written)
-            {
-                HasOutput = hasOutput,
-                OnWinnerChange = onWinnerChange,
-                Retention = retention,
-                MaxConcurrency = maxConcurrency,
-                Consistency = consistency,
-                Level = context.Level,
-            }
-            : null;
+        if (ObjectFields.Of(context, place, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields) return null;
+        if (fields.Integer("$level", 1, int.MaxValue) == TaskFlow.Level) context.Need(TaskFlow.Level);
+        var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));
+        var (retention, consistency) = (ReadRetention(context, fields), ReadConsistency(context, fields));
+        if (context.Depth == 0) context.Consistency = consistency;
+        var elements = (int?)fields.Integer("$of", 0, WorkflowLimits.TasksMax);
+        var reader = new BodyReader(context, ReadDefaults(context, fields, usual), fields, elements is null ? outer : []);
+        if (reader.Read(kind ?? fields.Choice<GroupKind>("$type")) is not { } body) return null;
+        body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };
+        return elements is null || body.Group is null ? body : Expansion.Of(body, elements.Value);
+    }
+
+    private static TaskDefaults ReadDefaults(ReadingContext context, ObjectFields fields, Scheduling? usual)
+    {
+        if (!context.Options.IsStored) context.Known = new KnownValues([], context.Options.Input, null);
+        return new TaskDefaults(
+            fields.TryGet("error_handling", out var handling) ? RetryReader.ReadErrorHandling(context, handling) : default,
+            SchedulingReader.OfWorkflow(context, fields, usual ?? Scheduling.Default),
+            fields.TryGet("defaults", out var defaults) ? ObjectFields.Of(context, defaults, "defaults", TaskReader.Settings) : null);
+    }
+
+    // The compiled form is deeper and larger than the document. What nobody could read back must not be stored.
+    private static void CheckWhole(ReadingContext context, PlacedNode place, WorkflowDefinition definition)
+    {
+        if (definition.AllTasks.Count() is > WorkflowLimits.TasksMax and var count) TaskGraph.TooMany(context, place, count);
+        else if (FromCanonical(CanonicalWorkflow.Write(definition), context.Options.Level).Errors is [var error, ..])
+            context.Report(error.Code, place, $"The document exceeds a limit once it is compiled. {error.Message}");
     }
 
     private static string ReadName(ReadingContext context, ObjectFields fields)
@@ -102,11 +104,6 @@ public static class WorkflowReader
         return retention;
     }
 
-    private static void RefuseWhatDoesNotRunYet(ReadingContext context, ObjectFields fields)
-    {
-        fields.OnlyDefault("stages", null);
-    }
-
     private static WorkflowConsistency ReadConsistency(ReadingContext context, ObjectFields fields)
     {
         var text = fields.Text("consistency");
@@ -130,80 +127,4 @@ public static class WorkflowReader
                 return WinnerChangePolicy.Accept;
         }
     }
-
-    private static void CheckInputs(ReadingContext context, List<TaskDraft> drafts)
-    {
-        foreach (var draft in drafts)
-        {
-            // Many references may be to few tasks: only those are counted.
-            if (draft.Waits.Count <= WorkflowLimits.InputsMax) continue;
-            var inputs = InputsOf(draft).Count;
-            if (inputs > WorkflowLimits.InputsMax)
-                context.Report(DocumentErrorCode.ResourceExhausted, draft.Place, $"The arguments refer to the outputs of {inputs} tasks; the limit is {WorkflowLimits.InputsMax}. Combine the outputs in intermediate tasks.");
-        }
-    }
-
-    private static void CheckNeeds(ReadingContext context, List<TaskDraft> drafts)
-    {
-        var different = drafts.DistinctBy(static draft => (draft.Need, draft.Scheduling.Placement.Prefer));
-        if (context.Level == 0 || different.ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
-        context.Report(DocumentErrorCode.ResourceExhausted, over.Place,
-            $"A workflow can use {WorkflowLimits.NeedsMax} different tools and sets of capabilities. Put what differs into arguments.");
-    }
-
-    private static HashSet<string> InputsOf(TaskDraft draft) =>
-        draft.Waits.Where(static wait => wait.IsReference).Select(static wait => wait.Id).ToHashSet(StringComparer.Ordinal);
-
-    private static List<TaskDraft>? ReadTasks(ReadingContext context, ObjectFields fields, RetryDraft retry)
-    {
-        if (!fields.TryGet("tasks", out var field))
-        {
-            if (!fields.TryGet("stages", out _)) context.Invalid(fields.Place, "The workflow has no 'tasks': add a list with at least one task.");
-            return null;
-        }
-        if (field.Kind != DocumentKind.List || field.Node.Items.Count == 0)
-        {
-            context.Invalid(field, $"'tasks' must be a list with at least one task, and this is {(field.Kind == DocumentKind.List ? "empty" : field.Node.Describe())}: add one.");
-            return null;
-        }
-        if (field.Node.Items.Count > WorkflowLimits.TasksMax)
-        {
-            context.Report(DocumentErrorCode.ResourceExhausted, field, $"The workflow has {field.Node.Items.Count} tasks; the limit is {WorkflowLimits.TasksMax}. Split it.");
-            return null;
-        }
-        if (!context.Options.IsStored) context.Known = new KnownValues(field.Node, context.Options.Input);
-        var reader = new TaskReader(context, retry, SchedulingReader.OfWorkflow(context, fields));
-        var drafts = new List<TaskDraft>(field.Node.Items.Count);
-        for (var i = 0; i < field.Node.Items.Count && !context.IsFull; i++)
-        {
-            if (reader.Read(field.Item(i)) is { } draft) drafts.Add(draft);
-        }
-        return drafts;
-    }
-
-    private static DependencyOrder? Order(ReadingContext context, List<TaskDraft> drafts, IReadOnlyList<IReadOnlyList<int>> links)
-    {
-        // With faults in ids or dependencies the graph is not what its author meant.
-        if (context.Errors.Count > 0) return null;
-        var order = DependencyOrder.Of(links);
-        if (order.Cycle.Count == 0) return order;
-        var ids = order.Cycle.Take(CycleShownMax).Select(task => drafts[task].Id!).ToList();
-        if (order.Cycle.Count > CycleShownMax) ids.Add($"({order.Cycle.Count - CycleShownMax} more)");
-        ids.Add(drafts[order.Cycle[0]].Id!);
-        var next = drafts[order.Cycle[1]].Id;
-        var at = drafts[order.Cycle[0]].Waits.First(wait => wait.Id == next).Place;
-        context.Invalid(at, $"These tasks depend on each other in a cycle, so none can start: {string.Join(" -> ", ids)}. Remove one of these dependencies.");
-        return null;
-    }
-
-    private static List<TaskDefinition> Build(List<TaskDraft> drafts, IReadOnlyList<IReadOnlyList<int>> links) =>
-    [
-        .. drafts.Select((draft, index) => new TaskDefinition(
-            index, draft.Id!, draft.Need, draft.Arguments, links[index], draft.Retry, draft.Timeout, draft.AtMostOnce)
-        {
-            StrictFencing = draft.StrictFencing,
-            Scheduling = draft.Scheduling,
-            Inputs = InputsOf(draft) is { Count: > 0 } inputs ? [.. links[index].Where(task => inputs.Contains(drafts[task].Id!))] : [],
-        }),
-    ];
 }

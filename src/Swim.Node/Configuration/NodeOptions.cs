@@ -83,6 +83,9 @@ public sealed record NodeOptions
     /// <summary>Ranges that <c>http:get</c> and <c>http:post</c> may reach here besides public addresses. Empty by default.</summary>
     public IReadOnlyList<IPNetwork> HttpAllow { get; init; } = [];
 
+    /// <summary>Where <c>$SECRET[name]</c> is found: a directory with a file for each, or <c>env:PREFIX</c>. Default none.</summary>
+    public string? Secrets { get; init; }
+
     /// <summary>
     /// Names besides those of this machine that HTTP requests may call this node by where they arrive on a loopback address; <c>*.example.org</c> for all
     /// below one, <c>*</c> for any. Empty by default.

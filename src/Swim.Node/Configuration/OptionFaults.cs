@@ -24,7 +24,7 @@ internal static class OptionFaults
         .. Names(options), .. Tags(options), .. Keys(options), .. Addresses(options), .. Ports(options), .. Counts(options),
         .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. Scheduling(options), .. new PoolFiles(options).Faults,
         .. Enrolment.FaultsIn(options),
-        .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(),
+        .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(), .. new Secrets.SecretStore(options.Secrets).Faults,
     ];
 
     private static IEnumerable<string> Names(NodeOptions options)

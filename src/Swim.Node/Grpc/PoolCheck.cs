@@ -55,7 +55,7 @@ internal sealed class PoolCheck(NodeParts parts)
         pool.Any(static group => group.Workers > 0) && !pool.Any(group => group.Tasks.Contains(need.Tool[(need.Pool.Length + 1)..]));
 
     private static IEnumerable<TaskNeed> NeedsOf(WorkflowDefinition definition) =>
-        definition.Level == 0 ? [] : definition.Tasks.Select(static task => task.Need).Where(static need => need.IsForWorker).Distinct();
+        definition.Level == 0 ? [] : definition.AllTasks.Select(static task => task.Need).Where(static need => need.IsForWorker).Distinct();
 
     private async Task<IEnumerable<V1.WorkerGroup>> AskAsync(MemberRecord member, CancellationToken cancel)
     {

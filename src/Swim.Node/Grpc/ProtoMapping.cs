@@ -109,6 +109,7 @@ internal static class ProtoMapping
             FinishedUnixMs = view.FinishedUnixMs,
         };
         if (view.Failure is { Code.Length: > 0 } failure) task.Error = new Error { Code = failure.Code, Message = failure.Message, Retryable = failure.Retryable };
+        if (view.Child is { } child) task.ChildId = child.ToString();
         if (view.Progress is var (millionths, message))
             task.Progress = new V1.TaskProgress { Fraction = (double)millionths / Core.Contract.TaskProgress.Whole, Message = message };
         task.DependsOn.AddRange(view.DependsOn);

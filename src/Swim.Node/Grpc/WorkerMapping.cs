@@ -82,7 +82,7 @@ internal static class WorkerMapping
             WorkflowId = dispatch.Attempt.Workflow.ToString(),
             TaskId = dispatch.TaskName,
             Attempt = dispatch.Attempt.Attempt,
-            IdempotencyKey = dispatch.Attempt.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture),
+            IdempotencyKey = dispatch.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture),
             FencingToken = dispatch.Attempt.Token,
             TimeoutMs = (long)assign.Timeout.TotalMilliseconds,
             CheckpointJson = Encoding.UTF8.GetString(terms.Checkpoint.Span),

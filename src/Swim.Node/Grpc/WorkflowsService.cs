@@ -15,7 +15,7 @@ using Swim.V1;
 namespace Swim.Node.Grpc;
 
 /// <summary>The API's workflows: checks and translates, then asks the state core.</summary>
-internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.WorkflowsBase
+internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.WorkflowsBase
 {
     private const int NameBytesMax = 255;
     private const int ProblemsMax = 100;
@@ -33,8 +33,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var consistency = ReadConsistency(request.Consistency);
         var input = ReadInput(request.InputJson);
         var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
-        var reading =
-            await ReadAsync(request.Document, request.Format, new ReaderOptions { Input = input }, context).ConfigureAwait(false);
+        var options = new ReaderOptions { Input = input };
+        var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
         if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
         ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
         var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
@@ -102,7 +102,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
     {
         // What the input will be is not known yet: paths into it are not looked at.
         var options = new ReaderOptions { ErrorsMax = ProblemsMax };
-        var reading = await ReadAsync(request.Document, request.Format, options, context).ConfigureAwait(false);
+        var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
         var problems = reading.TryGet(out var definition)
             ? CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(definition), []) is { } tooLarge ? [tooLarge] : []
             : reading.Errors;
@@ -146,16 +146,17 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         return MergeMapping.ToProto(await AskAsync<Listed>(command, Patience, context).ConfigureAwait(false), command.Namespace);
     }
 
-    private static RunInput ReadInput(string json)
+    private static RunInput ReadInput(string json, string field = "input_json")
     {
         if (json.Length == 0) return new RunInput(false, null);
         return JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).TryGet(out var root, out var error)
             ? new RunInput(true, root.ToJsonNode())
-            : throw Refuse([error with { Message = "input_json: " + error.Message }]);
+            : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
     }
 
     // By the rules of this cluster. A document with unknown tasks is read again, for their places.
-    private async Task<WorkflowReading> ReadAsync(string document, string format, ReaderOptions options, ServerCallContext context)
+    private async Task<WorkflowReading> ReadAsync(
+        string document, string format, IReadOnlyDictionary<string, string> included, ReaderOptions options, ServerCallContext context)
     {
         options = options with
         {
@@ -164,10 +165,10 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
             IsServed = _pools.IsServed,
             SchemaFaults = _pools.NewArgumentCheck().FaultsIn,
         };
-        var reading = WorkflowDocument.Read(document, format, options);
+        var reading = WorkflowDocument.Read(document, format, options, included);
         if (!reading.TryGet(out var definition)) return reading;
         var unknown = await _pools.UnknownAsync(definition, context.CancellationToken).ConfigureAwait(false);
-        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown });
+        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown }, included);
     }
 
     // As W3C Trace Context says: a parent that is malformed is none, and a state that is too long is dropped.

@@ -14,6 +14,7 @@ using Swim.Core.Storage;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Observability;
+using Swim.Node.Secrets;
 using Swim.Node.Transport;
 using Swim.Node.Workers;
 using Swim.Node.Workers.Http;
@@ -55,13 +56,15 @@ internal sealed class StateLoop : IDisposable
         _workers = new WorkerPool(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
         {
             ChecksGrants = options.Tls == TlsMode.On,
+            Secrets = new SecretStore(options.Secrets),
             OnOutput = (attempt, stream, text) => _loop.TryPost(now => _kernel.OnTaskOutput(now, attempt, stream, text)),
         };
         Connections = new WorkerConnections((connection, input, done) => Post(now =>
         {
             _kernel.OnWorker(now, connection, input);
             done();
-        }));
+        }))
+        { Secrets = _workers.Secrets };
     }
 
     /// <summary>Among how many live members this node plans; 0 while it waits for an exchange of state.</summary>

@@ -38,9 +38,19 @@ internal static class RequestBody
     /// <summary>Refuses a body where none is looked at: what stands in it would else be lost silently.</summary>
     public static void RefuseAny(HttpRequest request)
     {
-        if (request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0)
+        if (HasBody(request))
             throw ApiErrors.Invalid("This path accepts no body. Put the fields into the query.");
     }
+
+    /// <summary>Puts a JSON body, if there is one, into a field as it is.</summary>
+    public static async Task ReadJsonAsync(HttpRequest request, RequestFields fields, string field)
+    {
+        if (!HasBody(request)) return;
+        if (!request.HasJsonContentType()) throw Unsupported("Content-Type must be application/json.");
+        fields.Set(field, await TextOfAsync(request).ConfigureAwait(false));
+    }
+
+    private static bool HasBody(HttpRequest request) => request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0;
 
     private static string FormatOf(HttpRequest request)
     {

@@ -21,6 +21,7 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
             static async (node, request, call) => await new WorkflowsService(node).GetWorkflow(request, call).ConfigureAwait(false)),
         Watch(),
         Cancel(),
+        Signal(),
         Validate(),
         Get<ExplainWorkflowRequest>(One + "/explain", "ExplainWorkflow", "Explains why tasks do not run, as the workflow's planner knows it.", ExplainWorkflowResponse.Descriptor, [400, 404, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).ExplainWorkflow(request, call).ConfigureAwait(false)),
@@ -112,6 +113,21 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
                 await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
             },
         };
+
+    private HttpRoute Signal() => new(HttpMethods.Post, One + "/signal", "SignalWorkflow", "Sends an event. A JSON body is its payload.")
+    {
+        Request = SignalWorkflowRequest.Descriptor,
+        Response = SignalWorkflowResponse.Descriptor,
+        Refusals = [400, 404, 413, 415, 429, 503, 504],
+        Handle = async context =>
+        {
+            var request = new SignalWorkflowRequest();
+            await RequestBody.ReadJsonAsync(context.Request, FieldsOf(context, request), "payload_json").ConfigureAwait(false);
+            var service = new WorkflowsService(await NodeAsync(context).ConfigureAwait(false));
+            var answer = await service.SignalWorkflow(request, CallOf(context)).ConfigureAwait(false);
+            await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
+        },
+    };
 
     private HttpRoute Watch() => new(HttpMethods.Get, One + "/watch", "WatchWorkflow", "Streams the changes of a workflow as server-sent events until it has ended.")
     {

@@ -12,14 +12,15 @@ internal sealed class OutputLines(MemoryStream output, Action<string> tell) : ID
 
     private ReadOnlySpan<byte> Rest => output.GetBuffer().AsSpan(_told, (int)output.Length - _told);
 
-    public void Tell()
+    /// <summary>The last <paramref name="keep"/> bytes wait: they may turn out to be a secret.</summary>
+    public void Tell(int keep)
     {
-        while (NextLength(Rest) is > 0 and var length) Tell(length);
+        while (NextLength(Rest[..Math.Max(0, Rest.Length - keep)]) is > 0 and var length) TellNext(length);
     }
 
     public void Dispose()
     {
-        if (!Rest.IsEmpty) Tell(Rest.Length);
+        if (!Rest.IsEmpty) TellNext(Rest.Length);
     }
 
     private static int NextLength(ReadOnlySpan<byte> rest)
@@ -31,7 +32,7 @@ internal sealed class OutputLines(MemoryStream output, Action<string> tell) : ID
         return start > 0 ? start : PieceBytesMax;
     }
 
-    private void Tell(int length)
+    private void TellNext(int length)
     {
         tell(OutputText.WithoutLineEnd(OutputText.Of(Rest[..length])));
         _told += length;

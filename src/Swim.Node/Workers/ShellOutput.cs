@@ -3,11 +3,13 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Swim.Core.Contract;
+using Swim.Core.Workflows.Documents;
+using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
 
 /// <summary>Collects what a program writes, up to a bound over both streams together.</summary>
-internal sealed class ShellOutput(Process process, int bytesMax, Action<string, string>? onLines) : IDisposable
+internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask, Action<string, string>? onLines) : IDisposable
 {
     private readonly MemoryStream _output = new();
     private readonly MemoryStream _error = new();
@@ -17,14 +19,26 @@ internal sealed class ShellOutput(Process process, int bytesMax, Action<string, 
     /// <summary>True when the program wrote more than is taken.</summary>
     public bool IsTooLarge => Volatile.Read(ref _bytes) > bytesMax;
 
+    /// <summary>True where stdout is to be read as JSON too.</summary>
+    public bool IsJson { get; init; }
+
+    /// <summary>True where a secret was masked in what the program wrote.</summary>
+    public bool HadSecret { get; private set; }
+
     /// <summary>The end of both streams. To be asked for once <see cref="EndedAsync"/> has returned.</summary>
     public OutputTail Tail => new(EndOf(_output), EndOf(_error));
 
     /// <summary>Puts both streams into a result: <c>stdout</c> and <c>stderr</c>, and of one that is not UTF-8 <c>stdout_base64</c> or <c>stderr_base64</c> in its place.</summary>
-    public void WriteTo(JsonObject result)
+    /// <returns>Why stdout is not the JSON that it should be; else null.</returns>
+    public string? WriteTo(JsonObject result)
     {
         Write(result, "stdout", _output);
         Write(result, "stderr", _error);
+        if (!IsJson) return null;
+        if (TextDecoding.Decode(_output.GetBuffer().AsSpan(0, (int)_output.Length), out var fault) is not { } text) return $"It {fault}.";
+        var reading = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text));
+        result["json"] = reading.Root?.ToJsonNode();
+        return reading.Error?.ToString();
     }
 
     /// <summary>Returns when the program has ended and both streams too, at most <paramref name="grace"/> later; or when it wrote too much.</summary>
@@ -73,7 +87,9 @@ internal sealed class ShellOutput(Process process, int bytesMax, Action<string, 
         {
             // The last bytes are shown of one that wrote too much too.
             into.Write(buffer, 0, read);
-            lines.Tell();
+            var recent = into.GetBuffer().AsSpan(Math.Max(0, (int)into.Length - read - mask.Reach)..(int)into.Length);
+            if (mask.Hide(recent)) HadSecret = true;
+            lines.Tell(keep: mask.OpenEndOf(recent));
             if (Interlocked.Add(ref _bytes, read) > bytesMax)
             {
                 await _enough.CancelAsync().ConfigureAwait(false);

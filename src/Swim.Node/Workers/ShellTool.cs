@@ -4,7 +4,9 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
+using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
 
@@ -31,6 +33,9 @@ internal static class ShellTool
     /// <summary>The program wrote more than <see cref="OutputBytesMax"/>.</summary>
     public const string OutputTooLarge = "SHELL_OUTPUT_TOO_LARGE";
 
+    /// <summary>With <c>output: json</c>, the program printed no JSON.</summary>
+    public const string NotJson = "SHELL_OUTPUT_NOT_JSON";
+
     private const int TailChars = 1_024;
 
     // For a child left behind in the background that keeps the pipes open after the program itself is gone.
@@ -43,7 +48,7 @@ internal static class ShellTool
     /// <summary>Runs the program to its end; <paramref name="onWritten"/> is told the end of what it wrote, also where it is stopped.</summary>
     /// <exception cref="OperationCanceledException">Cancelled; the program is killed.</exception>
     public static async Task<ToolOutcome> RunAsync(
-        JsonObject arguments, Action<OutputTail> onWritten, Action<string, string>? onLines, CancellationToken cancellation)
+        JsonObject arguments, SecretMask mask, Action<OutputTail> onWritten, Action<string, string>? onLines, CancellationToken cancellation)
     {
         if (ShellCommand.Read(arguments, out var refusal) is not { } command) return refusal;
         ShellGuard.Watch(command.Start);
@@ -51,7 +56,7 @@ internal static class ShellTool
         try
         {
             using var process = ProgramStart.Start(command.Start, mark);
-            using var output = new ShellOutput(process, OutputBytesMax, onLines);
+            using var output = new ShellOutput(process, OutputBytesMax, mask, onLines) { IsJson = arguments.ContainsKey("output") };
             return await AttendAsync(process, mark, command, output, onWritten, cancellation).ConfigureAwait(false);
         }
         catch (Win32Exception fault)
@@ -85,8 +90,10 @@ internal static class ShellTool
     private static ToolOutcome Succeeded(ShellOutput output)
     {
         var result = new JsonObject { ["exit_code"] = 0 };
-        output.WriteTo(result);
-        return ToolOutcome.Succeeded(result);
+        if (output.HadSecret) return ToolOutcome.Failed(SecretMask.InOutput.Code, SecretMask.InOutput.Message);
+        return output.WriteTo(result) is { } fault
+            ? ToolOutcome.Failed(NotJson, $"shell:exec has 'output: json', but the program printed something else: {fault}", retryable: true)
+            : ToolOutcome.Succeeded(result);
     }
 
     private static ToolOutcome Failed(int exitCode, ShellCommand command, OutputTail written)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Swim.Core.Contract;
 using Swim.Core.Execution.Workers;
+using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;
 
@@ -21,6 +22,8 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
     private readonly ConcurrentDictionary<long, Connection> _open = new();
     private readonly ConcurrentQueue<string> _supervised = new();
     private long _lastNumber;
+
+    public SecretStore Secrets { get; init; } = new(null);
 
     /// <summary>From the loop.</summary>
     public void Send(WorkerOutput output)
@@ -48,7 +51,11 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         var number = Interlocked.Increment(ref _lastNumber);
         var room = OutputsSpare + (4 * (hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots)));
         var connection = _open[number] = new Connection(room);
-        Task[] both = [ReadAsync(number, inputs.Prepend(hello), over.Token), WriteAsync(connection.Outputs.Reader, write, over.Token)];
+        var secrets = new WorkerSecrets(Secrets, hello);
+        Task SendAsync(WorkerOutput output) =>
+            secrets.Fill(output, failure => post(number, failure, static () => { })) is { } filled ? write(filled) : Task.CompletedTask;
+        inputs = inputs.Select(secrets.Guard).Prepend(hello);
+        Task[] both = [ReadAsync(number, inputs, over.Token), WriteAsync(connection.Outputs.Reader, SendAsync, over.Token)];
         var first = await Task.WhenAny([connection.Dismissed.Task, .. both]).ConfigureAwait(false);
         _open.TryRemove(number, out _);
         await over.CancelAsync().ConfigureAwait(false);

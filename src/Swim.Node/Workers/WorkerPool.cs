@@ -7,6 +7,7 @@ using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Hosting;
 using Swim.Node.Observability;
+using Swim.Node.Secrets;
 using Swim.Node.Workers.Http;
 
 namespace Swim.Node.Workers;
@@ -28,6 +29,8 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
 
     /// <summary>Told what a program writes while it runs: attempt, stream, whole lines.</summary>
     public Action<AttemptId, string, string>? OnOutput { get; init; }
+
+    public SecretStore Secrets { get; init; } = new(null);
 
     /// <summary>Starts an attempt and returns at once.</summary>
     public void Start(StartTask task)
@@ -60,7 +63,10 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     {
         var started = HostClock.Now;
         var written = OutputTail.Empty;
-        var (kind, outcome) = await EndAsync(task, tail => written = tail, stop).ConfigureAwait(false);
+        var (arguments, mask, missing) = Secrets.Fill(task.Arguments, task.Call);
+        var (kind, outcome) = missing is null
+            ? await EndAsync(task with { Arguments = arguments }, mask, tail => written = tail, stop).ConfigureAwait(false)
+            : (AttemptOutcomeKind.Failed, ToolOutcome.Failed(missing.Code, missing.Message, missing.Retryable));
         _running.TryRemove(task.Attempt, out _);
         var took = HostClock.Now.Since(started.Ticks);
         metrics?.Ended(task.Tool, kind, took);
@@ -70,17 +76,18 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     }
 
     // What a program needs to have its effect once only: the key is the same for every attempt of the task.
-    private static JsonObject WithAttempt(JsonObject arguments, AttemptId attempt)
+    private static JsonObject WithAttempt(JsonObject arguments, StartTask task)
     {
+        var attempt = task.Attempt;
         if (!arguments.ContainsKey("env")) arguments["env"] = new JsonObject();
         if (arguments["env"] is not JsonObject environment) return arguments;
         environment.TryAdd("SWIM_WORKFLOW_ID", attempt.Workflow.ToString());
-        environment.TryAdd("SWIM_IDEMPOTENCY_KEY", KeyOf(attempt));
+        environment.TryAdd("SWIM_IDEMPOTENCY_KEY", KeyOf(task));
         environment.TryAdd("SWIM_ATTEMPT", attempt.Attempt.ToString(CultureInfo.InvariantCulture));
         return arguments;
     }
 
-    private static string KeyOf(AttemptId attempt) => attempt.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture);
+    private static string KeyOf(StartTask task) => task.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture);
 
     private HttpTool HttpFor(StartTask task) => ChecksGrants && !task.HasPrivateHttp ? _publicHttp : _http;
 
@@ -94,13 +101,14 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
         while (due - HostClock.Now.Ticks is > 0 and var left) await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(TimeSpan.FromTicks(left).TotalMilliseconds)), cancellation).ConfigureAwait(false);
     }
 
-    private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> EndAsync(StartTask task, Action<OutputTail> onWritten, CancellationToken stop)
+    private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> EndAsync(
+        StartTask task, SecretMask mask, Action<OutputTail> onWritten, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         timeout.CancelAfter(task.Timeout);
         try
         {
-            var outcome = await RunToolAsync(task, onWritten, timeout.Token).ConfigureAwait(false);
+            var outcome = mask.Guard(await RunToolAsync(task, mask, onWritten, timeout.Token).ConfigureAwait(false));
             return (outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -115,11 +123,12 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            return (AttemptOutcomeKind.Failed, ToolOutcome.Failed("TOOL_CRASHED", failure.Message, retryable: true));
+            return (AttemptOutcomeKind.Failed, ToolOutcome.Failed("TOOL_CRASHED", mask.Hide(failure.Message), retryable: true));
         }
     }
 
-    private async Task<ToolOutcome> RunToolAsync(StartTask task, Action<OutputTail> onWritten, CancellationToken cancellation)
+    private async Task<ToolOutcome> RunToolAsync(
+        StartTask task, SecretMask mask, Action<OutputTail> onWritten, CancellationToken cancellation)
     {
         if (!CanonicalJson.TryRead(task.Arguments.Span, out var arguments) || arguments is not JsonObject fields)
             return ToolOutcome.Failed(ToolFailureCode.InvalidArgument, $"{task.Tool}: the arguments are not a JSON object.");
@@ -127,10 +136,10 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
         {
             void OnLines(string stream, string text) => OnOutput?.Invoke(task.Attempt, stream, text);
             return allowShell
-                ? await ShellTool.RunAsync(WithAttempt(fields, task.Attempt), onWritten, OnLines, cancellation).ConfigureAwait(false)
+                ? await ShellTool.RunAsync(WithAttempt(fields, task), mask, onWritten, OnLines, cancellation).ConfigureAwait(false)
                 : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
-        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost) return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task.Attempt), cancellation).ConfigureAwait(false);
+        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost) return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), cancellation).ConfigureAwait(false);
         var outcome = BuiltinTools.Run(task.Tool, fields);
         await WaitAsync(outcome.Delay, cancellation).ConfigureAwait(false);
         return outcome;

@@ -21,7 +21,8 @@ public sealed class FirstReleaseTests
     private static readonly string[] Later =
     [
         nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan),
-        nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen"];
+        nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
+        "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed"];
 
     public static TheoryData<string> Kinds => [.. Then.Select(static sample => sample.Key)];
 

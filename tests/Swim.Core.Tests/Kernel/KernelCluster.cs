@@ -77,6 +77,11 @@ internal sealed class KernelCluster
 
     public int Started { get; private set; }
 
+    public Action<StartTask>? OnStart { get; init; }
+
+    /// <summary>The records of a node's log.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> LogOf(int node) => _logs[new NodeId((ulong)node)];
+
     /// <summary>What each node last told its membership of the removed.</summary>
     public SortedDictionary<NodeId, IReadOnlyList<Removal>> Removed { get; } = [];
 
@@ -368,6 +373,7 @@ internal sealed class KernelCluster
     private void Run(NodeId node, StartTask task)
     {
         Started++;
+        OnStart?.Invoke(task);
         StartsMs.Add(Now.WallMs);
         var arguments = (JsonObject)JsonNode.Parse(task.Arguments.Span)!;
         var outcome = Tool?.Invoke((int)node.Value, arguments) ?? BuiltinTools.Run(task.Tool, arguments);

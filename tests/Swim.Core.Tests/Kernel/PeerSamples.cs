@@ -115,6 +115,9 @@ internal static class PeerSamples
         yield return new Dispatch(
             Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), TimeSpan.FromSeconds(1))
         { Preemptible = Priority.Low };
+        yield return new Dispatch(Attempt, 1, 2, 3, "http:get", "{}"u8.ToArray(), TimeSpan.FromSeconds(1))
+        { Preemptible = Priority.Low, HasPrivateHttp = true, Call = new CallTerms(7, "$SECRET-1", "default") };
+        yield return new Forward(1, new SignalCommand("default", Attempt.Workflow, "approval", "one", "1"u8.ToArray()));
         yield return new Preempt(1, 7, Priority.High);
         yield return new PermitAsks(
             5, [new PermitAsk(permit, PermitStep.Hold, 4, OnLimit.CancelNew, precedence, 8, "a", TimeSpan.FromSeconds(2))]);

@@ -180,7 +180,7 @@ public sealed class BadInputTests
     [Theory]
     [InlineData("\"consistency\":\"quorum\"", "$.consistency")]
     [InlineData("\"error_handling\":{\"circuit_breaker\":true}", "$.error_handling.circuit_breaker")]
-    [InlineData("\"stages\":[]", "$.stages")]
+    [InlineData("\"on_failure\":\"rollback\"", "$.on_failure")]
     public void What_this_version_does_not_run_is_said_to_be_unimplemented(string field, string path)
     {
         var error = OnlyError("{" + field + ",\"tasks\":[" + Task("a") + "]}");
@@ -204,7 +204,7 @@ public sealed class BadInputTests
     }
 
     [Theory]
-    [InlineData("\"when\":\"1 == 1\"")]
+    [InlineData("\"compensate\":{}")]
     public void Task_fields_this_version_does_not_honour_are_unimplemented(string field) =>
         Assert.Equal(DocumentErrorCode.Unimplemented, OnlyError("{\"tasks\":[" + Echo("a", "0", field) + "]}").Code);
 
@@ -213,10 +213,6 @@ public sealed class BadInputTests
     [InlineData("mcp/:search")]
     public void The_tool_of_an_MCP_server_needs_both_names(string tool) =>
         Assert.Contains("write mcp/SERVER:TOOL", OnlyError($$"""{"tasks":[{"id":"a","tool":"{{tool}}"}]}""").Message);
-
-    [Fact]
-    public void Only_stages_are_answered_as_unimplemented_and_not_as_missing_tasks() =>
-        Assert.Equal(DocumentErrorCode.Unimplemented, OnlyError("""{"stages":[{"id":"s"}]}""").Code);
 
     [Fact]
     public void Errors_are_bounded()

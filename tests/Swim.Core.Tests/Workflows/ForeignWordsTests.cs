@@ -10,13 +10,13 @@ public sealed class ForeignWordsTests
     [InlineData("needs", "Did you mean 'depends_on'?")]
     [InlineData("dependencies", "Did you mean 'depends_on'?")]
     [InlineData("args", "Did you mean 'arguments'?")]
-    [InlineData("timeout", "30s works too. Did you mean 'timeout_ms'?")]
+    [InlineData("timeout_seconds", "30s works too. Did you mean 'timeout_ms'?")]
     [InlineData("timeout-minutes", "Did you mean 'timeout_ms'?")]
     [InlineData("retries", "retry: { max_attempts: 4 } for 3 retries")]
-    [InlineData("run", "argv: [program, argument]")]
+    [InlineData("script", "argv: [program, argument]")]
     [InlineData("command", "argv: [program, argument]")]
     [InlineData("env", "Put it into the task's 'arguments'")]
-    [InlineData("if", "Conditions are not supported by this version")]
+    [InlineData("if", "Did you mean 'when'?")]
     public void A_task(string field, string says) => Assert.Contains(says, Error($"\"{field}\":1"), StringComparison.Ordinal);
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class ForeignWordsTests
     public void A_retry(string field, string says) => Assert.Contains(says, Error(field), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("when", "without it the task always runs")]
+    [InlineData("compensate", "without it nothing is undone")]
     public void What_does_not_run_yet_is_told_with_what_its_absence_means(string field, string says)
     {
         var message = Error($"\"{field}\":\"x\"");

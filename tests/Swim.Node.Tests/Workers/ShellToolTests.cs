@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Secrets;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Workers;
 using Xunit;
@@ -101,7 +102,8 @@ public sealed class ShellToolTests
         using var directory = new TemporaryDirectory();
         using var cancel = new CancellationTokenSource();
         var pids = Path.Combine(directory.Path, "pids");
-        var running = ShellTool.RunAsync(Arguments("sh", "-c", $"sleep 300 & echo $! > {pids}.new; echo $$ >> {pids}.new; mv {pids}.new {pids}; wait"), static _ => { }, null, cancel.Token);
+        var running = ShellTool.RunAsync(Arguments("sh", "-c", $"sleep 300 & echo $! > {pids}.new; echo $$ >> {pids}.new; mv {pids}.new {pids}; wait"),
+            SecretMask.None, static _ => { }, null, cancel.Token);
         await UntilAsync(() => File.Exists(pids));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
@@ -118,7 +120,8 @@ public sealed class ShellToolTests
         using var cancel = new CancellationTokenSource();
         var pids = Path.Combine(directory.Path, "pids");
         var tail = OutputTail.Empty;
-        var running = ShellTool.RunAsync(Arguments("sh", "-c", "echo begun; " + script.Replace("PIDS", pids, StringComparison.Ordinal)), written => tail = written, null, cancel.Token);
+        var running = ShellTool.RunAsync(Arguments("sh", "-c", "echo begun; " + script.Replace("PIDS", pids, StringComparison.Ordinal)),
+            SecretMask.None, written => tail = written, null, cancel.Token);
         await UntilAsync(() => File.Exists(pids) && File.ReadAllText(pids).EndsWith('\n'));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
@@ -191,7 +194,8 @@ public sealed class ShellToolTests
     {
         var told = new List<OutputTail>();
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        var failure = (await ShellTool.RunAsync(Arguments("sh", "-c", "head -c 20000 /dev/zero | tr '\\0' x; printf 'expected 3'; exit 1"), told.Add, null, patience.Token)).Failure!;
+        var failure = (await ShellTool.RunAsync(Arguments("sh", "-c", "head -c 20000 /dev/zero | tr '\\0' x; printf 'expected 3'; exit 1"),
+            SecretMask.None, told.Add, null, patience.Token)).Failure!;
         Assert.EndsWith("expected 3", failure.Message, StringComparison.Ordinal);
         var tail = Assert.Single(told);
         Assert.Equal((OutputTail.BytesMax, 0), (tail.StandardOutput.Length, tail.StandardError.Length));
@@ -210,7 +214,8 @@ public sealed class ShellToolTests
     private static async Task<bool> IsStoppedAsync()
     {
         using var cancel = new CancellationTokenSource();
-        var running = ShellTool.RunAsync(Arguments("sh", "-c", "kill -TERM $$"), static _ => { }, null, cancel.Token);
+        var running = ShellTool.RunAsync(Arguments("sh", "-c", "kill -TERM $$"),
+            SecretMask.None, static _ => { }, null, cancel.Token);
         cancel.CancelAfter(TimeSpan.FromMilliseconds(300));
         return await Record.ExceptionAsync(() => running) is OperationCanceledException;
     }
@@ -236,7 +241,8 @@ public sealed class ShellToolTests
     private static async Task<ToolOutcome> RunAsync(JsonObject arguments)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        return await ShellTool.RunAsync(arguments, static _ => { }, null, patience.Token);
+        return await ShellTool.RunAsync(arguments,
+            SecretMask.None, static _ => { }, null, patience.Token);
     }
 
     private static JsonObject Arguments(params string[] argv) => new() { ["argv"] = new JsonArray([.. argv.Select(text => JsonValue.Create(text))]) };

@@ -166,13 +166,11 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools)
     // After a takeover the dispatch is made again from the cells, with what the claim gave: the executor knows the attempt and ignores a second one.
     private Dispatch? Rebuild(AttemptId attempt, ClaimWatch claim)
     {
-        if (state.Store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return null;
+        if (state.Store.Find(attempt.Workflow) is not { Definition: not null } cells) return null;
         // Nobody but who won the votes knows whether most owners have the claim on their disks: it begins from there or not at all.
         if (claim.Ballot is not null) return null;
-        var task = definition.Tasks[attempt.Task];
-        if (RunValues.Given(cells, task, attempt, claim.Executor) is not { } given) return null;
-        return ArgumentResolver.TryResolve(task, given, out var arguments, out _)
-            ? Dispatches.Of(state, cells, attempt, new SlotSource(claim.Executor, claim.ExecutorEpoch), CanonicalJson.Write(arguments))
+        return CallArguments.Given(cells, attempt, claim.Executor) is { Failure: null } arguments
+            ? Dispatches.Of(state, cells, attempt, new SlotSource(claim.Executor, claim.ExecutorEpoch), arguments)
             : null;
     }
 }

@@ -2,12 +2,14 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 
@@ -52,9 +54,9 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
 
         if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
         var given = StaleInputs.Winners(cells, task);
-        if (!TryResolve(cells, task, generation, attemptNumber, given, out var arguments)) return;
+        if (!TryResolve(cells, task, generation, attemptNumber, out var arguments)) return;
         var used = waiting.Credits.TryUse(slot);
-        Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments!, given), home);
+        Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments, given), home);
     }
 
     // First the votes, with a credit set aside; planned anew once they are there.
@@ -68,7 +70,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
 
         if (majority.IsUnderWay(cells.Id, task.Index, generation, attemptNumber) || !majority.CanBeWon(cells, task.Index, generation, attemptNumber)) return;
         if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
-        if (!TryResolve(cells, task, generation, attemptNumber, StaleInputs.Winners(cells, task), out _)) return;
+        if (!TryResolve(cells, task, generation, attemptNumber, out _)) return;
         if (waiting.Credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot, home);
     }
 
@@ -78,7 +80,8 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         var terms = new TaskTerms(cells, task, state.Now);
         var turn = _turn?.Task == terms.Ref ? _turn : null;
         if (turn is not null) EndTurn();
-        if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, attemptNumber)) waiting.Queue.Leave(terms.Ref);
+        if (terms.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
+        else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, attemptNumber)) waiting.Queue.Leave(terms.Ref);
         else if (turn is null) waiting.Queue.Enter(terms);
         else if (terms.Failure is null && turn.Wish is { } wish)
             return (waiting.Credits.Choose(HashOf(cells, task, attemptNumber), wish, turn.Priority), wish.Home);
@@ -103,8 +106,8 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
     {
         // What it is given is settled now, and not when the votes were asked for.
         var given = StaleInputs.Winners(cells, task);
-        if (TryResolve(cells, task, won.Generation, won.Number, given, out var arguments))
-            Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new(won.Attempt.Token), 0, arguments!, given), won.Home);
+        if (TryResolve(cells, task, won.Generation, won.Number, out var arguments))
+            Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new(won.Attempt.Token), 0, arguments, given), won.Home);
         else
             waiting.Credits.Unhold(won.Slot);
     }
@@ -119,7 +122,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         state.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, order.Attempt, order.Slot.Executor, cells.WaitOf(task, state.Now)));
         var dot = state.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        RecordInputs(attempt, order.Slot.Executor, order.Given);
+        state.WriteInputs(attempt, order.Slot.Executor, order.Given);
         if (home is { } other && other != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, other);
         var claim = claims.Watch(attempt, status);
         var dispatch = Dispatches.Of(state, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
@@ -133,14 +136,6 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         state.Send(order.Slot.Executor, dispatch);
     }
 
-    // What an attempt was given, in the batch of its claim.
-    private void RecordInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
-    {
-        if (given.Count == 0) return;
-        var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
-        state.Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
-    }
-
     private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor, NodeId home)
     {
         state.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
@@ -148,21 +143,16 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         if (cells.Find(CellKind.Stolen, key) is null) state.Write(new CellKey(cells.Id, CellKind.Stolen, key), Steals.Encode(home));
     }
 
-    private bool TryResolve(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber, IReadOnlyList<TaskInput> given, out byte[]? arguments)
+    private bool TryResolve(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber, out CallArguments arguments)
     {
-        if (ArgumentResolver.TryResolve(task, RunValues.Of(cells), out var resolved, out var failure))
-        {
-            arguments = CanonicalJson.Write(resolved);
-            return true;
-        }
-
-        arguments = null;
-        RecordInputs(new AttemptId(cells.Id, task.Index, generation, attemptNumber, 0), NodeId.None, given);
-        ends.Fail(cells.Id, task.Index, new TaskStatus(generation, TaskState.Pending, attemptNumber, default, NodeId.None, TaskStatusDetail.Empty), failure.Code, failure.Message);
-        return false;
+        arguments = CallArguments.Of(cells, task, generation, attemptNumber);
+        if (arguments.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
+        else if (arguments.Failure is { } failure) ends.FailUnclaimed(cells, task, generation, attemptNumber, failure);
+        return arguments.Failure is null;
     }
 
     // CreditsUsed is 0 where the credit is set aside until the dispatch leaves.
     private readonly record struct Order(
-        int Generation, int Attempt, SlotSource Slot, HlcTimestamp Timestamp, long CreditsUsed, byte[] Arguments, IReadOnlyList<TaskInput> Given);
+        int Generation, int Attempt, SlotSource Slot, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments,
+        IReadOnlyList<TaskInput> Given);
 }

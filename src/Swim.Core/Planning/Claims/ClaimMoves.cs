@@ -34,7 +34,7 @@ internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
     public void CopyInputs(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
         var key = KeyOf(attempt, executor);
-        if (cells.Definition!.Tasks[attempt.Task].Inputs.Count == 0 || cells.Find(CellKind.Inputs, key) is not null) return;
+        if (!cells.Definition!.Tasks[attempt.Task].RecordsInputs || cells.Find(CellKind.Inputs, key) is not null) return;
         var given = cells.OfTask(CellKind.Inputs, attempt.Task)
             .FirstOrDefault(cell => cell.Key.Subkey == KeyOf(attempt, RunPayloads.Inputs(cell).Executor));
         if (given is null) return;

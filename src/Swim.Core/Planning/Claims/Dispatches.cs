@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -13,15 +14,17 @@ namespace Swim.Core.Planning.Claims;
 internal static class Dispatches
 {
     /// <summary>The dispatch of a claimed attempt, without a credit.</summary>
-    public static Dispatch Of(ReplicaState state, WorkflowCells cells, AttemptId attempt, SlotSource slot, byte[] arguments)
+    public static Dispatch Of(ReplicaState state, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
+        var key = TaskKeys.Of(cells, attempt.Task, attempt.Generation);
         var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && state.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
-        return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, arguments, task.Timeout)
+        return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, arguments.Json, task.Timeout)
         {
             TaskName = task.Id,
             HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
                 && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && state.Placement.LevelOf(slot.Executor) >= Principal.Level,
+            Call = key == attempt.IdempotencyKey && arguments.SecretMark == "" ? null : new(key, arguments.SecretMark, cells.Submission!.Namespace),
             Preemptible = yields ? task.Scheduling.Priority : null,
             ForWorker = task.Need.IsForWorker ? TermsOf(cells, task, attempt, slot) : null,
         };
@@ -30,7 +33,7 @@ internal static class Dispatches
     private static WorkerTerms TermsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
     {
         var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : TaskCheckpoint.Of(cells, attempt);
-        var trace = cells.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
+        var trace = cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default);
     }
 }

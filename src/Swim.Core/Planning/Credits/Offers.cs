@@ -89,7 +89,8 @@ internal sealed class Offers
     }
 
     private IEnumerable<Offer> Meeting(TaskNeed need) => need.IsForWorker
-        ? Nearest(_ofWorkers.Keys).SelectMany(UsableOn).Where(offer => offer.Group!.Meets(need))
+        ? Nearest(_ofWorkers.Keys.Where(node => _placement.LevelOf(node) >= need.Level))
+            .SelectMany(UsableOn).Where(offer => offer.Group!.Meets(need))
         : Nodes.Where(offer => _placement.MayRun(offer.Source.Executor, need));
 
     private IEnumerable<NodeId> Nearest(IEnumerable<NodeId> ascending) =>

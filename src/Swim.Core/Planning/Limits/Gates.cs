@@ -32,7 +32,7 @@ internal sealed class Gates(ReplicaState state)
         if (Find(terms.Ref, generation, attempt) is { } known)
             return known.HasStarted || (!GiveUpLapsed(known) && known is { HasPlace: true, Awaited: null });
         var passage = Open(cells, terms, generation, attempt);
-        if (cells.Definition!.MaxConcurrency is > 0 and var max) _places.Enter(passage, cells.Id, max);
+        if (LimitOf(cells) is var (owner, max)) _places.Enter(passage, owner, max);
         else GoOn(passage);
         return false;
     }
@@ -45,7 +45,7 @@ internal sealed class Gates(ReplicaState state)
         if (known is { HasStarted: true } || (known is null && InjectedBugs.Is(Mutant.TakeoverForgetsLimits))) return;
         var passage = known ?? Open(cells, new TaskTerms(cells, task, state.Now), generation, attempt);
         (passage.HasStarted, passage.HasPlace) = (true, true);
-        if (cells.Definition!.MaxConcurrency is > 0 and var max) _places.Force(passage, cells.Id, max);
+        if (LimitOf(cells) is var (owner, max)) _places.Force(passage, owner, max);
         _asking.Leave(passage);
         _ahead.Leave(passage);
         // A rate was charged by whoever started it.
@@ -110,7 +110,15 @@ internal sealed class Gates(ReplicaState state)
     public void Tell() => _permits.Tell();
 
     private static bool IsLimited(WorkflowCells cells, TaskDefinition task) =>
-        task.Scheduling.Limits.Count > 0 || cells.Definition!.MaxConcurrency > 0;
+        task.Scheduling.Limits.Count > 0 || LimitOf(cells) is not null;
+
+    // The nearest max_concurrency counts. That of a loop is kept by its elements.
+    private static (WorkflowId Owner, int Max)? LimitOf(WorkflowCells? cells) => cells?.Definition switch
+    {
+        null or { Template.MaxConcurrency: > 0 } => null,
+        { MaxConcurrency: > 0 and var max } => (cells.Id, max),
+        _ => LimitOf(cells.Parent),
+    };
 
     private static Kind KindOf(Passage passage)
     {

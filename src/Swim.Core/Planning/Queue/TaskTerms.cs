@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
@@ -19,7 +20,7 @@ internal sealed class TaskTerms
         var (fairness, placement) = (task.Scheduling.Fairness, task.Scheduling.Placement);
         var sinceMs = now.WallMs - (long)cells.WaitOf(task, now).TotalMilliseconds;
         Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
-        Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? cells.Id.Place : null;
+        Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
         Limits = task.Scheduling.Limits.Count == 0 ? [] : [.. Ordered(task.Scheduling.Limits)];
     }
 
@@ -52,11 +53,20 @@ internal sealed class TaskTerms
     private string Resolve(string key)
     {
         if (!ValueTemplate.IsIn(key)) return Short(key);
+        if (_cells.Definition!.HasFlow) return Evaluate(key);
         var known = _cells.Run!.Keys ??= new RunKeys(_cells);
         if (ArgumentResolver.TryResolveValue(JsonValue.Create(key), known.Find, out var value, out var failure))
             return Short(ValueTemplate.TextOf(value));
         Failure ??= failure;
         return key;
+    }
+
+    private string Evaluate(string key)
+    {
+        var values = new FlowValues();
+        var value = values.Resolve(JsonValue.Create(key), new ValueScope(_cells, Task.Index));
+        Failure ??= values.Failure;
+        return Short(ValueTemplate.TextOf(value));
     }
 
     private static string Short(string key) =>

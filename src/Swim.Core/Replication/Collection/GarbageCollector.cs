@@ -95,7 +95,7 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
         var due = bucket.Workflows.Where(cells => state.Plans(cells) && IsDue(cells, horizon)).Take(most).ToList();
         foreach (var cells in due)
         {
-            var outcome = cells.Run!.Outcome;
+            var outcome = cells.Run?.Outcome is { } end && end.IsTerminal() ? end : WorkflowState.Cancelled;
             state.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, outcome)));
             state.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
         }
@@ -108,6 +108,7 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     // on: all that anybody wrote up to its end is known here, and every home owner holds the same.
     private bool IsDue(WorkflowCells cells, HlcTimestamp horizon)
     {
+        if (cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.ChildCollectedAlone)) return IsOrphan(cells, lineage.Parent);
         var nowMs = InjectedBugs.Is(Mutant.CollectedUnheard) ? state.Now.WallMs : _horizon.SlowestMs;
         if (cells.Submission is null || nowMs - cells.Created.PhysicalMs <= 2 * state.Settings.Forgetting.Grace.TotalMilliseconds) return false;
         if (cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
@@ -115,6 +116,10 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
         if (nowMs - last.PhysicalMs <= (run.Definition.Retention ?? state.Settings.Forgetting.Retention).TotalMilliseconds) return false;
         return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));
     }
+
+    // A child goes after its parent. One whose parent is unknown may have come first, unless all that is as old is known.
+    private static bool IsOrphan(WorkflowCells child, WorkflowId parent) => child is { Submission: not null, Home: { } bucket }
+        && (bucket.Forgotten.Find(parent) is not null || (bucket.Find(parent) is null && child.Created < bucket.Forgotten.Floor));
 
     private void Drop(Bucket bucket, HlcTimestamp horizon)
     {

@@ -26,7 +26,7 @@ internal readonly ref partial struct JsonSyntax(ReadOnlySpan<byte> utf8, int sta
         var start = _start + WhiteSpace(_utf8[_start..]);
         var context = JsonContext.At(_utf8[..start]);
         // The reader steps back to a comma behind which the document ends.
-        if (!context.IsEmpty && start == _utf8.Length - 1 && _utf8[start] == ',') start++;
+        if (context.Open >= 0 && start == _utf8.Length - 1 && _utf8[start] == ',') start++;
         if (start == _utf8.Length) return context.IsEmpty ? "The document is empty." : $"This is not JSON: the document ends here, and the '{(char)_utf8[context.Open]}' of line {LineOf(context.Open)} is not closed. Is its end missing?";
         return context.IsEmpty && Yaml().IsMatch(WordAt(start, WordLengthMax))
             ? "This is not JSON but looks like YAML: set its format to yaml (--format yaml), or name the file .yaml."

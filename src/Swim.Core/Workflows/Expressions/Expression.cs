@@ -57,11 +57,11 @@ internal sealed class Expression
     }
 
     /// <summary>The result, or null and the reason. Asks for a variable at most once, and only when its value is needed.</summary>
-    public DocumentNode? Evaluate(Func<ExpressionVariable, DocumentNode> variable, out string fault)
+    public DocumentNode? Evaluate(Func<ExpressionVariable, DocumentNode> variable, out string fault, Action<long>? onSpent = null)
     {
+        var evaluation = new Evaluation(Variables, variable);
         try
         {
-            var evaluation = new Evaluation(Variables, variable);
             var value = evaluation.Of(_root);
             fault = "";
             if (value.Source is { } unchanged) return unchanged;
@@ -74,6 +74,10 @@ internal sealed class Expression
         {
             fault = limit.Message;
             return null;
+        }
+        finally
+        {
+            onSpent?.Invoke(evaluation.Budget.Spent);
         }
     }
 }

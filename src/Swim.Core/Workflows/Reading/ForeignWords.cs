@@ -5,28 +5,36 @@ namespace Swim.Core.Workflows.Reading;
 /// <summary>Words that other engines and common speech use for fields of this language, so that whoever writes them is told ours.</summary>
 internal static class ForeignWords
 {
-    private const string Shell = " To run a program, write tool: \"shell:exec\" and arguments: { argv: [program, argument] }.";
+    public const string Shell = " To run a program, write tool: \"shell:exec\" and arguments: { argv: [program, argument] }.";
     private const string InArguments = " Put it into the task's 'arguments'.";
     private const string InPlacement = " Write placement: { affinity, locality, strategy, prefer, fallback }.";
     private const string Submission = " Pass values with the submission (--input), and refer to them as $INPUT.name.";
     private const string Schedule = " Workflows have no schedule: submit them from cron or another scheduler.";
     private const string Attempts = " Write max_attempts, which includes the first attempt: one more than the retries.";
-    private const string Condition = " Conditions are not supported by this version: check them in the program that the task runs.";
     private const string InMilliseconds = " A plain number means milliseconds; 30s works too.";
 
     private static readonly Dictionary<string, string> OfTask = Table(
-        ("depends_on", "", "needs need dependencies dependency depends deps after requires require upstream previous parents run_after wait_for"),
+        ("depends_on", "", "needs need dependencies dependency depends deps after requires require upstream previous parents run_after"),
         ("id", "", "name task_id key label task title ref task_reference_name"),
         ("tool", "", "uses use type action operator function handler activity plugin kind"),
-        ("arguments", "", "args params parameters with input inputs payload config properties"),
-        ("timeout_ms", InMilliseconds, "timeout timeout_seconds timeout_minutes deadline time_limit start_to_close_timeout"),
+        ("arguments", "", "args params parameters with inputs payload config properties"),
+        ("timeout_ms", InMilliseconds, "timeout_seconds timeout_minutes deadline time_limit start_to_close_timeout"),
         ("retry", "", "retry_policy retry_strategy backoff backoff_ms"),
         ("", " Write retry: { max_attempts: 4 } for 3 retries: the first attempt is included.", "retries max_retries max_attempts attempts"),
         ("rate", "", "rate_limit rate_limits throttle"),
-        ("concurrency", "", "mutex semaphore lock concurrency_key max_concurrency"),
-        ("", InPlacement, "affinity affinity_key locality strategy fallback prefer routing"),
-        ("", Condition, "if condition only_if run_if unless"),
-        ("", Shell, "run command commands cmd script bash shell exec entrypoint"),
+        ("concurrency", "", "mutex semaphore lock concurrency_key"),
+        ("", InPlacement, "affinity affinity_key locality strategy prefer routing"),
+        ("when", "", "if condition only_if unless"),
+        ("run_if", "", "trigger_rule always continue_on_error"),
+        ("foreach", "", "for_each for each loop map expand items with_items with_param"),
+        ("until", "", "while do_while repeat poll loop_condition"),
+        ("every", "", "interval poke_interval"),
+        ("wait_for", "", "sleep delay suspend approval signal event"),
+        ("tasks", "", "steps jobs"),
+        ("run", "", "workflow sub_workflow subflow include call"),
+        ("max_concurrency", "", "parallelism max_parallel"),
+        ("complete", "", "min_success fail_fast tolerate at_least"),
+        ("", Shell, "command commands cmd script bash shell exec entrypoint"),
         ("", InArguments, "env environment argv stdin cwd workdir working_directory url method headers body value values"));
 
     private static readonly Dictionary<string, string> OfWorkflow = Table(
@@ -34,7 +42,10 @@ internal static class ForeignWords
         ("output", "", "outputs result results return returns output_parameters"),
         ("name", "", "id title label workflow dag_id workflow_name"),
         ("retention", "", "ttl keep expires expire"),
-        ("error_handling", "", "retry retries max_retries retry_policy on_error defaults default_args"),
+        ("error_handling", "", "retry retries max_retries retry_policy on_error"),
+        ("defaults", "", "default_args"),
+        ("finally", "", "on_exit always cleanup post"),
+        ("timeout", "", "timeout_ms timeout_minutes deadline"),
         ("max_concurrency", "", "parallelism max_parallel max_concurrent max_active_tasks"),
         ("", " Put it on the tasks that it limits; 'max_concurrency' limits the tasks of one workflow.", "concurrency rate"),
         ("", InPlacement, "affinity affinity_key locality strategy fallback prefer routing"),
@@ -61,7 +72,7 @@ internal static class ForeignWords
     public static string? Advice(string what, string word) =>
         (what switch
         {
-            "A task" => OfTask,
+            "A task" or "defaults" => OfTask,
             "A workflow" => OfWorkflow,
             "retry" => OfRetry,
             "error_handling" => OfErrorHandling,

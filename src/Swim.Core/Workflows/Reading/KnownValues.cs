@@ -13,19 +13,24 @@ internal sealed class KnownValues
     private readonly Dictionary<string, DocumentNode> _tasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, JsonNode?> _answers = new(StringComparer.Ordinal);
     private readonly RunInput? _input;
+    private readonly KnownValues? _outer;
 
     /// <summary>Of the list of tasks as it is written, and the input where it is known.</summary>
-    public KnownValues(DocumentNode tasks, RunInput? input)
+    public KnownValues(IEnumerable<DocumentNode> tasks, RunInput? input, KnownValues? outer)
     {
-        _input = input;
-        foreach (var task in tasks.Items)
+        (_input, _outer) = (input, outer);
+        foreach (var task in tasks)
         {
             if (Member(task, "id") is { Kind: DocumentKind.Text } id) _tasks.TryAdd(id.Value, task);
         }
     }
 
     /// <summary>True when the document has a task of that id.</summary>
-    public bool HasTask(string id) => _tasks.ContainsKey(id);
+    public bool HasTask(string id) => _tasks.ContainsKey(id) || _outer?.HasTask(id) == true;
+
+    /// <summary>True for a path into the <c>json</c> that HTTP tools give: older nodes do not.</summary>
+    public bool IsJsonOfTool(ValueReference reference) => reference.Steps is ["json", ..]
+        && Member(_tasks.GetValueOrDefault(reference.Task), "tool")?.Value is ToolCatalog.HttpGet or ToolCatalog.HttpPost;
 
     /// <summary>True when the input is known and has a member of that name.</summary>
     public bool HasField(string name) => _input?.Value is JsonObject members && members.ContainsKey(name);
@@ -48,7 +53,10 @@ internal sealed class KnownValues
 
     private ValueShape OutputOf(string id, int handedOn)
     {
-        if (handedOn == HandedOnMax || !_tasks.TryGetValue(id, out var task)) return ValueShape.Unknown;
+        if (!_tasks.TryGetValue(id, out var task)) return _outer?.OutputOf(id, handedOn) ?? ValueShape.Unknown;
+        if (handedOn == HandedOnMax || GroupReader.Loops.Any(loop => Member(task, loop) is not null)) return ValueShape.Unknown;
+        if (Member(task, "tool")?.Value == ToolCatalog.Shell && (Member(task, "output") ?? Member(Member(task, "arguments"), "output")) is { })
+            return ToolCatalog.ShellOutputWithJson;
         if (ToolCatalog.Find(Member(task, "tool")?.Value ?? "") is not { } tool) return ValueShape.Unknown;
         if (tool.Output is { } shape) return shape;
         if (!_answers.TryGetValue(id, out var value)) _answers[id] = value = Member(Member(task, "arguments"), "value")?.ToJsonNode();
@@ -57,7 +65,7 @@ internal sealed class KnownValues
 
     private ValueShape ShapeOf(string text, int handedOn)
     {
-        if (!ValueReference.Begins(text, out _)) return ValueShape.Text;
+        if (!ValueReference.Begins(text, out _)) return text is ['$', '{' or 'I' or 'E', ..] ? ValueShape.Unknown : ValueShape.Text;
         if (ValueReference.Parse(text, out var length, out _, asSubmitted: true) is not { } whole) return ValueShape.Unknown;
         if (length < text.Length) return ValueShape.Text;
         return Follow(whole, handedOn) is { IsThere: true } end ? end.Shape : ValueShape.Unknown;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 
@@ -40,6 +41,52 @@ internal sealed class ObjectFields
     /// <summary>As <see cref="TryGet"/>, where null is a value too.</summary>
     public bool TryGetEvenNull(string name, out PlacedNode field) => _fields.TryGetValue(name, out field);
 
+    public bool Has(string name) => TryGet(name, out _);
+
+    /// <summary>Where a field stands; the object where it is left out.</summary>
+    public PlacedNode PlaceOf(string name) => TryGet(name, out var field) ? field : Place;
+
+    /// <summary>Moves fields to another set, of the same object.</summary>
+    public ObjectFields Split(IEnumerable<string> names)
+    {
+        var split = new ObjectFields(_context, Place);
+        foreach (var name in names)
+        {
+            if (_fields.Remove(name, out var field)) split._fields[name] = field;
+        }
+
+        return split;
+    }
+
+    /// <summary>Takes the fields that it lacks from others.</summary>
+    public void Complete(ObjectFields? defaults)
+    {
+        foreach (var (name, field) in defaults?._fields.Where(one => !Has(one.Key)) ?? []) _fields[name] = field;
+    }
+
+    /// <summary>Reports those of the fields that are there. <paramref name="why"/> follows the name.</summary>
+    public void Refuse(IEnumerable<string> names, string why)
+    {
+        foreach (var name in names.Where(Has)) _context.Invalid(_fields[name], $"'{name}' {why}");
+    }
+
+    /// <summary>The one of the fields that is there; null for none. Further ones are reported.</summary>
+    public string? OneOf(string[] names)
+    {
+        if (Array.Find(names, Has) is not { } first) return null;
+        foreach (var name in names.Where(name => name != first && Has(name)))
+            _context.Invalid(_fields[name], $"'{name}' does not go with '{first}': remove one of them.");
+        return first;
+    }
+
+    /// <summary>A time with a unit, in whole milliseconds; null when left out or wrong.</summary>
+    public TimeSpan? Duration(string name)
+    {
+        if (!TryGet(name, out var field)) return null;
+        if (WaitTerms.FaultOf(name, field.Node.ToJsonNode()) is { } fault) _context.Invalid(field, fault);
+        return WaitTerms.LengthOf(field.Node.Value) is { } time ? TimeSpan.FromMilliseconds((long)time.TotalMilliseconds) : null;
+    }
+
     /// <summary>A string; null when left out or wrong.</summary>
     public string? Text(string name)
     {
@@ -50,15 +97,16 @@ internal sealed class ObjectFields
     }
 
     /// <summary>One of a few words, in any letter case and with '-' or '_'; null when left out or wrong.</summary>
-    public T? Choice<T>(string name)
+    public T? Choice<T>(string name, string others = "")
         where T : struct, Enum
     {
         if (!TryGet(name, out var field)) return null;
         var letters = string.Concat(field.Node.Value.Where(static unit => unit is not ('_' or '-' or ' ')));
         if (letters.All(char.IsAsciiLetter) && Enum.TryParse<T>(letters, ignoreCase: true, out var choice)) return choice;
         var found = field.Kind == DocumentKind.Text ? $"'{DocumentPath.Shorten(field.Node.Value)}'" : field.Node.Describe();
-        _context.Invalid(
-            field, $"'{name}' cannot be {found}: write one of {string.Join(", ", Enum.GetValues<T>().Select(EnumName.Lower))}.");
+        var words = Enum.GetValues<T>().Select(EnumName.Lower);
+        _context.Invalid(field,
+            $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{others}.{NearestName.Suggest(field.Node.Value, words)}");
         return null;
     }
 
@@ -121,6 +169,8 @@ internal sealed class ObjectFields
     private void Add(DocumentMember member, string what, IReadOnlyList<string> known)
     {
         var name = known.Contains(member.Name) ? member.Name : ToSnakeCase(member.Name);
+        // Fields that only the stored form has.
+        if (_context.Options.IsStored && name.StartsWith('$')) _fields[name] = Place.Member(member);
         if (!known.Contains(name) && _context.Options.IsStored) return;
         if (!known.Contains(name))
             _context.Invalid(Place.NameOf(member), $"{what} has no field '{DocumentPath.Shorten(member.Name)}'.{Hint(what, name, known)}");

@@ -21,10 +21,13 @@ internal static class PathFault
         if (end.Shape.Names.Where(name => IsBegunBy(step, name)).MaxBy(static name => name.Length) is { } begun)
             return $"{says}. {Join(text, reference, sound with { Steps = [.. sound.Steps, begun] }, tail[(begun.Length + 1)..])}";
         var names = end.Shape.Names.Take(NamesShownMax + 1).ToList();
-        if (names.Count > 0) return $"{says}: {sound.ToShown()} has {ListOf(names)}.{NearestName.Suggest(step, end.Shape.Names)}";
+        if (names.Count > 0) return $"{says}: {sound.ToShown()} has {ListOf(names)}.{Advice(step, end.Shape)}";
         var mayBeText = end.Shape.Kind is not ("a list" or "an object") && written.Contains(tail, StringComparison.Ordinal);
         return $"{says}: {sound.ToShown()} is {end.Shape.Kind}. {(mayBeText ? Join(text, reference, sound, tail) : "Correct the path.")}";
     }
+
+    private static string Advice(string step, ValueShape shape) =>
+        step == "json" && shape.Names.Contains("stdout") ? " Add 'output: json' to that task." : NearestName.Suggest(step, shape.Names);
 
     // "stdout-1" and "stdout件" begin with a name that is there; "stdoutt" is a slip.
     private static bool IsBegunBy(string step, string name) =>

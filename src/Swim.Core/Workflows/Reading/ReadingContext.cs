@@ -12,6 +12,29 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// <summary>What references may point into; null for a document that is stored, whose references have been judged.</summary>
     public KnownValues? Known { get; set; }
 
+    public Scope Scope { get; private set; }
+
+    /// <summary>How many children lie around what is being read.</summary>
+    public int Depth { get; set; }
+
+    public bool HasStages { get; set; }
+
+    /// <summary>The document's path from the submitted one; empty for that itself.</summary>
+    public string File { get; init; } = "";
+
+    /// <summary>The consistency of the submitted document, which its children share.</summary>
+    public WorkflowConsistency Consistency { get; set; }
+
+    /// <summary>Reads something in a wider scope.</summary>
+    public T With<T>(Scope more, Func<T> read)
+    {
+        var outer = Scope;
+        Scope |= more;
+        var value = read();
+        Scope = outer;
+        return value;
+    }
+
     public IReadOnlyList<DocumentError> Errors => _errors;
 
     /// <summary>The language level that the document needs, by what was read so far.</summary>
@@ -29,9 +52,12 @@ internal sealed class ReadingContext(ReaderOptions options)
     public void Unimplemented(PlacedNode at, string what, string instead) =>
         Report(DocumentErrorCode.Unimplemented, at, $"{what} is not supported by this version: {instead}.");
 
-    public void Report(string code, PlacedNode at, string message)
+    public void Report(string code, PlacedNode at, string message) => Report(new DocumentError(code, message, at.Line, at.Column, at.Path));
+
+    // Each task reads the defaults anew.
+    public void Report(DocumentError error)
     {
-        if (!IsFull) _errors.Add(new DocumentError(code, message, at.Line, at.Column, at.Path));
+        if (!IsFull && !_errors.Contains(error)) _errors.Add(error);
     }
 }
 

@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions;
 
 namespace Swim.Core.Workflows.Reading;
 
@@ -29,12 +31,33 @@ internal static class ReferenceScan
         }
     }
 
+    /// <summary>Checks an expression; the tasks that it names go to <paramref name="found"/>.</summary>
+    public static void ReadExpression(ReadingContext context, PlacedNode place, string text, List<TaskWait> found)
+    {
+        context.Need(TaskFlow.Level);
+        var expression = Expression.Parse(text, out var fault);
+        if (expression is null) context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
+        foreach (var (name, task) in expression?.Variables ?? [])
+        {
+            if (!context.Options.IsStored && context.Scope.WhyNot(name) is { } why) context.Invalid(place, why);
+            else if (task is not null) found.Add(new TaskWait(task, place, IsReference: true, IsForState: name == Variables.State));
+        }
+    }
+
+    private static void ReadExtended(ReadingContext context, PlacedNode place, ValueReference reference, List<TaskWait> found)
+    {
+        context.Need(TaskFlow.Level);
+        if (reference.Task is [Variables.Formula, .. var text]) ReadExpression(context, place, text, found);
+        if (reference.Task[0] == Variables.Secret && !context.Scope.HasFlag(Scope.Secrets))
+            context.Invalid(place, $"{reference.ToShown()} would be stored from here: use it only in the arguments of a tool.");
+    }
+
     private static string ReadText(ReadingContext context, PlacedNode place, List<TaskWait> found)
     {
         var text = place.Node.Value;
         if (context.Known is { } known)
         {
-            if (SubmittedText.ToStored(text, known, out var wrong) is not { } stored)
+            if (SubmittedText.ToStored(text, known, context.Scope, out var wrong) is not { } stored)
             {
                 context.Invalid(place, wrong);
                 return text;
@@ -51,16 +74,19 @@ internal static class ReferenceScan
         {
             // Each message shows the whole text.
             if (context.IsFull) break;
-            Check(context, place, template, reference);
+            if (reference.IsExtended) ReadExtended(context, place, reference, found);
+            else Check(context, place, template, reference);
         }
 
-        found.AddRange(template.References.Where(static reference => !reference.IsInput).Select(reference => new TaskWait(reference.Task, place, IsReference: true)));
+        found.AddRange(template.References.Where(static reference => !reference.IsInput && !reference.IsExtended)
+            .Select(reference => new TaskWait(reference.Task, place, IsReference: true)));
         return text;
     }
 
     private static void Check(ReadingContext context, PlacedNode place, ValueTemplate template, ValueReference reference)
     {
         if (context.Known is not { } known) return;
+        if (known.IsJsonOfTool(reference)) context.Need(TaskFlow.Level);
         if (reference.IsInput && context.Options.Input is { IsGiven: false }) context.Invalid(place, $"{reference.ToShown()} needs an input, but the submission has none. Add one (--input).");
         else if (known.Follow(reference) is { IsThere: false } end) context.Invalid(place, PathFault.Describe(place.Node.Value, template, reference, end));
     }

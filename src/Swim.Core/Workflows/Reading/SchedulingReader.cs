@@ -15,10 +15,10 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
     private static readonly string[] PlacementFields = ["affinity", "locality", "strategy", "prefer", "fallback", "wait_ms"];
 
     /// <summary>What the workflow sets. A task cannot wait for itself, so its keys may not refer to outputs.</summary>
-    public static Scheduling OfWorkflow(ReadingContext context, ObjectFields fields)
+    public static Scheduling OfWorkflow(ReadingContext context, ObjectFields fields, Scheduling usual)
     {
         var waits = new List<TaskWait>();
-        var scheduling = new SchedulingReader(context, waits).Read(fields, Scheduling.Default);
+        var scheduling = new SchedulingReader(context, waits).Read(fields, usual);
         if (waits is [var first, ..])
             context.Invalid(first.Place, "A key of the whole workflow can refer only to $INPUT: move it to the tasks that need it.");
         return scheduling;

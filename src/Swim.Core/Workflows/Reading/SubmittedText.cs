@@ -1,5 +1,9 @@
 using System.Text;
+using System.Text.RegularExpressions;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows.Reading;
 
@@ -7,26 +11,27 @@ namespace Swim.Core.Workflows.Reading;
 /// Puts a string of a submitted document into the form that is stored. Nodes of every version read that form, and a workflow's id is made
 /// from it: so a string whose references are in it already stays as it is, byte for byte.
 /// </summary>
-internal sealed class SubmittedText
+internal sealed partial class SubmittedText
 {
     private const string ExpressionMarker = "${{";
-    private const int ExpressionShownMax = 1_000;
+    private const int LookAheadMax = 8_192;
 
     private readonly string _text;
     private readonly KnownValues _values;
+    private readonly Scope _scope;
     private readonly StringBuilder _stored = new();
     private int _at;
 
-    private SubmittedText(string text, KnownValues values) => (_text, _values) = (text, values);
+    private SubmittedText(string text, KnownValues values, Scope scope) => (_text, _values, _scope) = (text, values, scope);
 
     private ReadOnlySpan<char> Rest => _text.AsSpan(_at);
 
     /// <summary>The text to store; null with what is wrong and what to write.</summary>
-    public static string? ToStored(string text, KnownValues values, out string fault)
+    public static string? ToStored(string text, KnownValues values, Scope scope, out string fault)
     {
         fault = "";
         if (!text.Contains('$', StringComparison.Ordinal) && !text.Contains("{{", StringComparison.Ordinal)) return text;
-        var submitted = new SubmittedText(text, values);
+        var submitted = new SubmittedText(text, values, scope);
         while (submitted._at < text.Length)
         {
             if (submitted.Next() is not { } wrong) continue;
@@ -49,7 +54,10 @@ internal sealed class SubmittedText
             _at++;
             return Take(escaped);
         }
-        return ExpressionFault() ?? MisspeltReference.At(_text, _at, _values)?.Fault ?? Take(1);
+        if (IsExpressionAt(_at)) return TakeExpression();
+        if (VariableAt(_at) is { } name) return TakeVariable(name);
+        if (IsAt(_at, Variables.SecretMarker)) return TakeSecret();
+        return MisspeltReference.At(_text, _at, _values)?.Fault ?? Take(1);
     }
 
     private string? Take(int length)
@@ -62,33 +70,73 @@ internal sealed class SubmittedText
     private string? TakeReference()
     {
         var before = ValueReference.Parse(Rest, out var shortLength, out _);
-        var reference = ValueReference.Parse(Rest, out var length, out _, asSubmitted: true);
+        var reference = ValueReference.Parse(Rest, out var length, out var fault, asSubmitted: true);
+        if (before is { IsExtended: true }) return $"This is not a valid reference: {fault}.";
         if (reference is null && MisspeltReference.InMarker(_text, _at, _values) is { } misspelt) return misspelt.Fault;
         // What cannot be read is reported by whoever reads the stored form. Where only the shorter name is known, text follows it: "$INPUT.sum円".
         if (reference is null || length == shortLength) return Take(before is null ? Rest.Length : shortLength);
         if (before is not null && _values.Follow(before).IsThere && !_values.Follow(reference).IsThere) return Take(shortLength);
+        return Put(reference, length);
+    }
+
+    private string? Put(ValueReference reference, int length)
+    {
         _stored.Append(reference);
         _at += length;
         return null;
     }
 
-    private int LengthOfEscaped() =>
-        ExpressionAt(_at + 1).Length > 0 ? ExpressionMarker.Length : MisspeltReference.At(_text, _at + 1, _values)?.Length ?? 0;
+    private int LengthOfEscaped() => IsExpressionAt(_at + 1) ? ExpressionMarker.Length
+        : VariableAt(_at + 1) is not null || IsAt(_at + 1, Variables.SecretMarker) ? 1
+        : MisspeltReference.At(_text, _at + 1, _values)?.Length ?? 0;
 
-    private string? ExpressionFault()
+    private bool IsAt(int at, string word) => _text.AsSpan(at).StartsWith(word, StringComparison.Ordinal);
+
+    private ReadOnlySpan<char> Ahead(int at) => _text.AsSpan(at, Math.Min(LookAheadMax, _text.Length - at));
+
+    private string? VariableAt(int at) => Array.Find(Scopes.Scoped, name =>
+        IsAt(at, "$" + name) && _scope.WhyNot(name) is null && !ValueReference.IsWord(_text.AsSpan(at + 1 + name.Length)));
+
+    // Its path is read like one into the input.
+    private string? TakeVariable(string name)
     {
-        var expression = ExpressionAt(_at);
-        return expression.Length == 0
-            ? null
-            : $"'{DocumentPath.Shorten(expression.ToString())}' is an expression, which this version does not support: join text and values with builtin:concat, as in values: [\"text-\", \"$OUTPUT[task]\", \".txt\"], or write $${{{{ for the text itself.";
+        var variable = new ValueReference(Variables.Variable + name, []);
+        var rest = Ahead(_at + 1 + name.Length);
+        if (!variable.TakesPath || rest is not ['.' or '[', ..]) return Put(variable, 1 + name.Length);
+        return ValueReference.Parse($"{ValueReference.InputMarker}{rest}", out var length, out _, asSubmitted: true) is { } path
+            ? Put(variable with { Steps = path.Steps }, length - ValueReference.InputMarker.Length + 1 + name.Length)
+            : $"After ${name} a name or an index must follow. If text follows, write ${{{{ ${name} }}}}.";
     }
 
-    // ${{ with a reference in it, up to the braces that close it; else empty.
-    private ReadOnlySpan<char> ExpressionAt(int at)
+    private string? TakeSecret()
     {
-        var text = _text.AsSpan(at, Math.Min(ExpressionShownMax, _text.Length - at));
-        if (!text.StartsWith(ExpressionMarker, StringComparison.Ordinal)) return [];
-        var end = text.IndexOf("}}", StringComparison.Ordinal);
-        return end > 0 && ValueTemplate.Parse(text[..end].ToString(), out _)?.References.Any() == true ? text[..(end + 2)] : [];
+        var rest = Ahead(_at + Variables.SecretMarker.Length);
+        var name = rest[..Math.Max(0, rest.IndexOf(']'))].ToString();
+        return WorkerTool.IsName(name) && name[0] != '.'
+            ? Put(new ValueReference(Variables.Secret + name, []), Variables.SecretMarker.Length + name.Length + 1)
+            : $"A secret is written $SECRET[name], with {WorkerTool.NameRule}. For the text itself, write $$SECRET[.";
     }
+
+    private string? TakeExpression()
+    {
+        var start = _at + ExpressionMarker.Length;
+        var end = Expression.EndOfEmbedded(_text, start);
+        return end >= 0 && _text[start..end].Trim() is [_, ..] text
+            ? Put(Variables.OfExpression(text), end + 2 - _at)
+            : "After ${{ an expression and }} must follow: check its quotes and braces. For the text itself, write $${{.";
+    }
+
+    // Templates of other programs have such braces too, but none of these variables.
+    private bool IsExpressionAt(int at)
+    {
+        if (!IsAt(at, ExpressionMarker)) return false;
+        if (_scope.HasFlag(Scope.Expressions)) return true;
+        var ahead = Ahead(at);
+        var end = ahead.IndexOf("}}", StringComparison.Ordinal);
+        if (end < 0 || !OurVariable().IsMatch(ahead)) return false;
+        return OurVariable().IsMatch(ahead[..Math.Max(end, Expression.EndOfEmbedded(ahead.ToString(), ExpressionMarker.Length))]);
+    }
+
+    [GeneratedRegex(@"(?<!\$)\$(?:(?:OUTPUT|STATE|SECRET)\[|(?:INPUT|RUN)\b)", RegexOptions.CultureInvariant)]
+    private static partial Regex OurVariable();
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows.Reading;
 
@@ -27,10 +28,18 @@ internal sealed record TaskDraft(
 {
     /// <summary>With the defaults of the workflow in it.</summary>
     public Scheduling Scheduling { get; init; } = Scheduling.Default;
+
+    /// <summary>Without what only the links tell.</summary>
+    public TaskFlow Flow { get; init; } = TaskFlow.Default;
 }
 
 /// <summary>One dependency as written.</summary>
 /// <param name="Id">The id of the other task.</param>
 /// <param name="Place">Where it is named.</param>
 /// <param name="IsReference">True for an <c>$OUTPUT[...]</c>, false for <c>depends_on</c>.</param>
-internal readonly record struct TaskWait(string Id, PlacedNode Place, bool IsReference);
+/// <param name="IsForState">True for a <c>$STATE[...]</c>.</param>
+internal readonly record struct TaskWait(string Id, PlacedNode Place, bool IsReference, bool IsForState = false)
+{
+    /// <summary>A similar ID inside the child where it stands, should it be found nowhere.</summary>
+    public string? Near { get; init; }
+}

@@ -1,3 +1,4 @@
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;
@@ -8,16 +9,20 @@ internal sealed class TaskLinker
     private readonly ReadingContext _context;
     private readonly IReadOnlyList<TaskDraft> _drafts;
     private readonly Dictionary<string, int> _indexes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _stageOf = new(StringComparer.Ordinal);
+    private readonly List<TaskWait>? _outer;
 
-    public TaskLinker(ReadingContext context, IReadOnlyList<TaskDraft> drafts)
+    public TaskLinker(ReadingContext context, IReadOnlyList<TaskDraft> drafts, List<TaskWait>? outer)
     {
-        (_context, _drafts) = (context, drafts);
+        (_context, _drafts, _outer) = (context, drafts, outer);
         for (var i = 0; i < drafts.Count; i++)
         {
             var draft = drafts[i];
             if (draft.Id is null || _indexes.TryAdd(draft.Id, i)) continue;
             context.Invalid(draft.IdPlace, $"The id '{draft.Id}' is taken by the task at line {drafts[_indexes[draft.Id]].IdPlace.Line}: rename one of them.");
         }
+
+        for (var i = 0; i < drafts.Count; i++) AddTasksOfStage(i);
     }
 
     /// <summary>For each task the ascending indexes of those it waits for; incomplete when errors were reported.</summary>
@@ -47,13 +52,33 @@ internal sealed class TaskLinker
         foreach (var wait in waits) Find(wait);
     }
 
+    /// <summary>The task of that name, or the stage that has it; null for neither.</summary>
+    public int? IndexOf(TaskWait wait) => _indexes.TryGetValue(wait.Id, out var at) || _stageOf.TryGetValue(wait.Id, out at) ? at : null;
+
+    // A stage may be named like one of its own tasks.
+    private void AddTasksOfStage(int stage)
+    {
+        if (_drafts[stage].Flow.Body is not { Group.Kind: GroupKind.Stage } body) return;
+        foreach (var task in body.Tasks.Where(task => !_stageOf.TryAdd(task.Id, stage) || _indexes.GetValueOrDefault(task.Id, stage) != stage))
+            _context.Invalid(_drafts[stage].IdPlace, $"The id '{task.Id}' of a task of this stage is used outside it too: rename one of them.");
+    }
+
     private int? Find(TaskWait wait)
     {
-        if (_indexes.TryGetValue(wait.Id, out var index)) return index;
+        if (IndexOf(wait) is { } index) return index;
+        _outer?.Add(wait with { Near = wait.Near ?? NearestHere(wait) });
+        // Of a stage with faults the tasks are not known.
+        if (_outer is not null || (_context.Errors.Count > 0 && _context.HasStages)) return null;
         var how = wait.IsReference ? "refers to" : "names";
-        _context.Invalid(wait.Place, $"This {how} the task '{DocumentPath.Shorten(wait.Id)}', which is not in the document: correct the id or add the task.{(wait.IsReference ? PathInside(wait.Id) : null) ?? NearestName.Suggest(wait.Id, _indexes.Keys)}");
+        _context.Invalid(wait.Place, $"This {how} the task '{DocumentPath.Shorten(wait.Id)}', which is not in the document: correct the id or add the task.{Advice(wait)}");
         return null;
     }
+
+    private string? NearestHere(TaskWait wait) =>
+        _context.Known?.HasTask(wait.Id) == false && !_context.HasStages ? NearestName.Of(wait.Id, _indexes.Keys) : null;
+
+    private string Advice(TaskWait wait) => (wait.IsReference ? PathInside(wait.Id) : null)
+        ?? NearestName.Asking(wait.Near ?? NearestName.Of(wait.Id, _indexes.Keys.Concat(_stageOf.Keys)) ?? "");
 
     // "$OUTPUT[a.x]" for "$OUTPUT[a].x".
     private string? PathInside(string id)

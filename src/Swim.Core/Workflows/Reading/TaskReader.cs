@@ -1,147 +1,121 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Workflows.Reading;
 
+/// <summary>What a document sets for all its tasks.</summary>
+internal sealed record TaskDefaults(RetryDraft Retry, Scheduling Scheduling, ObjectFields? Fields);
+
 /// <summary>Reads one element of <c>tasks</c>; all faults go to the context, and the draft is used only if there are none.</summary>
-internal sealed class TaskReader(ReadingContext context, RetryDraft defaults, Scheduling scheduling)
+internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 {
-    private static readonly string[] Fields =
+    /// <summary>How the attempts of a tool run: what <c>defaults</c> may set.</summary>
+    public static readonly string[] Settings =
+        ["retry", "timeout_ms", "at_most_once", "strict_fencing", .. SchedulingReader.Fields, "concurrency", "rate", "capabilities"];
+
+    public static readonly string[] Fields =
     [
-        "id", "tool", "arguments", "depends_on", "retry", "timeout_ms", "at_most_once", "strict_fencing", .. SchedulingReader.Fields,
-        "concurrency", "rate", "capabilities", "when",
+        "id", "tool", "arguments", "depends_on", .. Settings, "when", "run_if", "until", "every", "max_rounds", "wait_for", "tasks", "run",
+        "input", "output", .. GroupReader.Loops, .. GroupReader.Fields, "compensate",
     ];
 
-    public TaskDraft? Read(PlacedNode place)
-    {
-        if (ObjectFields.Of(context, place, "A task", Fields) is not { } fields) return null;
-        var waits = new List<TaskWait>();
-        var id = ReadId(fields, out var idPlace);
-        var arguments = ReadArguments(fields, waits);
-        var need = ReadNeed(fields, ReadTool(fields, arguments));
-        ReadDependsOn(fields, waits);
-        fields.OnlyDefault("when", null);
-        var draft = new TaskDraft(
-            id, place, idPlace, need, arguments, waits, ReadRetry(fields, need), ReadTimeout(fields, need),
-            fields.Boolean("at_most_once") ?? false, fields.Boolean("strict_fencing") ?? false);
-        return draft with { Scheduling = new SchedulingReader(context, waits).OfTask(fields, scheduling, draft) };
-    }
+    private static readonly string[] Actions = ["tool", "tasks", "run", "wait_for"];
 
-    private string? ReadId(ObjectFields fields, out PlacedNode place)
+    private readonly GroupReader _groups = new(context, defaults);
+
+    public TaskDraft? Read(PlacedNode place) =>
+        ObjectFields.Of(context, place, "A task", Fields) is { } fields ? Read(fields, ReadId(context, fields)) : null;
+
+    public static string? ReadId(ReadingContext context, ObjectFields fields)
     {
-        place = fields.TryGet("id", out var field) ? field : fields.Place;
-        if (place.Node == fields.Place.Node) context.Invalid(place, $"This task has no 'id': give it one of {TaskId.Rule}.");
+        if (!fields.Has("id")) context.Invalid(fields.Place, $"This task has no 'id': give it one of {TaskId.Rule}.");
         if (fields.Text("id") is not { } id) return null;
         if (TaskId.IsValid(id)) return id;
-        context.Invalid(place, $"'{DocumentPath.Shorten(id)}' cannot be a task id: use {TaskId.Rule}.");
+        context.Invalid(fields.PlaceOf("id"), $"'{DocumentPath.Shorten(id)}' cannot be a task id: use {TaskId.Rule}.");
         return null;
     }
 
-    private JsonObject ReadArguments(ObjectFields fields, List<TaskWait> waits)
+    /// <summary>A control task without arguments. What is added to <paramref name="waits"/> later counts too.</summary>
+    public static TaskDraft Control(string? id, ObjectFields fields, string tool, List<TaskWait> waits) => new(
+        id, fields.Place, fields.PlaceOf("id"), new TaskNeed(tool), [], waits, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
+        AtMostOnce: false, StrictFencing: false);
+
+    private TaskDraft Read(ObjectFields fields, string? id)
     {
-        if (!fields.TryGet("arguments", out var field)) return [];
-        if (field.Kind != DocumentKind.Map)
+        fields.OnlyDefault("compensate", null);
+        var waits = new List<TaskWait>();
+        var (action, loop) = (fields.OneOf(Actions), fields.OneOf(GroupReader.Loops));
+        var draft = Control(id, fields, ControlTools.Run, waits);
+        if (loop is not null && action != "tasks")
         {
-            context.Invalid(field, $"'arguments' must be an object, and this is {field.Node.Describe()}: name each argument.");
-            return [];
+            // The task itself is the body of its loop.
+            var inner = fields;
+            fields = inner.Split(GroupReader.OuterFields(inner, loop));
+            draft = _groups.Read(draft, fields, waits, () => Read(inner, id));
         }
-        return ReferenceScan.Read(context, field, waits) as JsonObject ?? [];
+        else draft = ReadAction(draft, action, fields, waits);
+
+        return draft with { Flow = new FlowReader(context, fields, waits).Read(draft) };
     }
 
-    private string ReadTool(ObjectFields fields, JsonObject arguments)
+    private TaskDraft ReadAction(TaskDraft draft, string? action, ObjectFields fields, List<TaskWait> waits)
     {
-        if (!fields.TryGet("tool", out var field)) context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
-        if (fields.Text("tool") is not { } tool) return "";
-        if (IsForWorker(tool)) AcceptForWorker(fields, field, tool, arguments);
-        else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
-        else if (tool == ToolCatalog.Shell && !context.Options.AllowShell)
-            context.Report(DocumentErrorCode.PermissionDenied, field, "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
-        else CheckArguments(fields, signature, arguments);
-        context.Need(ToolCatalog.Find(tool)?.Level ?? 0);
-        return tool;
+        if (context.Options.IsStored && fields.Text("tool") is ControlTools.Run or ControlTools.Wait) return ReadStored(draft, fields, waits);
+        RefuseMisplaced(action, fields);
+        return action switch
+        {
+            "tasks" => _groups.Read(draft, fields, waits),
+            "run" => new RunReader(context, defaults).Read(draft, fields, waits),
+            "wait_for" => draft with { Need = new TaskNeed(ControlTools.Wait), Arguments = WaitReader.Read(context, fields, waits) },
+            _ => ReadTool(draft, fields, waits),
+        };
     }
 
-    // A misspelt tool of the nodes would wait for a worker that never comes.
-    private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
-        && (context.Options.IsStored || !ToolCatalog.IsMisspelt(tool) || context.Options.IsServed(tool));
-
-    private void AcceptForWorker(ObjectFields fields, PlacedNode field, string tool, JsonObject arguments)
+    private static void RefuseMisplaced(string? action, ObjectFields fields)
     {
-        context.Need(WorkerTool.Level);
-        if (context.Options.UnknownTools.TryGetValue(tool, out var message)) context.Invalid(field, message);
-        else CheckBySchema(fields, tool, arguments);
+        if (action != "run") fields.Refuse(["input"], "goes with 'run'. Did you mean 'arguments'?");
+        if (action is "run" or "wait_for") fields.Refuse(["output"], "goes with 'tasks', or with a loop: remove it.");
+        if (action is not (null or "tool") || fields.PlaceOf("tool").Node.Value == ControlTools.Fail)
+            fields.Refuse(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");
+        if (action is not (null or "tool")) fields.Refuse(["arguments"], "goes with 'tool'; 'run' takes 'input'.");
+        if (action == "tasks") return;
+        if (action == "wait_for") fields.Refuse(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
+        else if (action != "run") fields.Refuse(["timeout"], "limits a workflow or a group, not an attempt. Did you mean 'timeout_ms'?");
+        fields.Refuse(["max_concurrency"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks'. Did you mean 'concurrency'?");
+        fields.Refuse(["complete", "aggregate", "fallback"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks': add one, or remove it.");
     }
 
-    private void CheckBySchema(ObjectFields fields, string tool, JsonObject arguments)
+    private TaskDraft ReadStored(TaskDraft draft, ObjectFields fields, List<TaskWait> waits)
     {
-        var place = fields.TryGet("arguments", out var given) ? given : fields.Place;
-        if (place.Kind != DocumentKind.Map) return;
-        var task = fields.TryGet("id", out var id) ? id.Node.Value : "";
-        foreach (var fault in context.Options.SchemaFaults(tool, arguments))
-            context.Invalid(fault.PlaceIn(place), $"Task '{DocumentPath.Shorten(task)}', {tool}: {fault.Message}");
+        var arguments = fields.TryGet("arguments", out var field) ? ReferenceScan.Read(context, field, waits) as JsonObject : null;
+        draft = draft with { Need = new TaskNeed(fields.Text("tool")!), Arguments = arguments ?? [] };
+        if (draft.Need.Tool == ControlTools.Wait) return draft;
+        return draft with { Flow = new TaskFlow { Body = WorkflowReader.ReadWorkflow(context, fields.PlaceOf("$body"), waits) } };
     }
 
-    private TaskNeed ReadNeed(ObjectFields fields, string tool)
+    private TaskDraft ReadTool(TaskDraft draft, ObjectFields fields, List<TaskWait> waits)
     {
+        var (tool, arguments) = new ToolReader(context).Read(fields, waits);
+        if (tool == ControlTools.Fail) return draft with { Need = new TaskNeed(tool), Arguments = arguments };
+        fields.Complete(defaults.Fields);
         var need = new TaskNeed(tool, fields.Capabilities("capabilities") ?? "");
         if (need.Capabilities.Length > 0) context.Need(Scheduling.Level);
-        return need;
-    }
-
-    private void RefuseTool(PlacedNode field, string tool)
-    {
-        if (WorkerTool.IsMcp(tool))
-            context.Invalid(field, $"'{DocumentPath.Shorten(tool)}' cannot be the tool of an MCP server: write mcp/SERVER:TOOL.");
-        else
-            context.Invalid(field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}.{ToolCatalog.Suggest(tool)}");
-    }
-
-    private void CheckArguments(ObjectFields fields, ToolSignature signature, JsonObject arguments)
-    {
-        var given = fields.TryGet("arguments", out var field);
-        if (given && field.Kind != DocumentKind.Map) return;
-        signature.ConvertLiterals(arguments);
-        var faults = signature.Check(arguments, allowReferences: true);
-        // A document that was accepted is run, whatever its addresses are.
-        if (!context.Options.IsStored) faults = faults.Concat(signature.CheckAddresses(arguments));
-        foreach (var fault in faults)
-            context.Invalid(given ? PlaceOf(field, fault) : fields.Place, fault.Message);
-    }
-
-    private static PlacedNode PlaceOf(PlacedNode arguments, ArgumentFault fault)
-    {
-        if (fault.Parameter is null) return arguments;
-        var member = arguments.Node.Members.First(member => member.Name == fault.Parameter);
-        var place = fault.Inner is null && member.Value.Kind != DocumentKind.List ? arguments.NameOf(member) : arguments.Member(member);
-        if (fault.Inner is null) return place;
-        return place.Kind == DocumentKind.List
-            ? place.Item(int.Parse(fault.Inner, System.Globalization.CultureInfo.InvariantCulture))
-            : place.Member(place.Node.Members.First(inner => inner.Name == fault.Inner));
-    }
-
-    private void ReadDependsOn(ObjectFields fields, List<TaskWait> waits)
-    {
-        if (!fields.TryGet("depends_on", out var field)) return;
-        if (field.Kind != DocumentKind.List)
+        draft = draft with
         {
-            context.Invalid(field, $"'depends_on' must be a list of task ids, and this is {field.Node.Describe()}: put it in brackets.");
-            return;
-        }
-        for (var i = 0; i < field.Node.Items.Count && !context.IsFull; i++)
-        {
-            var item = field.Item(i);
-            if (item.Kind == DocumentKind.Text) waits.Add(new TaskWait(item.Node.Value, item, IsReference: false));
-            else context.Invalid(item, $"'depends_on' holds task ids, and this is {item.Node.Describe()}: put the id in quotes.");
-        }
+            Need = need,
+            Arguments = arguments,
+            Retry = ReadRetry(fields, need),
+            Timeout = fields.Milliseconds("timeout_ms", 1, WorkflowLimits.TimeoutMax) ?? WorkflowDefaults.TimeoutOf(need),
+            AtMostOnce = fields.Boolean("at_most_once") ?? false,
+            StrictFencing = fields.Boolean("strict_fencing") ?? false,
+        };
+        return draft with { Scheduling = new SchedulingReader(context, waits).OfTask(fields, defaults.Scheduling, draft) };
     }
 
     private RetryPolicy ReadRetry(ObjectFields fields, TaskNeed need)
     {
-        var inherited = need.IsForWorker ? defaults with { MaxAttempts = defaults.MaxAttempts ?? 0 } : defaults;
-        return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, inherited) : default(RetryDraft).Over(inherited);
+        var usual = need.IsForWorker ? defaults.Retry with { MaxAttempts = defaults.Retry.MaxAttempts ?? 0 } : defaults.Retry;
+        return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, usual) : default(RetryDraft).Over(usual);
     }
-
-    private static TimeSpan ReadTimeout(ObjectFields fields, TaskNeed need) =>
-        fields.Milliseconds("timeout_ms", 1, WorkflowLimits.TimeoutMax) ?? WorkflowDefaults.TimeoutOf(need);
 }

@@ -12,9 +12,8 @@ internal static class Unsupported
 
     private static string Without(string field) => field switch
     {
-        "when" => ", and without it the task always runs: check the condition in the program that the task runs",
+        "compensate" => ", and without it nothing is undone: undo it with a task in 'on_failure'",
         "circuit_breaker" => ", and without it tasks are tried as often as 'max_retries' says",
-        "stages" => ": write 'tasks', and with 'depends_on' what each waits for",
         _ => "",
     };
 }

@@ -152,7 +152,9 @@ internal static class ArgumentTypes
         var found = ValueShape.KindOf(value);
         if (value is JsonArray { Count: 0 }) found = "an empty list";
         if (value is JsonValue && found is "a string" or "a number") found += $", {DocumentPath.Shorten(value.ToJsonString())}";
-        var says = written is not null && IsText(written) && ValueTemplate.IsIn(written.GetValue<string>()) ? $"{DocumentPath.Shorten(written.GetValue<string>())} gives" : "this is";
+        var says = written is not null && IsText(written) && ValueTemplate.IsIn(written.GetValue<string>())
+            ? $"{DocumentPath.Shorten(ValueTemplate.ToShown(written.GetValue<string>()))} gives"
+            : "this is";
         return $"'{place}' must be {Describe(type)}, and {says} {found}: correct it.";
     }
 

@@ -1,3 +1,4 @@
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Tools;
@@ -42,7 +43,13 @@ public static class ToolCatalog
 
     private static readonly ValueShape ShellOutput = ValueShape.WithMembers(("exit_code", ValueShape.Number), ("stdout", ValueShape.Text), ("stderr", ValueShape.Text), ("stdout_base64", ValueShape.Text), ("stderr_base64", ValueShape.Text));
 
-    private static readonly ValueShape HttpOutput = ValueShape.WithMembers(("status", ValueShape.Number), ("headers", ValueShape.Headers), ("body", ValueShape.Text), ("body_base64", ValueShape.Text));
+    private static readonly ValueShape HttpOutput = ValueShape.WithMembers(
+        ("status", ValueShape.Number), ("headers", ValueShape.Headers), ("body", ValueShape.Text), ("body_base64", ValueShape.Text),
+        ("json", ValueShape.Unknown));
+
+    /// <summary>What <see cref="Shell"/> answers with <c>output: json</c>.</summary>
+    internal static readonly ValueShape ShellOutputWithJson =
+        ValueShape.WithMembers([.. ShellOutput.Names.Select(static name => (name, ShellOutput.Step(name)!)), ("json", ValueShape.Unknown)]);
 
     private static readonly ToolSignature[] All =
     [
@@ -51,9 +58,12 @@ public static class ToolCatalog
         new(Fail, [new("message", ArgumentType.Text, true), new("code", ArgumentType.Text, false), new("retryable", ArgumentType.Boolean, false)]),
         new(Sum, [new("values", ArgumentType.NumberList, true)]) { Output = ValueShape.Number },
         new(Concat, [new("values", ArgumentType.List, true), new("separator", ArgumentType.Text, false)]) { Output = ValueShape.Text },
-        new(Shell, [new("argv", ArgumentType.TextList, true), new("stdin", ArgumentType.Text, false), new("env", ArgumentType.TextMap, false), new("cwd", ArgumentType.Text, false)]) { Output = ShellOutput },
+        new(Shell, [
+            new("argv", ArgumentType.TextList, true), new("stdin", ArgumentType.Text, false), new("env", ArgumentType.TextMap, false),
+            new("cwd", ArgumentType.Text, false), new("output", ArgumentType.Text, false)]) { Output = ShellOutput },
         new(HttpGet, HttpParameters) { Output = HttpOutput },
         new(HttpPost, HttpParameters) { Output = HttpOutput },
+        new(ControlTools.Fail, [new("message", ArgumentType.Text, true), new("code", ArgumentType.Text, false)]) { Level = TaskFlow.Level },
         new(Trial, [new("value", ArgumentType.Any, true)]) { Output = null, Level = LanguageLevel.Trial },
     ];
 

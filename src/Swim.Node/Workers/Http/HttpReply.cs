@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Workers.Http;
@@ -28,7 +29,17 @@ internal static class HttpReply
         else if (Utf8.IsValid(body)) result["body"] = Encoding.UTF8.GetString(body);
         // Said to be text, and none that can be read: who refers to the body is told so.
         else result["body_base64"] = Convert.ToBase64String(body);
-        return ToolOutcome.Succeeded(result);
+        var plain = ToolOutcome.Succeeded(result);
+        return WithJson(result, body) is { IsSuccess: true } parsed ? parsed : plain;
+    }
+
+    // Whatever the Content-Type says: many servers send JSON as plain text. Left out where the output would be too large or deep with it.
+    private static ToolOutcome? WithJson(JsonObject result, byte[] body)
+    {
+        if (!CanonicalJson.TryRead(body, out var json)) return null;
+        result["json"] = json;
+        var outcome = ToolOutcome.Succeeded(result);
+        return JsonDocumentReader.Read(outcome.OutputJson.Span).Root is null ? null : outcome;
     }
 
     public static ToolOutcome TooLarge(string message) => ToolOutcome.Failed(HttpTool.ResponseTooLarge, message);

@@ -93,7 +93,7 @@ public sealed class BuiltinToolsTests
     [Fact]
     public void Every_builtin_of_the_catalog_runs()
     {
-        var builtins = ToolCatalog.Names.Except([ToolCatalog.Shell, ToolCatalog.HttpGet, ToolCatalog.HttpPost]).ToList();
+        var builtins = ToolCatalog.Names.Except([ToolCatalog.Shell, ToolCatalog.HttpGet, ToolCatalog.HttpPost, "flow:fail"]).ToList();
         Assert.Equal(5, builtins.Count);
         Assert.All(builtins, name => Assert.True(BuiltinTools.Has(name)));
     }

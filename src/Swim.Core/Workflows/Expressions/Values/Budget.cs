@@ -15,6 +15,8 @@ internal sealed class Budget
 
     private long _left = ExpressionLimits.StepsMax;
 
+    public long Spent => ExpressionLimits.StepsMax - Math.Max(0, _left);
+
     public void Spend(long steps)
     {
         if ((_left -= steps) < 0) throw Exhausted();

@@ -1,0 +1,48 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Api;
+
+/// <summary>Stores events.</summary>
+internal static class Signals
+{
+    public static bool IsKnown(WorkflowCells root, EventValue sent)
+    {
+        var first = sent.KeyAt(default);
+        return root.From(CellKind.Event, first).FirstOrDefault()?.Key.Subkey.B == first.B;
+    }
+
+    /// <summary>Why a new event is not stored; null where it is.</summary>
+    public static Refused? TryStore(ReplicaState state, WorkflowCells root, EventValue sent)
+    {
+        if ((WhyUnheard(root.Definition!, sent.Name) ?? WhyNot(root)) is { } refusal) return refusal;
+        var stamp = state.Clock.Tick(state.Now);
+        state.Store.Write(state.Self, stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());
+        return null;
+    }
+
+    private static Refused? WhyNot(WorkflowCells root) => root switch
+    {
+        { IsOpen: false } =>
+            new(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", $"The workflow has ended ({EnumName.Of(root.Run!.Outcome)}): nothing waits."),
+        { EventCount: >= EventValue.CountMax } =>
+            new(RefusalReason.FailedPrecondition, "TOO_MANY_EVENTS", $"The workflow has {EventValue.CountMax} events, which is the limit."),
+        _ => null,
+    };
+
+    // A misspelt name would be stored, and nothing would happen.
+    private static Refused? WhyUnheard(WorkflowDefinition definition, string name)
+    {
+        var names = definition.EventNames;
+        if (names is null || names.Contains(name)) return null;
+        var known = names.Count == 0 ? "It has no 'wait_for' with an event." : $"It waits for {string.Join(", ", names.Take(10))}.";
+        return new Refused(RefusalReason.FailedPrecondition, "UNKNOWN_EVENT",
+            $"No task of the workflow waits for '{name}'. {known}{NearestName.Suggest(name, names)}");
+    }
+}

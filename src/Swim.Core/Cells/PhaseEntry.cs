@@ -1,0 +1,44 @@
+using MessagePack;
+using Swim.Core.Clocks;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells;
+
+/// <summary>
+/// A phase within a generation of a workflow, with its cause. <paramref name="By"/> is the child that superseded it, or zero.
+/// </summary>
+internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId By = default)
+{
+    public HlcTimestamp Timestamp { get; private init; }
+
+    public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
+
+    public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
+    {
+        var (generation, phase, cause) = cell.Key.Subkey;
+        CellPayloads.Expect(reader.ReadArrayHeader() >= 1 && generation < int.MaxValue && (phase | cause) <= byte.MaxValue);
+        return new PhaseEntry((int)generation, (WorkflowPhase)phase, (StopCause)cause, reader.ReadId()) { Timestamp = cell.Timestamp };
+    }
+
+    public byte[] Encode() => CellPayloads.Write((ref writer) =>
+    {
+        writer.WriteArrayHeader(1);
+        writer.WriteId(By);
+    });
+}
+
+/// <summary>Why the tasks of a workflow are stopped.</summary>
+internal enum StopCause : byte
+{
+    None = 0,
+
+    /// <summary>Its parent follows another child.</summary>
+    Superseded = 1,
+
+    Timeout = 2,
+
+    /// <summary>Its completion rule is met.</summary>
+    NotNeeded = 3,
+
+    Cancelled = 4,
+}

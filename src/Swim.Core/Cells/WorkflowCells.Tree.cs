@@ -1,0 +1,62 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Cells;
+
+/// <content>Its place in a tree of workflows, its phases and its events.</content>
+public sealed partial class WorkflowCells
+{
+    // One reference for all of it: most workflows have none.
+    private FlowCells? _flow;
+
+    /// <summary>The bucket that holds it, and so its whole tree.</summary>
+    internal Bucket? Home { get; init; }
+
+    /// <summary>Null for a top-level workflow.</summary>
+    internal Lineage? Lineage => _flow?.Lineage;
+
+    /// <summary>Null for a top-level workflow, and while the parent is not all here.</summary>
+    internal WorkflowCells? Parent => Lineage is { } lineage ? Relative(lineage.Parent) : null;
+
+    /// <summary>The top-level workflow of its tree; null while that is not all here.</summary>
+    internal WorkflowCells? Root => Lineage is { } lineage ? Relative(lineage.Root) : this;
+
+    /// <summary>The greatest phase that has a cell of its own; null for none.</summary>
+    internal PhaseEntry? Entered => _flow?.Entered;
+
+    /// <summary>Why its tasks are stopped.</summary>
+    internal StopCause Cause => Entered?.Cause ?? (Phase == WorkflowPhase.Active ? StopCause.None : StopCause.Cancelled);
+
+    internal int EventCount => _flow?.Events ?? 0;
+
+    private bool LacksLineage => Lineage is null && HeadOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
+
+    /// <summary>A workflow of the same bucket; null unless it can be run here.</summary>
+    internal WorkflowCells? Relative(WorkflowId id) => Home?.Find(id) is { Definition: not null } cells ? cells : null;
+
+    /// <summary>The cells of a kind from a subkey on, as long as its first number is the same.</summary>
+    internal IEnumerable<Cell> From(CellKind kind, Subkey first) =>
+        new GSet(_cells, kind).From(first).TakeWhile(cell => cell.Key.Subkey.A == first.A);
+
+    private void NoteFlow(Cell cell, bool isNew)
+    {
+        switch (cell.Key.Kind)
+        {
+            case CellKind.Lineage: (_flow ??= new()).Lineage = CellPayloads.Read(cell, Lineage.Read); break;
+            case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
+            case CellKind.PhaseEntered when Entered is null || cell.Key.Subkey >= Entered.Key: Enter(cell); break;
+            default: break;
+        }
+    }
+
+    private void Enter(Cell cell) => (_flow ??= new()).Entered = CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from));
+
+    private sealed class FlowCells
+    {
+        public Lineage? Lineage { get; set; }
+
+        public PhaseEntry? Entered { get; set; }
+
+        public int Events { get; set; }
+    }
+}

@@ -1,0 +1,47 @@
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Planning.Claims;
+
+/// <summary>
+/// The arguments of an attempt, or why they cannot be made. Each secret stands as its name behind a mark that occurs nowhere else in
+/// them, so no inserted value can pass for one.
+/// </summary>
+internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure, string SecretMark = "")
+{
+    /// <summary>With the results that have won by now.</summary>
+    public static CallArguments Of(WorkflowCells cells, TaskDefinition task, int generation, int attempt) => cells.Definition!.HasFlow
+        ? Of(new ValueScope(cells, task.Index) { Generation = generation, Attempt = attempt })
+        : Of(task, RunValues.Of(cells));
+
+    /// <summary>With what a claim gave; null while that is not known.</summary>
+    public static CallArguments? Given(WorkflowCells cells, AttemptId attempt, NodeId executor)
+    {
+        var task = cells.Definition!.Tasks[attempt.Task];
+        if (RunValues.Given(cells, task, attempt, executor) is not { } lookup) return null;
+        if (!cells.Definition.HasFlow) return Of(task, lookup);
+        var cell = cells.Find(CellKind.Inputs, RunPayloads.InputsKey(task.Index, attempt.Generation, attempt.Attempt, attempt.Token, executor));
+        var given = cell is null ? [] : RunPayloads.Inputs(cell).Inputs.Select(GivenEnd.Of).ToList();
+        return Of(new ValueScope(cells, task.Index) { Generation = attempt.Generation, Attempt = attempt.Attempt, Given = given });
+    }
+
+    private static CallArguments Of(TaskDefinition task, ValueLookup lookup) =>
+        ArgumentResolver.TryResolve(task, lookup, out var resolved, out var failure) ? new(CanonicalJson.Write(resolved), null) : new([], failure);
+
+    private static CallArguments Of(ValueScope scope, string mark = "")
+    {
+        var values = new FlowValues { SecretMark = mark };
+        var json = CanonicalJson.Write(values.Arguments(scope));
+        return values is { HasSecrets: true, Failure: null, SecretMark: "" } ? Of(scope, MarkFor(json)) : new(json, values.Failure, mark);
+    }
+
+    private static string MarkFor(byte[] json) => Enumerable.Range(0, json.Length)
+        .Select(seed => $"$SECRET-{StableHash.Of(json, (ulong)seed):x16}").First(mark => json.AsSpan().IndexOf(Encoding.UTF8.GetBytes(mark)) < 0);
+}

@@ -1,0 +1,38 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>When the planner comes back to a workflow or a task although none of its cells changed.</summary>
+internal sealed class Agenda(Deadlines deadlines)
+{
+    // In the place of a task's index: the workflow as a whole.
+    private const int Work = -1;
+    private const int Timeout = -2;
+
+    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
+    // Deadlines are wall time, which may be set meanwhile.
+    private static readonly TimeSpan SleepMax = TimeSpan.FromMinutes(10);
+
+    public static bool IsWhole(TaskRef due) => due.Task < 0;
+
+    /// <summary>In this call if its budget allows, else in the next.</summary>
+    public void Soon(WorkflowId workflow) => deadlines.Add(new TaskRef(workflow, Work), TimeSpan.Zero);
+
+    public void Soon(WorkflowCells cells, int task)
+    {
+        cells.Run!.Touch(task);
+        Soon(cells.Id);
+    }
+
+    /// <summary>When cells that are on their way may have arrived.</summary>
+    public void Later(WorkflowId workflow, int task = Work) => deadlines.Add(new TaskRef(workflow, task), Patience);
+
+    public void After(long ms, WorkflowId workflow, int task = Timeout) =>
+        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(ms, SleepMax.TotalMilliseconds)));
+
+    public void Drop(WorkflowId workflow, int task = Timeout) => deadlines.Remove(new TaskRef(workflow, task));
+}

@@ -1,0 +1,74 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>Starts children. The ID is made from the cause, so two planners that start the same child write the same cells.</summary>
+internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds controls)
+{
+    public void Begin(ValueScope scope, TaskDefinition task, int round)
+    {
+        var values = new FlowValues();
+        var input = ChildInput.Of(task.Arguments, values, scope);
+        if ((values.Failure ?? TryBegin(scope, task.Flow.Body!, input, round)) is { } failure) controls.Refuse(scope, failure);
+    }
+
+    private TaskFailure? TryBegin(ValueScope scope, WorkflowDefinition body, ChildInput input, int round)
+    {
+        var (parent, tasks) = (scope.Cells, (long)input.Elements * body.Tasks.Count);
+        var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);
+        if ((CanonicalWorkflow.CheckSize(definition, input.Json) ?? FaultOf(input)) is { } error)
+            return new TaskFailure(ArgumentResolver.TooLarge, error.Message, false);
+        if (!TryGrow(parent.Root!, tasks)) return TooLarge(tasks);
+        var lineage = LineageOf(scope, round, input.Source).Encode();
+        var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
+        var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
+        var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
+        var stamp = state.Clock.Tick(state.Now);
+        controls.Begin(scope, stamp, ControlStatus.OfChild(id, round));
+        if (parent.Relative(id) is null) state.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
+        state.Store.Budget.Spend(tasks * CallBudget.OfItem);
+        agenda.Soon(id);
+        return null;
+    }
+
+    private static DocumentError? FaultOf(ChildInput input) =>
+        input.Json.Length == 0 || JsonDocumentReader.Read(input.Json).TryGet(out _, out var error) ? null : error;
+
+    private static WorkflowDefinition Inherit(WorkflowDefinition parent, int task, WorkflowDefinition body) => body with
+    {
+        Name = CellPayloads.Clip($"{parent.Name}/{parent.WrittenIdOf(task)}", WorkflowLimits.NameLengthMax),
+        Level = Math.Max(parent.Level, TaskFlow.Level),
+        Consistency = parent.Consistency,
+        OnWinnerChange = body.OnWinnerChange == WinnerChangePolicy.Accept ? parent.OnWinnerChange : body.OnWinnerChange,
+    };
+
+    private static Lineage LineageOf(ValueScope scope, int round, WorkflowId source)
+    {
+        var (cells, task) = (scope.Cells, scope.Task!.Value);
+        var given = StaleInputs.Winners(cells, cells.Definition!.Tasks[task]).Select(GivenEnd.Of);
+        return new Lineage(
+            cells.Root!.Id, cells.Id, task, round, scope.Attempt, TaskKeys.Of(cells, task, round), TaskKeys.PathOf(cells, task), [.. given], source);
+    }
+
+    private static bool TryGrow(WorkflowCells root, long tasks)
+    {
+        var memory = root.Run!.Memory;
+        if (memory.Tree is not var (count, isExact) || (!isExact && count + tasks > WorkflowLimits.TasksMax))
+            memory.Tree = (count = root.Tree().Sum(static cells => cells.Definition!.Tasks.Count), true);
+        if (count + tasks > WorkflowLimits.TasksMax) return false;
+        memory.Tree = (count + (int)tasks, false);
+        return true;
+    }
+
+    private static TaskFailure TooLarge(long tasks) => new(FlowCodes.TreeTooLarge,
+        $"With {tasks} more, the workflow and its children would have over {WorkflowLimits.TasksMax} tasks: submit several workflows.", false);
+}

@@ -1,0 +1,87 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>Keeps a child and the task that runs it in step: the child stops with the task, and the task ends with the child.</summary>
+internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds controls, TaskEnds ends, ChildStarts starts)
+{
+    // A child is written in one record with the status that names it. One that stays away so long was lost with a disk.
+    private const long LostAfterMs = 60_000;
+
+    /// <summary>Has the open children that a task started look at it.</summary>
+    public void Wake(RunState run, int task)
+    {
+        var last = new WorkflowId(ulong.MaxValue, ulong.MaxValue);
+        foreach (var (_, child) in run.Memory.Children.GetViewBetween((task, default), (task, last))) agenda.Soon(child);
+    }
+
+    /// <summary>Stops a child that is not wanted any more. False where the cells of its parent are behind: then it waits.</summary>
+    public bool MayPlan(WorkflowCells child, Lineage lineage)
+    {
+        if (child is not { Parent: { Run: { } run } parent, Root: not null }) return false;
+        if (!child.IsOpen) return true;
+        run.Memory.Children.Add((lineage.Task, child.Id));
+        var followed = parent.ChildIdOf(lineage.Task);
+        if (run.Stops(run.Definition.Tasks[lineage.Task]))
+            Stop(child, parent.Cause == StopCause.NotNeeded ? StopCause.NotNeeded : StopCause.Cancelled, default);
+        else if (followed != child.Id && !IsBeaten(child, lineage, parent.StatusOf(lineage.Task))) return false;
+        else if (followed != child.Id && !InjectedBugs.Is(Mutant.SupersededChildRunsOn)) Stop(child, StopCause.Superseded, followed ?? default);
+        return true;
+    }
+
+    public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var (child, isOpen) = (cells.ChildOf(task.Index), !status.State.IsTerminal());
+        if (child?.IsOpen == true) return;
+        var isStopped = child is null || (child.Run!.IsCutShort && child.Cause != StopCause.Timeout) || IsDropped(child);
+        if (!isStopped) Compare(cells, task, status, child!);
+        else if (!isOpen) return;
+        else if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
+        else if (child is null && state.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
+        else if (child?.Cause == StopCause.Cancelled) ends.Cancel(cells, task.Index, status, new("CANCELLED", "Its child was cancelled.", false));
+        else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1);
+    }
+
+    // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had.
+    private static bool IsDropped(WorkflowCells child) => child.Run!.Rules!.Elements.All.NotNeeded > 0
+        && !(child.Definition!.Group!.Completion.EndsEarly && new ChildEnd(child).IsMet);
+
+    // True where the status wins over the one that was written with the child, so that one need not be waited for.
+    private static bool IsBeaten(WorkflowCells child, Lineage lineage, TaskStatus? status) => status is not null
+        && ((status.Generation, status.Rank, status.Attempt).CompareTo((lineage.Round, 0, lineage.Attempt)) is var order && order != 0
+            ? order > 0
+            : status.Timestamp.PhysicalMs >= child.Created.PhysicalMs);
+
+    private void Stop(WorkflowCells child, StopCause cause, WorkflowId by)
+    {
+        if (child.Phase == WorkflowPhase.Active && !InjectedBugs.Is(Mutant.ChildOutlivesCancel)) state.WriteStop(child, cause, by);
+    }
+
+    // A third side took the child for superseded. Its tasks keep their idempotency keys.
+    private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt)
+    {
+        if (cells.Run!.IsReady(task))
+            starts.Begin(new ValueScope(cells, task.Index) { Generation = status.Generation, Attempt = attempt }, task, status.Round);
+    }
+
+    private void Compare(WorkflowCells cells, TaskDefinition task, TaskStatus status, WorkflowCells child)
+    {
+        var (memory, definition) = (child.Run!.Memory, child.Definition!);
+        if (memory.Compared == (child.Version, status.Timestamp.Value) || cells.Run![task.Index] != status.State) return;
+        state.Store.Budget.Spend(definition.Tasks.Count * CallBudget.OfItem);
+        var end = new ChildEnd(child).Judge();
+        // Under 'accept' no success is ever undone: the cells that tell of it are on their way.
+        var isBehind = status.State == TaskState.Succeeded && end.Failure is not null
+            && (definition.OnWinnerChange == WinnerChangePolicy.Accept || definition.Group!.Completion.EndsEarly);
+        if (isBehind || controls.Settle(cells, task, status, end))
+            memory.Compared = (child.Version, cells.StatusOf(task.Index)!.Timestamp.Value);
+    }
+}

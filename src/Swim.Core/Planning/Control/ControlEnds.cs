@@ -1,0 +1,79 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>
+/// Writes the status of control tasks. One that has ended is corrected when a merge changes what it follows: a success replaces a
+/// failure, and another result comes in a new generation, which <c>on_winner_change</c> then answers.
+/// </summary>
+internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds rounds, TaskEnds ends)
+{
+    /// <summary>Claims the task, without executor or votes.</summary>
+    public void Begin(ValueScope scope, HlcTimestamp stamp, TaskStatusDetail follows)
+    {
+        var (cells, task) = (scope.Cells, scope.Task!.Value);
+        var detail = follows with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
+        var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, state.Self, detail);
+        state.WriteStatus(cells.Id, task, stamp, status);
+        state.WriteInputs(ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
+    }
+
+    /// <summary>The task cannot begin.</summary>
+    public void Refuse(ValueScope scope, TaskFailure failure)
+    {
+        if (failure == FlowCodes.NotHereYet) agenda.Later(scope.Cells.Id, scope.Task!.Value);
+        else ends.FailUnclaimed(scope.Cells, scope.Cells.Definition!.Tasks[scope.Task!.Value], scope.Generation, scope.Attempt, failure);
+    }
+
+    /// <summary>False where it has to be tried again, which is seen to.</summary>
+    public bool Settle(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
+    {
+        var isSettled = end.Failure != FlowCodes.NotHereYet
+            && (status.State == TaskState.Succeeded ? Correct(cells, task, status, end) : End(cells, task, status, end));
+        if (!isSettled) agenda.Later(cells.Id, task.Index);
+        return isSettled;
+    }
+
+    private bool End(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
+    {
+        var stands = end.Failure is not null
+            ? !status.State.IsTerminal()
+            : rounds.IsLast(cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : Values.Of(end.Json));
+        if (stands == true) Write(cells, task, status, end, status.Detail.Token);
+        return stands is not null;
+    }
+
+    private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
+    {
+        if (cells.WinnerOf(task.Index) is not { } cell || InjectedBugs.Is(Mutant.ChildResultsStay)) return true;
+        var result = RunPayloads.Result(cell);
+        if (end.Failure is null && result.Hash == Blob.FingerprintOf(end.Json)) return true;
+        // What its writer had seen may still be on its way.
+        if (!cells.Home!.Context.Contains(cell.Dot)) return false;
+        state.CopyInputs(cells, task.Index, result, status.Generation + 1, status.Attempt);
+        Write(cells, task, status with { Generation = status.Generation + 1 }, end, result.Token);
+        return true;
+    }
+
+    private void Write(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
+    {
+        var detail = status.Detail with { Token = token, Result = default, Failure = TaskFailure.None };
+        if (end.Failure is { } failure)
+        {
+            ends.Fail(cells.Id, task.Index, status with { State = TaskState.Running, Detail = detail }, failure.Code, failure.Message);
+            return;
+        }
+
+        var result = new ResultValue(status.Generation, end.NamesChild ? 0 : status.Attempt, NodeId.None, token, Blob.Of(end.Json));
+        state.WriteSuccess(cells.Id, task.Index, result, end.Json, detail with { Token = 0 }, status.Attempt);
+    }
+}

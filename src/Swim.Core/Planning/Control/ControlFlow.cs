@@ -1,0 +1,117 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>
+/// The planner's part in control flow: conditions, control tasks, and the end of a workflow by time or by its completion rule. Design:
+/// docs/design/control-flow.md.
+/// </summary>
+internal sealed class ControlFlow
+{
+    private readonly ReplicaState _state;
+    private readonly ControlEnds _ends;
+    private readonly Waits _waits;
+    private readonly ChildStarts _starts;
+    private readonly Children _children;
+
+    public ControlFlow(ReplicaState state, Agenda agenda, TaskEnds ends)
+    {
+        (_state, Agenda, Rounds) = (state, agenda, new Rounds(state, ends));
+        _ends = new ControlEnds(state, agenda, Rounds, ends);
+        _waits = new Waits(state, agenda, _ends, ends);
+        _starts = new ChildStarts(state, agenda, _ends);
+        _children = new Children(state, agenda, _ends, ends, _starts);
+    }
+
+    public Agenda Agenda { get; }
+
+    public Rounds Rounds { get; }
+
+    /// <summary>Before the tasks of a workflow are looked at. False where they cannot be yet.</summary>
+    public bool Prepare(WorkflowCells cells, RunState run)
+    {
+        if (run.Rules is not { } rules) return true;
+        if (cells.Lineage is { } lineage && !_children.MayPlan(cells, lineage))
+        {
+            if (cells.IsOpen) Agenda.Later(cells.Id);
+            return false;
+        }
+
+        if (cells.EventCount > 0) _waits.Deliver(cells);
+        if (cells.Phase != WorkflowPhase.Active || rules.HasMainEnded) Agenda.Drop(cells.Id);
+        else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet) _state.WriteStop(cells, StopCause.NotNeeded);
+        else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
+        return true;
+    }
+
+    /// <summary>After they were looked at. Gives the parent of a child that has ended, to be planned in the same record.</summary>
+    public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
+    {
+        if (run.Rules is null) return null;
+        if (run.IsTouched) Agenda.Soon(cells.Id);
+        else DerivedRun.Of(cells).NoteReviewed();
+        if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
+        parent.Run!.Memory.Children.Remove((lineage.Task, cells.Id));
+        parent.Run!.Touch(lineage.Task);
+        return parent;
+    }
+
+    /// <summary>True for a task that the planner has begun itself; all is done for it that can be.</summary>
+    public bool Follow(WorkflowCells cells, RunState run, TaskDefinition task)
+    {
+        if (run.Rules is null) return false;
+        if (task.Flow.Until is not null) Rounds.KeepSuccess(cells, task);
+        if (task.Flow.Body is not null) _children.Wake(run, task.Index);
+        if (cells.StatusOf(task.Index) is not { IsControl: true } status) return false;
+        _state.Store.Budget.Spend(CallBudget.OfEvaluation);
+        Agenda.Drop(cells.Id, task.Index);
+        if (task.Tool == ControlTools.Wait) _waits.Follow(cells, task, status);
+        else _children.Follow(cells, task, status);
+        return true;
+    }
+
+    /// <summary>True where the task's condition holds. Else it is skipped, or has failed.</summary>
+    public bool Allows(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        if (task.Flow.When is not { } when) return true;
+        _state.Store.Budget.Spend(CallBudget.OfEvaluation);
+        var (values, scope) = (new FlowValues(), new ValueScope(cells, task.Index) { Generation = generation });
+        if (values.Holds("when", when, scope) && values.Failure is null) return true;
+        if (values.Failure is { } failure && !InjectedBugs.Is(Mutant.FailedConditionIsFalse)) _ends.Refuse(scope, failure);
+        else _state.Write(new CellKey(cells.Id, CellKind.ConditionFalse, cells.Run!.ConditionKey(task)), CellPayloads.Empty);
+        return false;
+    }
+
+    public void Begin(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        _state.Store.Budget.Spend(CallBudget.OfEvaluation);
+        var scope = new ValueScope(cells, task.Index) { Generation = generation };
+        if (task.Tool == ControlTools.Run) _starts.Begin(scope, task, generation);
+        else if (task.Tool == ControlTools.Wait) _waits.Begin(scope);
+        else _ends.Refuse(scope, FailureOf(scope));
+    }
+
+    private static TaskFailure FailureOf(ValueScope scope)
+    {
+        const int CodeBytesMax = 64;
+        var values = new FlowValues();
+        if (values.Arguments(scope) is not { } arguments) return values.Failure!;
+        var code = $"{arguments["code"]}" is [_, ..] given ? CellPayloads.Clip(given, CodeBytesMax) : "TASK_FAILED";
+        return new TaskFailure(code, $"{arguments["message"]}", Retryable: false);
+    }
+
+    private void WatchTime(WorkflowCells cells, TimeSpan timeout)
+    {
+        var leftMs = (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + (long)timeout.TotalMilliseconds - _state.Now.WallMs;
+        if (leftMs > 0) Agenda.After(leftMs, cells.Id);
+        else if (!InjectedBugs.Is(Mutant.TimeoutForgotten)) _state.WriteStop(cells, StopCause.Timeout);
+    }
+}

@@ -1,0 +1,58 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>Decides <c>until</c>, in the call that takes in a round's success. Only the last round has a result.</summary>
+internal sealed class Rounds(ReplicaState state, TaskEnds ends)
+{
+    /// <summary>
+    /// True where the success ends the task. False where the next round or a failure was written in its place; null where that cannot be
+    /// told here yet.
+    /// </summary>
+    public bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus round, Func<FlowValues, DocumentNode> output)
+    {
+        if (task.Flow.Until is not { } until || InjectedBugs.Is(Mutant.FirstRoundIsLast)) return true;
+        if (!cells.Run!.Rules!.HasValues(task)) return null;
+        var values = new FlowValues();
+        var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = round.Generation, Attempt = round.Attempt };
+        if (values.Holds("until", until, scope) && values.Failure is null) return true;
+        if (values.Failure == FlowCodes.NotHereYet) return null;
+        var failure = values.Failure ?? ((round.Generation + 1) % task.Flow.MaxRounds == 0 ? TooMany(task) : null);
+        if (failure is null && round.State != TaskState.Cancelled) Next(cells, task, round);
+        else if (failure is not null && !round.State.IsTerminal()) ends.Fail(cells.Id, task.Index, round, failure.Code, failure.Message);
+        return false;
+    }
+
+    /// <summary>One side of a partition ended the loop while the other went on to a higher round. The success stands.</summary>
+    public void KeepSuccess(WorkflowCells cells, TaskDefinition task)
+    {
+        if (cells.StatusOf(task.Index) is not { State: not TaskState.Succeeded } status || InjectedBugs.Is(Mutant.LaterRoundWins)) return;
+        if (cells.ResultsOf(task.Index).Min(RunOrder.OfResults) is not { } cell || RunPayloads.Result(cell) is not { } result) return;
+        if (result.Generation >= status.Generation || MayBeReopened(cells, task) || cells.BytesOf(result.Output) is not { } json) return;
+        state.CopyInputs(cells, task.Index, result, status.Generation);
+        state.WriteSuccess(cells.Id, task.Index, result with { Generation = status.Generation }, json, TaskStatusDetail.Empty);
+    }
+
+    // Its success may have been replaced on purpose.
+    private static bool MayBeReopened(WorkflowCells cells, TaskDefinition task) =>
+        cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.IsControl || task.RecordsInputs);
+
+    private static TaskFailure TooMany(TaskDefinition task) =>
+        new(FlowCodes.TooManyRounds, $"'until' was still false after {task.Flow.MaxRounds} rounds: raise 'max_rounds' or 'every'.", false);
+
+    private void Next(WorkflowCells cells, TaskDefinition task, TaskStatus round)
+    {
+        var stamp = state.Clock.Tick(state.Now);
+        var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = state.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };
+        state.WriteStatus(cells.Id, task.Index, stamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, stamp, state.Self, detail));
+    }
+}

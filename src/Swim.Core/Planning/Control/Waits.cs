@@ -1,0 +1,84 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>Runs <see cref="ControlTools.Wait"/>. A wait costs its status, a timer and an entry under its event's name.</summary>
+internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds controls, TaskEnds ends)
+{
+    public void Begin(ValueScope scope)
+    {
+        var values = new FlowValues();
+        var arguments = values.Arguments(scope) ?? [];
+        foreach (var fault in arguments.Select(static one => WaitTerms.FaultOf(one.Key, one.Value)).OfType<string>())
+            values.Fail(ToolFailureCode.InvalidArgument, fault);
+        var after = Events.LastUsed(scope.Cells, scope.Task!.Value, scope.Generation);
+        if (values.Failure is { } failure) controls.Refuse(scope, failure);
+        else controls.Begin(scope, state.Clock.Tick(state.Now), ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, state.Now.WallMs)));
+    }
+
+    /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>
+    public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var isOpen = !status.State.IsTerminal();
+        if (isOpen && cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
+        else if (status.State == TaskState.Cancelled || (!isOpen && InjectedBugs.Is(Mutant.TimeoutBeatsEvent))) return;
+        else if (!task.Arguments.ContainsKey("event")) AwaitDeadline(cells, task, status, new ControlEnd([.. "null"u8]));
+        else if (Events.NameOf(cells, task, status) is { } name) Listen(cells, task, status, name);
+        else if (isOpen) agenda.Later(cells.Id, task.Index);
+    }
+
+    /// <summary>Has the waits of a top-level workflow's tree look at its new events.</summary>
+    public void Deliver(WorkflowCells root)
+    {
+        var memory = root.Run!.Memory;
+        var due = memory.NewEvents?.SelectMany(name => memory.Listeners.GetValueOrDefault(name) ?? []) ?? root.Tree().SelectMany(WaitsOf);
+        foreach (var (workflow, task) in due)
+        {
+            if (root.Relative(workflow) is { } cells) agenda.Soon(cells, task);
+        }
+
+        memory.NewEvents = [];
+    }
+
+    private static IEnumerable<(WorkflowId Workflow, int Task)> WaitsOf(WorkflowCells cells) =>
+        cells.Definition!.Tasks.Where(static task => task.Tool == ControlTools.Wait).Select(task => (cells.Id, task.Index));
+
+    private void Listen(WorkflowCells cells, TaskDefinition task, TaskStatus status, string name)
+    {
+        var root = cells.Root!;
+        var listeners = root.Run!.Memory.Listeners;
+        (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
+        if (Events.FirstFor(root, name, status) is not var (stamp, payload))
+        {
+            AwaitDeadline(cells, task, status, ControlEnd.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'."));
+            return;
+        }
+
+        var use = Events.UseOf(cells, task.Index, status.Generation, stamp);
+        if (root.Find(CellKind.EventUsed, use) is null) state.Write(new CellKey(root.Id, CellKind.EventUsed, use), CellPayloads.Empty);
+        controls.Settle(cells, task, status, EndOf(task, name, payload));
+    }
+
+    // With 'until', the document itself says what to make of a refusal.
+    private static ControlEnd EndOf(TaskDefinition task, string name, byte[] payload) =>
+        task.Flow.Until is null && Values.Of(payload).At("approved") is { Kind: DocumentKind.Boolean, IsTrue: false }
+            ? ControlEnd.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}")
+            : new ControlEnd(payload);
+
+    private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd then)
+    {
+        if (status.State.IsTerminal() || status.DeadlineMs == 0) return;
+        if (status.DeadlineMs > state.Now.WallMs) agenda.After(status.DeadlineMs - state.Now.WallMs, cells.Id, task.Index);
+        else controls.Settle(cells, task, status, then);
+    }
+}

@@ -1,0 +1,84 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>How a control task ends: with canonical JSON, or else with a failure.</summary>
+internal sealed record ControlEnd(byte[] Json, TaskFailure? Failure = null, bool NamesChild = false)
+{
+    public static ControlEnd Failed(string code, string message) => new([], new TaskFailure(code, message, Retryable: false));
+}
+
+/// <summary>What a child means for the task that runs it, by its completion rule.</summary>
+internal sealed class ChildEnd(WorkflowCells child)
+{
+    private readonly WorkflowDefinition _definition = child.Definition!;
+    private readonly TaskGroup _group = child.Definition!.Group!;
+    private readonly Elements _elements = child.Run!.Rules!.Elements;
+    private readonly FlowValues _values = new();
+
+    /// <summary>True where the elements that have ended so far meet the rule.</summary>
+    public bool IsMet => _group.OnPartialFailure != PartialFailure.Abort
+        || (_group.Completion.IsMet(_elements.Count, _elements.All.Succeeded, _elements.All.Failed)
+            && (_group.Completion.Rule != CompletionRule.Majority || OfMajority() is not null));
+
+    private IEnumerable<int> Successes => Enumerable.Range(0, _elements.Count).Where(element => _elements[element] == Ending.Succeeded);
+
+    /// <summary>Of a child that has ended.</summary>
+    public ControlEnd Judge()
+    {
+        var isMet = IsMet;
+        if (_values.Failure is { } failure) return new ControlEnd([], failure);
+        if ((isMet ? _group.Aggregate : _group.Fallback) is { } value)
+            return Of(CanonicalJson.Write(_values.Resolve(value.Json, new ValueScope(child, null))));
+        return isMet ? Output() : Failure();
+    }
+
+    private ControlEnd Output() => _group switch
+    {
+        _ when _group.Kind == GroupKind.Run || (!_group.IsRepeated && _definition.HasOutput) =>
+            Of(CanonicalJson.Write(_values.Resolve(_definition.Output, new ValueScope(child, 0)))),
+        { Completion.Rule: CompletionRule.First } => Of(Successes.MinBy(EndOf)),
+        { Completion.Rule: CompletionRule.Majority } => Of(OfMajority()!.Value),
+        _ => All(),
+    };
+
+    // Results that fit are copied: then they can be shown, and need nothing else.
+    private ControlEnd All()
+    {
+        var all = Of(CanonicalJson.Write(_values.Results(child)));
+        if (all.Failure?.Code is not (ArgumentResolver.TooLarge or ToolFailureCode.ResultTooLarge)) return all;
+        var hash = _definition.Tasks.Aggregate(0UL, (sum, task) => StableHash.Of(StaleInputs.Now(child, child.Run!, task.Index).Hash, sum));
+        var name = Values.Map(("child", Values.Of($"{child.Id}")), ("count", Values.Of(_elements.Count)), ("hash", Values.Of($"{hash:x16}")));
+        return new ControlEnd(CanonicalJson.Write(name), NamesChild: true);
+    }
+
+    private ControlEnd Of(int element) => Of(CanonicalJson.Write(_values.Element(child, element)));
+
+    private ControlEnd Of(byte[] json) =>
+        _values.Failure is not null || (json.Length <= WorkflowLimits.ResultBytesMax && JsonDocumentReader.Read(json).Root is not null)
+            ? new ControlEnd(json, _values.Failure)
+            : ControlEnd.Failed(ToolFailureCode.ResultTooLarge, $"The output exceeds {WorkflowLimits.ResultBytesMax} bytes or nests too deep.");
+
+    private ulong EndOf(int element) => _elements.TasksOf(element).Max(task => child.StatusOf(task)?.Timestamp.Value ?? 0);
+
+    private int? OfMajority() => Successes.GroupBy(element => InjectedBugs.Is(Mutant.MajorityOfAnyOutputs) ? 0 : _values.HashOf(child, element))
+        .FirstOrDefault(equal => equal.Count() > _elements.Count / 2)?.First();
+
+    private ControlEnd Failure()
+    {
+        var counts = $"{_elements.All.Succeeded} of {_elements.Count} succeeded, {_elements.All.Failed} failed.{FirstError()}";
+        if (child is { Cause: StopCause.Timeout, Run.IsCutShort: true }) return ControlEnd.Failed(FlowCodes.Timeout, counts);
+        return _group.Completion.Rule == CompletionRule.Majority
+            ? ControlEnd.Failed(FlowCodes.NoMajority, $"No output came from more than half of the replicas. {counts}")
+            : ControlEnd.Failed(FlowCodes.ChildFailed, counts);
+    }
+
+    private string FirstError() => child.Run!.FirstFailed() is { } task && child.StatusOf(task)!.Detail.Failure is var failure
+        ? $" {_definition.Tasks[task].Id}: {failure.Code}: {failure.Message}"
+        : "";
+}

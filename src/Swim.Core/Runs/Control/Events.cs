@@ -1,0 +1,46 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>Which event meets a wait. Events are cells of the top-level workflow.</summary>
+internal static class Events
+{
+    /// <summary>The event that a started wait is for; null where it is for a time, or while the name cannot be made here.</summary>
+    public static string? NameOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        if (task.Arguments["event"] is not { } written) return null;
+        var given = StaleInputs.OfStatus(cells, task)?.Inputs.Select(GivenEnd.Of).ToList() ?? [];
+        var name = new FlowValues().Resolve(written, new ValueScope(cells, task.Index) { Given = given, Generation = status.Generation });
+        return name is null ? null : ValueTemplate.TextOf(name);
+    }
+
+    /// <summary>
+    /// The earliest event that counts for a wait. An ID has its earliest stamp, and of two payloads that with the lower hash.
+    /// </summary>
+    public static (HlcTimestamp Stamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, TaskStatus wait)
+    {
+        var copies = root.From(CellKind.Event, new Subkey(StableHash.Of(name))).GroupBy(static cell => cell.Key.Subkey.B)
+            .Where(same => Counts(same.First().Timestamp, wait)).MinBy(static same => same.First().Timestamp);
+        var payloads = copies?.Select(static cell => CellPayloads.Read(cell, EventValue.Read).Payload);
+        return payloads is null ? null : (copies!.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);
+    }
+
+    /// <summary>The stamp of the last event that met this wait in another round; 0 for none.</summary>
+    public static ulong LastUsed(WorkflowCells cells, int task, int generation)
+    {
+        var own = UseOf(cells, task, generation, default);
+        var used = cells.Root!.From(CellKind.EventUsed, new Subkey(own.A)).FirstOrDefault(cell => cell.Key.Subkey.C != own.C);
+        return used is null || InjectedBugs.Is(Mutant.EventsCountAgain) ? 0 : ~used.Key.Subkey.B;
+    }
+
+    public static Subkey UseOf(WorkflowCells cells, int task, int generation, HlcTimestamp stamp) =>
+        new(TaskKeys.PathOf(cells, task), ~stamp.Value, StableHash.Of(cells.Lineage?.Key ?? 0, (ulong)generation));
+
+    private static bool Counts(HlcTimestamp stamp, TaskStatus wait) =>
+        stamp.Value > wait.EventsAfter && (wait.DeadlineMs == 0 || stamp.PhysicalMs < wait.DeadlineMs);
+}

@@ -1,0 +1,91 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions;
+
+namespace Swim.Core.Runs.Control;
+
+/// <content>The variables. What a child does not have itself, it finds at the task that runs it.</content>
+internal sealed partial class FlowValues
+{
+    private DocumentNode Find(ExpressionVariable variable, ValueScope scope) => Failure is not null ? Values.Null
+        : FindHere(variable, scope) ?? (scope.Outer is { } outer ? Find(variable, outer) : Missing(scope));
+
+    private DocumentNode Missing(ValueScope scope) => scope.Cells.Lineage is null ? Values.Null : Fail(FlowCodes.NotHereYet);
+
+    private DocumentNode? FindHere(ExpressionVariable variable, ValueScope scope) => (variable.Name, scope.Cells.Definition!.Group?.Kind) switch
+    {
+        (Variables.Run, _) => RunOf(scope),
+        (Variables.Results, _) => Results(scope.Cells),
+        (Variables.Group, _) => CountsOf(scope.Cells),
+        (Variables.Input, null or GroupKind.Run) => scope.Input,
+        (Variables.Error, null or GroupKind.Run) => ErrorOf(scope.Cells),
+        _ when scope.Task is null => null,
+        (Variables.Item, GroupKind.Each) => ItemOf(scope),
+        (Variables.Index, GroupKind.Each) => Values.Of(scope.Element),
+        (Variables.Output or Variables.State, _) => OfTask(variable, scope),
+        _ => null,
+    };
+
+    private DocumentNode? OfTask(ExpressionVariable variable, ValueScope scope)
+    {
+        var (cells, id) = (scope.Cells, variable.Task!);
+        var body = cells.Definition!.Template ?? cells.Definition;
+        var stage = body.StageOf(id);
+        if ((stage ?? body.Find(id))?.Index + (scope.Element * cells.Definition.Width) is not { } task) return null;
+        if (task == scope.Task && scope.Own is { } own) return own;
+        var end = scope.Given.FirstOrDefault(given => given.Task == task, EndOf(cells, task));
+        var state = stage is null ? end.State : StateInStage(cells, task, id) ?? end.State;
+        if (variable.Name == Variables.State) return Values.Of(EnumName.Of(state));
+        var output = stage is null ? OutputOf(cells, end) : OutputOf(cells, end).At(id) ?? Values.Null;
+        _lastRead = cells.Run!.Rules![task] == Ending.Failed ? TaskState.Failed : state == end.State ? state : TaskState.Skipped;
+        return output;
+    }
+
+    private TaskState? StateInStage(WorkflowCells cells, int stage, string id)
+    {
+        if (cells.ChildOf(stage) is { Run: { } run } && run[run.Definition.Find(id)!.Index] is var state && state.IsTerminal()) return state;
+        if (cells.ChildIdOf(stage) is not null) Fail(FlowCodes.NotHereYet);
+        return null;
+    }
+
+    private static GivenEnd EndOf(WorkflowCells cells, int task) => GivenEnd.Of(StaleInputs.Now(cells, cells.Run!, task));
+
+    private DocumentNode OutputOf(WorkflowCells cells, GivenEnd end)
+    {
+        if (end.State != TaskState.Succeeded) return Values.Null;
+        var result = cells.ResultsOf(end.Task).Select(RunPayloads.Result).FirstOrDefault(one => one.Hash == end.Hash);
+        if (result is null || cells.Run!.Memory.Parse(end.Hash, () => cells.BytesOf(result.Output)) is not { } value)
+            return Fail(FlowCodes.NotHereYet);
+        cells.Home!.Budget.Spend(CallBudget.OfItem);
+        return result.NamesChild && WorkflowId.TryParse(value.At("child")?.Value, out var child) ? Results(cells.Relative(child)) : value;
+    }
+
+    private DocumentNode ItemOf(ValueScope scope)
+    {
+        var list = scope.Cells.Lineage!.Source is var source && source == default ? scope.Input : Results(scope.Cells.Relative(source));
+        var item = scope.Element < list.Items.Count ? list.Items[scope.Element] : Values.Null;
+        _lastRead = TaskState.Succeeded;
+        return item;
+    }
+
+    private DocumentNode RunOf(ValueScope scope) => scope.Cells.Root is not { } root ? Fail(FlowCodes.NotHereYet) : Values.Map(
+        ("id", Values.Of(root.Id.ToString())), ("namespace", Values.Of(root.Submission!.Namespace)), ("attempt", Values.Of(scope.Attempt)),
+        ("round", Values.Of(scope.Round)), ("scheduled_time", Values.Of(WaitTerms.TextOf(root.Created.PhysicalMs))));
+
+    private DocumentNode ErrorOf(WorkflowCells cells)
+    {
+        if (cells.Run!.FirstFailed() is { } task) return ErrorOf(cells, task);
+        _lastRead = TaskState.Skipped;
+        return Values.Null;
+    }
+
+    private static DocumentNode ErrorOf(WorkflowCells cells, int index)
+    {
+        var task = cells.Definition!.Tasks[index];
+        var failure = cells.Run![index] == TaskState.Skipped ? FlowWords.WhySkipped(cells, task) : cells.StatusOf(index)!.Detail.Failure;
+        return Values.Map(("task", Values.Of(task.Id)), ("code", Values.Of(failure.Code)), ("message", Values.Of(failure.Message)));
+    }
+}

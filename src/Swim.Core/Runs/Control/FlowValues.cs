@@ -1,0 +1,95 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>
+/// Gives values to the references and expressions of a workflow with control flow. The first failure stays; after it, no value counts.
+/// </summary>
+internal sealed partial class FlowValues
+{
+    // The state of the task that was read last.
+    private TaskState _lastRead;
+
+    public TaskFailure? Failure { get; private set; }
+
+    /// <summary>What stands in the place of a secret, before its name.</summary>
+    public string SecretMark { get; init; } = "";
+
+    public bool HasSecrets { get; private set; }
+
+    /// <summary>True where a reference to a task that failed has no value. Else it is null.</summary>
+    public bool NeedsSuccess { get; init; }
+
+    public JsonNode? Resolve(JsonNode? value, ValueScope scope)
+    {
+        var resolved = ArgumentResolver.Resolve(value, SourceOf(scope), out var failure);
+        Failure ??= failure;
+        return resolved;
+    }
+
+    /// <summary>The arguments of the scope's task; null after a failure.</summary>
+    public JsonObject? Arguments(ValueScope scope)
+    {
+        var resolved = ArgumentResolver.Resolve(scope.Cells.Definition!.Tasks[scope.Task!.Value], SourceOf(scope), out var failure);
+        Failure ??= failure;
+        return resolved;
+    }
+
+    /// <summary>As <see cref="Resolve"/>, but a value that is one reference is not copied, and may have any size.</summary>
+    public DocumentNode Refer(JsonNode? value, ValueScope scope) =>
+        value is JsonValue text && text.TryGetValue(out string? written) && ValueTemplate.Parse(written, out _)?.Whole is { } whole
+            ? ValueOf(whole, scope)
+            : Values.OfJson(Resolve(value, scope));
+
+    /// <summary>Whether a condition holds. One that is neither true nor false is a failure.</summary>
+    public bool Holds(string field, string condition, ValueScope scope)
+    {
+        var value = Evaluate(condition, scope);
+        if (value.Kind != DocumentKind.Boolean)
+            Fail(FlowCodes.ExpressionFailed, $"'{field}' must be true or false, and '{DocumentPath.Shorten(condition)}' is {value.Describe()}.");
+        return value.IsTrue;
+    }
+
+    public DocumentNode Fail(string code, string message) => Fail(new TaskFailure(code, message, Retryable: false));
+
+    private DocumentNode Fail(TaskFailure failure)
+    {
+        Failure ??= failure;
+        return Values.Null;
+    }
+
+    private ValueSource SourceOf(ValueScope scope) => (reference, out failure) =>
+    {
+        var value = ValueOf(reference, scope).ToJsonNode();
+        failure = Failure;
+        return value;
+    };
+
+    private DocumentNode ValueOf(ValueReference reference, ValueScope scope)
+    {
+        if (reference.Task is [Variables.Formula, .. var text]) return Evaluate(text, scope);
+        if (reference.Task is [Variables.Secret, .. var name]) return Secret(name);
+        _lastRead = TaskState.Succeeded;
+        var root = Find(Variables.In(reference)[0], scope);
+        if (_lastRead is TaskState.Failed or TaskState.Cancelled && NeedsSuccess) return Fail(ArgumentResolver.Unavailable(reference));
+        // Each part of an output that is not there is null.
+        if (_lastRead != TaskState.Succeeded) return root.At(reference.Steps) ?? Values.Null;
+        return root.At(reference.Steps) ?? Fail(ArgumentResolver.NothingAt(reference, other => root.At(other.Steps) is not null));
+    }
+
+    private DocumentNode Secret(string name)
+    {
+        HasSecrets = true;
+        return Values.Of($"{SecretMark}[{name}]");
+    }
+
+    private DocumentNode Evaluate(string text, ValueScope scope) =>
+        Expression.Parse(text, out var fault)?.Evaluate(variable => Find(variable, scope), out fault, scope.Cells.Home!.Budget.Spend)
+        ?? Fail(FlowCodes.ExpressionFailed, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
+}

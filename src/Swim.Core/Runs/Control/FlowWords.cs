@@ -1,0 +1,66 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>What people are told of control flow.</summary>
+internal static class FlowWords
+{
+    public static readonly TaskFailure NotNeeded = new(FlowCodes.NotNeeded, "Others met the completion rule first.", false);
+
+    public static TaskFailure WhySkipped(WorkflowCells cells, TaskDefinition task)
+    {
+        var run = cells.Run!;
+        if (run.Rules is not { } rules || rules[task.Index] == Ending.Failed)
+        {
+            var failed = run.FailedDependency(task) ?? run.Definition.Tasks.ElementAtOrDefault(task.Index - 1);
+            return new TaskFailure("DEPENDENCY_FAILED", $"Dependency {failed?.Id} failed", false);
+        }
+
+        if (rules.Elements[task.Index / run.Definition.Width] == Ending.NotNeeded || rules[task.Index] == Ending.NotNeeded) return NotNeeded;
+        return new TaskFailure(FlowCodes.Condition, WhyPassed(run, task), false);
+    }
+
+    /// <summary>Why the tasks of a workflow are stopped, where that is no plain cancel.</summary>
+    public static TaskFailure? WhyStopped(WorkflowCells cells) => cells.Cause switch
+    {
+        StopCause.NotNeeded => NotNeeded,
+        StopCause.Timeout => new(FlowCodes.Timeout, $"The 'timeout' of {cells.Definition!.Name} has passed.", false),
+        StopCause.Superseded => new("SUPERSEDED", "The parent follows another child, which was started with other values.", false),
+        _ => null,
+    };
+
+    /// <summary>How far a running control task is.</summary>
+    public static TaskProgress ProgressOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        if (task.Tool == ControlTools.Wait) return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status), TaskProgress.MessageBytesMax));
+        if (cells.ChildOf(task.Index)?.Run!.Rules!.Elements is not { Count: > 0, All: var all } elements) return new TaskProgress(0, "starting");
+        var text = $"{all.Ended} of {elements.Count} ended{(all.Failed > 0 ? $", {all.Failed} failed" : "")}";
+        return new TaskProgress((int)((long)TaskProgress.Whole * all.Ended / elements.Count), text);
+    }
+
+    /// <summary>What holds a pending task back, beside its dependencies; null for nothing.</summary>
+    public static string? WhyHeld(RunState run, TaskDefinition task) => run.Rules switch
+    {
+        null => null,
+        _ when task.DependsOn.Any(other => !run[other].IsTerminal()) => null,
+        { Elements: var elements } when !elements.Admits(task.Index) => "Waits for earlier elements: the loop has a max_concurrency.",
+        _ => "Waits for the end of the tasks before it.",
+    };
+
+    private static string WhyPassed(RunState run, TaskDefinition task)
+    {
+        if (run.Rules!.Judge(task) == Ending.Succeeded) return $"'when' is false: {DocumentPath.Shorten(task.Flow.When ?? "")}";
+        if (task.FollowsFailure) return "It runs only after a failure.";
+        return $"Dependency {run.Definition.Tasks[task.DependsOn.FirstOrDefault(other => run[other] == TaskState.Skipped)].Id} was skipped.";
+    }
+
+    private static string OfWait(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
+        "waits" + (Events.NameOf(cells, task, status) is { } name ? $" for the event '{name}'" : "")
+        + (status.DeadlineMs == 0 ? "" : $" until {WaitTerms.TextOf(status.DeadlineMs)}");
+}

@@ -1,0 +1,52 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>What the planner of a run keeps to save work. All of it can be made anew from the cells.</summary>
+internal sealed class RunMemory
+{
+    private const int ParsedMax = 8;
+    private const int WorthKeepingBytes = 1_024;
+
+    private Dictionary<ulong, DocumentNode>? _parsed;
+
+    /// <summary>The run's input, parsed.</summary>
+    public DocumentNode? Input { get; set; }
+
+    /// <summary>What tells the elements of a loop apart.</summary>
+    public ulong[]? ElementKeys { get; set; }
+
+    /// <summary>The children that have not ended, each behind the task that started it.</summary>
+    public SortedSet<(int Task, WorkflowId Id)> Children => field ??= [];
+
+    /// <summary>Of a child: its version and its task's status when the two were last compared.</summary>
+    public (long Version, ulong Status) Compared { get; set; }
+
+    /// <summary>Of a top-level workflow: the waits of its tree, by the hash of the event's name.</summary>
+    public Dictionary<ulong, SortedSet<(WorkflowId Workflow, int Task)>> Listeners => field ??= [];
+
+    /// <summary>
+    /// The names of events that listeners were not told of. Null while waits that have ended may be missing among those.
+    /// </summary>
+    public SortedSet<ulong>? NewEvents { get; set; }
+
+    /// <summary>Of a top-level workflow: the tasks of its tree. Unless exact, those of past rounds may be among them.</summary>
+    public (int Count, bool IsExact)? Tree { get; set; }
+
+    /// <summary>Another node may have planned meanwhile.</summary>
+    public void Doubt() => (NewEvents, Tree) = (null, null);
+
+    public void OnEvent(ulong name) => NewEvents?.Add(name);
+
+    /// <summary>The result with that hash. Many tasks may read the same large one. Null while a part is missing.</summary>
+    public DocumentNode? Parse(ulong hash, Func<ReadOnlyMemory<byte>?> load)
+    {
+        if (_parsed?.GetValueOrDefault(hash) is { } known) return known;
+        if (load() is not { } json) return null;
+        var value = JsonDocumentReader.Read(json.Span).Root ?? Values.Null;
+        if (json.Length < WorthKeepingBytes) return value;
+        if (_parsed is null or { Count: ParsedMax }) _parsed = [];
+        return _parsed[hash] = value;
+    }
+}

@@ -1,0 +1,43 @@
+using System.Globalization;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>
+/// The idempotency keys of tasks. In a child they come from the path of tasks, rounds and elements that leads there, never from the
+/// child's ID: two sides of a partition with different lists give the same key to the same element.
+/// </summary>
+internal static class TaskKeys
+{
+    public static ulong Of(WorkflowCells cells, int task, int generation) =>
+        cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.KeysFromChildId)
+            ? StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)generation)
+            : new AttemptId(cells.Id, task, generation, 0, 0).IdempotencyKey;
+
+    /// <summary>Names a task within its tree, the same in all rounds.</summary>
+    public static ulong PathOf(WorkflowCells cells, int task) => StableHash.Of(cells.Lineage?.Path ?? 0, NameOf(cells, task));
+
+    private static ulong NameOf(WorkflowCells cells, int task)
+    {
+        var scope = new ValueScope(cells, task);
+        var element = cells.Definition!.Group?.Kind == GroupKind.Each
+            ? (cells.Run!.Memory.ElementKeys ??= [.. ElementKeys(scope)])[scope.Element]
+            : (ulong)scope.Element;
+        return StableHash.Of(cells.Definition.WrittenIdOf(task), element);
+    }
+
+    // An element's hash, and its number among equal ones.
+    private static IEnumerable<ulong> ElementKeys(ValueScope scope)
+    {
+        var seen = new Dictionary<ulong, ulong>();
+        foreach (var item in scope.Input.Items)
+        {
+            var hash = scope.Cells.Lineage!.Source == default ? FlowValues.HashOf(item) : ulong.Parse(item.Value, CultureInfo.InvariantCulture);
+            yield return StableHash.Of(hash, seen[hash] = seen.GetValueOrDefault(hash) + 1);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Collections;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>Values that stand in no document.</summary>
+internal static class Values
+{
+    public static readonly DocumentNode Null = DocumentNode.Null(0, 0);
+
+    public static DocumentNode Of(string text) => DocumentNode.Text(text, 0, 0);
+
+    public static DocumentNode Of(long number) => DocumentNode.Number(number.ToString(CultureInfo.InvariantCulture), 0, 0);
+
+    public static DocumentNode Of(ReadOnlyMemory<byte> json) => JsonDocumentReader.Read(json.Span).Root ?? Null;
+
+    public static DocumentNode OfJson(JsonNode? json) => Of(CanonicalJson.Write(json));
+
+    public static DocumentNode Map(params IEnumerable<(string Name, DocumentNode Value)> members) =>
+        DocumentNode.Map([.. members.Select(static member => new DocumentMember(member.Name, 0, 0, member.Value))], 0, 0);
+
+    /// <summary>What is at the end of a path; null where a step is not there.</summary>
+    public static DocumentNode? At(this DocumentNode value, params IEnumerable<string> steps) =>
+        steps.Aggregate((DocumentNode?)value, static (node, step) => node is null ? null : Step(node, step));
+
+    private static DocumentNode? Step(DocumentNode node, string step)
+    {
+        if (node.Kind == DocumentKind.List) return ValueReference.TryIndex(step, node.Items.Count, out var index) ? node.Items[index] : null;
+        if (node.Members is ResultsOf<DocumentMember> lazy) return lazy.Child.Definition!.Find(step) is { } task ? lazy[task.Index].Value : null;
+        return node.Members.FirstOrDefault(member => member.Name == step)?.Value;
+    }
+}
+
+/// <summary>The results of a child's elements, each read only when somebody asks for it.</summary>
+internal sealed class ResultsOf<T>(WorkflowCells child, Func<int, T> read) : IReadOnlyList<T>
+{
+    public WorkflowCells Child => child;
+
+    public int Count { get; } = child.Run!.Rules!.Elements.Count;
+
+    public T this[int index] => read(index);
+
+    public IEnumerator<T> GetEnumerator() => Enumerable.Range(0, Count).Select(read).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+}

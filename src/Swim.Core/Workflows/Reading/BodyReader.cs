@@ -1,0 +1,76 @@
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>
+/// Reads the tasks and the output of a workflow or a child. Names that it does not have go to <paramref name="outer"/>, the dependencies
+/// of the task that runs it; without one they are faults.
+/// </summary>
+internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, ObjectFields fields, List<TaskWait>? outer)
+{
+    private static readonly string[] Lists = ["tasks", "on_failure", "finally"];
+
+    public WorkflowDefinition? Read(GroupKind? kind, Func<TaskDraft>? only = null)
+    {
+        var settings = new GroupSettings(context, fields, outer ?? []);
+        var group = kind is null ? null : settings.Read(kind.Value);
+        var most = (int?)fields.Integer("max_concurrency", 1, WorkflowLimits.TasksMax) ?? settings.UsualConcurrency;
+        var timeout = fields.Duration("timeout");
+        if (timeout == TimeSpan.Zero) fields.Refuse(["timeout"], "must be at least 1ms: remove it for no limit.");
+        context.Need(timeout is not null ? TaskFlow.Level : most > 0 ? Scheduling.Level : 0);
+        var known = context.Known;
+        if (!context.Options.IsStored)
+            context.Known = new KnownValues(Lists.SelectMany(list => fields.PlaceOf(list).Node.Items), context.Options.Input, known);
+        var body = context.With(kind == GroupKind.Each ? Scope.Item : Scope.None, () => ReadTasks(group, only));
+        context.Known = known;
+        return body is null ? null : body with { Group = group, MaxConcurrency = most, Timeout = timeout };
+    }
+
+    private WorkflowDefinition? ReadTasks(TaskGroup? group, Func<TaskDraft>? only)
+    {
+        var drafts = only is null ? ReadMain() : [only()];
+        drafts?.AddRange([.. ReadHandlers(Section.OnFailure), .. ReadHandlers(Section.Finally)]);
+        var named = new List<TaskWait>();
+        var hasOutput = fields.TryGetEvenNull("output", out var field);
+        var output = hasOutput ? ReferenceScan.Read(context, field, named) : null;
+        var body = drafts is null ? null : new TaskGraph(context, drafts, outer).Build(named, group);
+        return body is null ? null : body with { Output = output, HasOutput = hasOutput };
+    }
+
+    private List<TaskDraft>? ReadMain()
+    {
+        var list = context.Options.IsStored && fields.Has("tasks") ? "tasks" : fields.OneOf(["tasks", "stages"]);
+        context.HasStages |= list == "stages";
+        if (list == "stages") return ReadList(list, new GroupReader(context, defaults).ReadStage);
+        if (list == "tasks") return ReadList(list, new TaskReader(context, defaults).Read);
+        context.Invalid(fields.Place, $"The {(outer is null ? "workflow" : "stage")} has no 'tasks': add a list with at least one task.");
+        return null;
+    }
+
+    private IEnumerable<TaskDraft> ReadHandlers(Section section)
+    {
+        var name = Lists[(int)section];
+        if (!fields.TryGet(name, out var field)) return [];
+        if (field.Node.Value == "rollback")
+        {
+            context.Unimplemented(field, $"'{name}: rollback'", "list the tasks that undo the work");
+            return [];
+        }
+
+        context.Need(TaskFlow.Level);
+        var drafts = context.With(Scope.Error | Scope.Expressions, () => ReadList(name, new TaskReader(context, defaults).Read));
+        return drafts?.Select(draft => draft with { Flow = draft.Flow with { Section = section } }) ?? [];
+    }
+
+    private List<TaskDraft>? ReadList(string name, Func<PlacedNode, TaskDraft?> read)
+    {
+        var field = fields.PlaceOf(name);
+        var (count, found) = (field.Node.Items.Count, field.Kind == DocumentKind.List ? "empty" : field.Node.Describe());
+        if (count is > 0 and <= WorkflowLimits.TasksMax)
+            return [.. Enumerable.Range(0, count).TakeWhile(_ => !context.IsFull).Select(at => read(field.Item(at))).OfType<TaskDraft>()];
+        if (count > 0) TaskGraph.TooMany(context, field, count);
+        else context.Invalid(field, $"'{name}' must be a list with at least one task, and this is {found}: add one.");
+        return null;
+    }
+}

@@ -1,0 +1,73 @@
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads what a task waits for, on which condition it starts, and until when it repeats.</summary>
+internal sealed class FlowReader(ReadingContext context, ObjectFields fields, List<TaskWait> waits)
+{
+    public TaskFlow Read(TaskDraft task)
+    {
+        ReadDependsOn();
+        var flow = ReadLoop(ReadRule(task.Flow) with { When = ReadCondition("when", waits) }, task.Id);
+        if (flow == TaskFlow.Default && !ControlTools.Has(task.Need.Tool)) return TaskFlow.Default;
+        context.Need(TaskFlow.Level);
+        return flow;
+    }
+
+    /// <summary>The expression of a condition, which people also write inside <c>${{ }}</c>.</summary>
+    public static string Bare(DocumentNode condition)
+    {
+        var text = condition.Kind == DocumentKind.Boolean ? condition.Describe() : condition.Value.Trim();
+        return text is ['$', '{', '{', .. var inner, '}', '}'] && Expression.EndOfEmbedded(text, 3) == text.Length - 2 ? inner.Trim() : text;
+    }
+
+    private TaskFlow ReadRule(TaskFlow flow)
+    {
+        if (!fields.TryGet("run_if", out var field)) return flow;
+        if (field.Kind != DocumentKind.Map) return flow with { Rule = fields.Choice<StartRule>("run_if", ", { at_least: 2 }") ?? default };
+        var rule = ObjectFields.Of(context, field, "run_if", ["at_least"])!;
+        if (!rule.Has("at_least")) context.Invalid(field, "'run_if' needs a number here: write { at_least: 2 }.");
+        return flow with { Rule = StartRule.AnySucceeded, AtLeast = (int?)rule.Integer("at_least", 1, WorkflowLimits.TasksMax) ?? 1 };
+    }
+
+    private TaskFlow ReadLoop(TaskFlow flow, string? id)
+    {
+        if (!fields.Has("until"))
+        {
+            fields.Refuse(["every", "max_rounds"], "goes with 'until': add the condition that ends the loop.");
+            return flow;
+        }
+
+        var named = new List<TaskWait>();
+        var until = ReadCondition("until", named);
+        waits.AddRange(named.Where(wait => wait.Id != id || wait.IsForState));
+        var rounds = (int?)fields.Integer("max_rounds", 1, WorkflowLimits.RoundsMax);
+        return flow with { Until = until, Every = fields.Duration("every") ?? flow.Every, MaxRounds = rounds ?? flow.MaxRounds };
+    }
+
+    private string? ReadCondition(string name, List<TaskWait> found)
+    {
+        if (!fields.TryGet(name, out var field) || (field.Kind != DocumentKind.Boolean && fields.Text(name) is null)) return null;
+        var text = Bare(field.Node);
+        ReferenceScan.ReadExpression(context, field, text, found);
+        return text;
+    }
+
+    private void ReadDependsOn()
+    {
+        if (!fields.TryGet("depends_on", out var field)) return;
+        if (field.Kind != DocumentKind.List)
+        {
+            context.Invalid(field, $"'depends_on' must be a list of task ids, and this is {field.Node.Describe()}: put it in brackets.");
+            return;
+        }
+        for (var i = 0; i < field.Node.Items.Count && !context.IsFull; i++)
+        {
+            var item = field.Item(i);
+            if (item.Kind == DocumentKind.Text) waits.Add(new TaskWait(item.Node.Value, item, IsReference: false));
+            else context.Invalid(item, $"'depends_on' holds task ids, and this is {item.Node.Describe()}: put the id in quotes.");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Compiles loops, nested tasks and stages to tasks that run a child.</summary>
+internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
+{
+    public static readonly string[] Loops = ["foreach", "matrix", "replicas"];
+
+    /// <summary>The settings of the child as a whole.</summary>
+    public static readonly string[] Fields = ["max_concurrency", "timeout", "complete", "aggregate", "fallback"];
+
+    public static readonly string[] StageFields =
+        ["id", "tasks", "depends_on", "when", "run_if", "parallelism", "max_concurrency", "on_partial_failure", "timeout"];
+
+    /// <summary>Of a task that is the body of its own loop, the fields that belong to the loop.</summary>
+    public static IEnumerable<string> OuterFields(ObjectFields task, string loop)
+    {
+        List<string> outer = ["depends_on", "run_if", .. Loops, .. Fields];
+        var named = Expression.Parse(FlowReader.Bare(task.PlaceOf("when").Node), out _)?.Variables ?? [];
+        if (loop == "replicas" || !named.Any(static variable => variable.Name is Variables.Item or Variables.Index)) outer.Add("when");
+        if (!task.PlaceOf("output").Node.Value.Equals("json", StringComparison.OrdinalIgnoreCase)) outer.Add("output");
+        return outer;
+    }
+
+    /// <summary>False after reporting where one more child would lie too deep.</summary>
+    public static bool MayNest(ReadingContext context, PlacedNode place)
+    {
+        if (context.Depth < WorkflowLimits.NestingMax) return true;
+        context.Report(DocumentErrorCode.ResourceExhausted, place,
+            $"Loops, groups and 'run' may nest {WorkflowLimits.NestingMax} deep: flatten them. A document cannot run itself.");
+        return false;
+    }
+
+    /// <summary><paramref name="only"/> reads the one task of a body that has no list of them.</summary>
+    public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskWait> waits, Func<TaskDraft>? only = null)
+    {
+        var loop = Array.Find(Loops, fields.Has);
+        task = task with { Arguments = new LoopReader(context, waits).Read(fields, loop) };
+        var kind = loop switch { null => GroupKind.Tasks, "replicas" => GroupKind.Replicas, _ => GroupKind.Each };
+        return task with { Flow = ReadBody(kind, fields, waits, only) };
+    }
+
+    public TaskDraft? ReadStage(PlacedNode place)
+    {
+        if (ObjectFields.Of(context, place, "A stage", StageFields) is not { } fields) return null;
+        var waits = new List<TaskWait>();
+        var stage = TaskReader.Control(TaskReader.ReadId(context, fields), fields, ControlTools.Run, waits);
+        stage = stage with { Flow = ReadBody(GroupKind.Stage, fields, waits, null) };
+        return stage with { Flow = new FlowReader(context, fields, waits).Read(stage) };
+    }
+
+    private TaskFlow ReadBody(GroupKind kind, ObjectFields fields, List<TaskWait> waits, Func<TaskDraft>? only)
+    {
+        if (!MayNest(context, fields.Place)) return TaskFlow.Default;
+        context.Depth++;
+        var body = context.With(Scope.Expressions, () => new BodyReader(context, defaults, fields, waits).Read(kind, only));
+        context.Depth--;
+        return new TaskFlow { Body = body };
+    }
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads when a child is complete, and what its parent gets.</summary>
+internal sealed class GroupSettings(ReadingContext context, ObjectFields fields, List<TaskWait> outer)
+{
+    private const int LimitedDefault = 10;
+    private const string Counted = ", { at_least: 2 }, { tolerate: 3 }, { tolerate: 5% }";
+
+    private static readonly string[] Counts = ["at_least", "tolerate"];
+
+    private enum Parallelism { Full, Limited, Sequential }
+
+    private enum Word { All, First, Majority }
+
+    /// <summary>The limit of a stage that gives no number; 0 for none.</summary>
+    public int UsualConcurrency => fields.Choice<Parallelism>("parallelism") == Parallelism.Limited ? LimitedDefault : 0;
+
+    public TaskGroup Read(GroupKind kind)
+    {
+        context.Need(TaskFlow.Level);
+        var parallelism = fields.Choice<Parallelism>("parallelism");
+        if (parallelism is Parallelism.Full or Parallelism.Sequential)
+            fields.Refuse(["max_concurrency"], "goes with 'parallelism: limited': change one of them.");
+        if (kind == GroupKind.Tasks) fields.OneOf(["output", "aggregate"]);
+        return new TaskGroup(kind)
+        {
+            Completion = fields.TryGet("complete", out var field) ? ReadCompletion(field, kind) : default,
+            Aggregate = fields.Has("aggregate") ? ReadValue("aggregate") : null,
+            Fallback = ReadValue("fallback"),
+            IsSequential = parallelism == Parallelism.Sequential,
+            OnPartialFailure = fields.Choice<PartialFailure>("on_partial_failure") ?? default,
+        };
+    }
+
+    private GroupValue? ReadValue(string name) => fields.TryGetEvenNull(name, out var field)
+        ? new GroupValue(context.With(Scope.Results, () => ReferenceScan.Read(context, field, outer)))
+        : null;
+
+    private Completion ReadCompletion(PlacedNode field, GroupKind kind)
+    {
+        if (field.Kind == DocumentKind.Map) return ReadCounted(ObjectFields.Of(context, field, "complete", Counts)!);
+        var word = fields.Choice<Word>("complete", Counted) ?? default;
+        if (word == Word.Majority && kind != GroupKind.Replicas)
+            context.Invalid(field, "'majority' compares the outputs of 'replicas'. To count successes, write { at_least: n }.");
+        return new Completion((CompletionRule)word);
+    }
+
+    private Completion ReadCounted(ObjectFields rule)
+    {
+        if (rule.OneOf(Counts) is null) context.Invalid(rule.Place, $"'complete' has no rule: write one of all, first, majority{Counted}.");
+        if (rule.Integer("at_least", 1, WorkflowLimits.TasksMax) is { } least) return new Completion(CompletionRule.AtLeast, least);
+        if (rule.PlaceOf("tolerate").Node.Value is not [.. var digits, '%'])
+            return new Completion(CompletionRule.Tolerate, rule.Integer("tolerate", 0, WorkflowLimits.TasksMax) ?? 0);
+        var text = digits.Trim().Replace(',', '.');
+        if (!decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent) || percent > 100)
+            context.Invalid(rule.PlaceOf("tolerate"), "'tolerate' must be a count, or 0% to 100%: correct it.");
+        return new Completion(CompletionRule.ToleratePercent, percent);
+    }
+}

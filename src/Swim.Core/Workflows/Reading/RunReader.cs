@@ -1,0 +1,53 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads <c>run</c>: another document, in place or by its path. It sees nothing of this one but its <c>input</c>.</summary>
+internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
+{
+    public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskWait> waits)
+    {
+        var (place, arguments) = (fields.PlaceOf("run"), new JsonObject());
+        if (fields.TryGet("input", out var input))
+            arguments["input"] = context.With(Scope.Expressions, () => ReferenceScan.Read(context, input, waits));
+        var timeout = fields.Duration("timeout");
+        if (!GroupReader.MayNest(context, place) || ReadBody(place, fields.Has("input")) is not { } body) return task;
+        if (body.Consistency > context.Consistency)
+            context.Invalid(place, "A child has its parent's consistency, and this one needs 'majority': set that in the outermost document.");
+        return task with { Arguments = arguments, Flow = new TaskFlow { Body = body with { Timeout = timeout ?? body.Timeout } } };
+    }
+
+    private WorkflowDefinition? ReadBody(PlacedNode place, bool hasInput)
+    {
+        var isFile = place.Kind == DocumentKind.Text;
+        var inner = new ReadingContext(context.Options with { Input = hasInput ? null : new RunInput(false, null) })
+        {
+            Depth = context.Depth + 1,
+            File = isFile ? IncludedPath.Of(context.File, place.Node.Value) : context.File,
+            Consistency = context.Consistency,
+        };
+        var usual = Scheduling.Default with { Priority = defaults.Scheduling.Priority };
+        var root = isFile ? Load(place, inner) : place;
+        var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, usual);
+        context.Need(inner.Level);
+        foreach (var error in inner.Errors)
+            context.Report(isFile ? new DocumentError(error.Code, $"In {inner.File}, {error}", place.Line, place.Column, place.Path) : error);
+        return body;
+    }
+
+    private PlacedNode? Load(PlacedNode place, ReadingContext inner)
+    {
+        if (context.Options.Documents(inner.File) is not { } reading)
+        {
+            context.Invalid(place, $"'run' names another workflow document, and there is no '{DocumentPath.Shorten(inner.File)}': check the "
+                + $"path, or send it in 'documents'.{ForeignWords.Shell}");
+            return null;
+        }
+
+        if (reading.TryGet(out var root, out var error)) return new PlacedNode(root, "$");
+        inner.Report(error);
+        return null;
+    }
+}

@@ -1,0 +1,85 @@
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Makes a definition of the tasks of one document or child, if all of them can start.</summary>
+internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, List<TaskWait>? outer)
+{
+    private const int CycleShownMax = 16;
+
+    private readonly TaskLinker _linker = new(context, drafts, outer);
+
+    public static void TooMany(ReadingContext context, PlacedNode place, int count) => context.Report(
+        DocumentErrorCode.ResourceExhausted, place, $"The workflow has {count} tasks; the limit is {WorkflowLimits.TasksMax}. Split it.");
+
+    /// <summary><paramref name="named"/> is what the output refers to.</summary>
+    public WorkflowDefinition? Build(List<TaskWait> named, TaskGroup? group)
+    {
+        var links = _linker.Link();
+        _linker.Check(named);
+        CheckNeeds();
+        if (Order(links) is not { } order) return null;
+        var tasks = drafts.Select((draft, index) => Build(draft, index, links[index])).ToList();
+        foreach (var task in tasks) Check(task, group);
+        return new WorkflowDefinition(WorkflowDefaults.Name, tasks, order.Order, order.Layers, null) { Level = context.Level };
+    }
+
+    private TaskDefinition Build(TaskDraft draft, int index, IReadOnlyList<int> links)
+    {
+        var hasFlow = context.Level >= TaskFlow.Level;
+        var need = hasFlow ? draft.Need with { Level = TaskFlow.Level } : draft.Need;
+        return new TaskDefinition(index, draft.Id!, need, draft.Arguments, links, draft.Retry, draft.Timeout, draft.AtMostOnce)
+        {
+            StrictFencing = draft.StrictFencing,
+            Scheduling = draft.Scheduling,
+            Inputs = links.Count == 0 ? [] : [.. Named(draft, static wait => wait.IsReference).Distinct().Order()],
+            Flow = hasFlow && WatchedBy(draft, links) is [_, ..] watched ? draft.Flow with { Watched = watched } : draft.Flow,
+        };
+    }
+
+    // Who asks how a task ended, or cleans up after it, does not need its success.
+    private int[] WatchedBy(TaskDraft draft, IReadOnlyList<int> links) =>
+    [
+        .. Named(draft, static wait => wait.IsForState).Union(links.Where(task => drafts[task].Flow.Section < draft.Flow.Section))
+            .Except(Named(draft, static wait => !wait.IsReference)).Order(),
+    ];
+
+    private IEnumerable<int> Named(TaskDraft draft, Func<TaskWait, bool> how) =>
+        draft.Waits.Where(how).Select(_linker.IndexOf).OfType<int>();
+
+    private void Check(TaskDefinition task, TaskGroup? group)
+    {
+        var (place, counted) = (drafts[task.Index].Place, task.DependsOn.Count - task.Flow.Watched.Count);
+        if (task.Inputs.Count > WorkflowLimits.InputsMax)
+            context.Report(DocumentErrorCode.ResourceExhausted, place, $"The arguments refer to the outputs of {task.Inputs.Count} tasks; "
+                + $"the limit is {WorkflowLimits.InputsMax}. Combine the outputs in intermediate tasks.");
+        if (task.Flow.Rule != StartRule.AllSucceeded && counted < task.Flow.AtLeast)
+            context.Invalid(place, $"'run_if' needs {task.Flow.AtLeast} or more dependencies in the task's own list, and there are {counted}: "
+                + "add 'depends_on', or move 'run_if' to the enclosing task or stage.");
+        if (task.DependsOn is [.., var last] && last > task.Index && (group?.IsSequential == true || drafts[last].Flow.Section > task.Flow.Section))
+            context.Invalid(place, $"'{task.Id}' waits for '{drafts[last].Id}', which starts only after it: change the order.");
+    }
+
+    private void CheckNeeds()
+    {
+        var different = drafts.DistinctBy(static draft => (draft.Need, draft.Scheduling.Placement.Prefer));
+        if (context.Level == 0 || different.ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } over) return;
+        context.Report(DocumentErrorCode.ResourceExhausted, over.Place,
+            $"A workflow can use {WorkflowLimits.NeedsMax} different tools and sets of capabilities. Put what differs into arguments.");
+    }
+
+    private DependencyOrder? Order(IReadOnlyList<IReadOnlyList<int>> links)
+    {
+        // With faults in ids or dependencies the graph is not what its author meant.
+        if (context.Errors.Count > 0) return null;
+        var order = DependencyOrder.Of(links);
+        if (order.Cycle.Count == 0) return order;
+        var ids = order.Cycle.Take(CycleShownMax).Select(task => drafts[task].Id!).ToList();
+        if (order.Cycle.Count > CycleShownMax) ids.Add($"({order.Cycle.Count - CycleShownMax} more)");
+        ids.Add(drafts[order.Cycle[0]].Id!);
+        var at = drafts[order.Cycle[0]].Waits.First(wait => _linker.IndexOf(wait) == order.Cycle[1]).Place;
+        context.Invalid(at, $"These tasks depend on each other in a cycle, so none can start: {string.Join(" -> ", ids)}. Remove one of these dependencies.");
+        return null;
+    }
+}

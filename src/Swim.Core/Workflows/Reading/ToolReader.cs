@@ -1,0 +1,107 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads the tool of a task and its arguments, and checks one against the other.</summary>
+internal sealed class ToolReader(ReadingContext context)
+{
+    public (string Tool, JsonObject Arguments) Read(ObjectFields fields, List<TaskWait> waits)
+    {
+        var scope = ControlTools.Has(fields.PlaceOf("tool").Node.Value) ? Scope.Expressions : Scope.Secrets;
+        var arguments = context.With(scope, () => ReadArguments(fields, waits));
+        var tool = ReadTool(fields, arguments);
+        if (tool == ToolCatalog.Shell) ReadOutputFormat(fields, arguments);
+        else fields.Refuse(["output"], "goes with 'tasks' or a loop, and as 'output: json' with shell:exec: remove it.");
+        return (tool, arguments);
+    }
+
+    // People write it in the task or in its arguments.
+    private void ReadOutputFormat(ObjectFields fields, JsonObject arguments)
+    {
+        if ((fields.Text("output") ?? arguments["output"]?.ToString()) is not { } format) return;
+        context.Need(TaskFlow.Level);
+        arguments["output"] = "json";
+        if (!format.Equals("json", StringComparison.OrdinalIgnoreCase))
+            context.Invalid(fields.PlaceOf("output"), $"'output' cannot be '{DocumentPath.Shorten(format)}'. Did you mean 'json'?");
+    }
+
+    private JsonObject ReadArguments(ObjectFields fields, List<TaskWait> waits)
+    {
+        if (!fields.TryGet("arguments", out var field)) return [];
+        if (field.Kind != DocumentKind.Map)
+        {
+            context.Invalid(field, $"'arguments' must be an object, and this is {field.Node.Describe()}: name each argument.");
+            return [];
+        }
+        return ReferenceScan.Read(context, field, waits) as JsonObject ?? [];
+    }
+
+    private string ReadTool(ObjectFields fields, JsonObject arguments)
+    {
+        if (!fields.TryGet("tool", out var field)) context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
+        if (fields.Text("tool") is not { } tool) return "";
+        if (IsForWorker(tool)) AcceptForWorker(fields, field, tool, arguments);
+        else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
+        else if (tool == ToolCatalog.Shell && !context.Options.AllowShell)
+            context.Report(DocumentErrorCode.PermissionDenied, field, "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
+        else CheckArguments(fields, signature, arguments);
+        context.Need(ToolCatalog.Find(tool)?.Level ?? 0);
+        return tool;
+    }
+
+    // A misspelt tool of the nodes would wait for a worker that never comes.
+    private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
+        && (context.Options.IsStored || !ToolCatalog.IsMisspelt(tool) || context.Options.IsServed(tool));
+
+    private void AcceptForWorker(ObjectFields fields, PlacedNode field, string tool, JsonObject arguments)
+    {
+        context.Need(WorkerTool.Level);
+        if (context.Options.UnknownTools.TryGetValue(tool, out var message)) context.Invalid(field, message);
+        else CheckBySchema(fields, tool, arguments);
+    }
+
+    private void CheckBySchema(ObjectFields fields, string tool, JsonObject arguments)
+    {
+        var place = fields.TryGet("arguments", out var given) ? given : fields.Place;
+        if (place.Kind != DocumentKind.Map) return;
+        var task = fields.TryGet("id", out var id) ? id.Node.Value : "";
+        foreach (var fault in context.Options.SchemaFaults(tool, arguments))
+            context.Invalid(fault.PlaceIn(place), $"Task '{DocumentPath.Shorten(task)}', {tool}: {fault.Message}");
+    }
+
+    private void RefuseTool(PlacedNode field, string tool)
+    {
+        if (tool is ControlTools.Run or ControlTools.Wait)
+            context.Invalid(field, $"{tool} is not written by hand: use 'run', 'foreach', 'tasks' or 'wait_for' in place of 'tool'.");
+        else if (WorkerTool.IsMcp(tool))
+            context.Invalid(field, $"'{DocumentPath.Shorten(tool)}' cannot be the tool of an MCP server: write mcp/SERVER:TOOL.");
+        else
+            context.Invalid(field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}.{ToolCatalog.Suggest(tool)}");
+    }
+
+    private void CheckArguments(ObjectFields fields, ToolSignature signature, JsonObject arguments)
+    {
+        var given = fields.TryGet("arguments", out var field);
+        if (given && field.Kind != DocumentKind.Map) return;
+        signature.ConvertLiterals(arguments);
+        var faults = signature.Check(arguments, allowReferences: true);
+        // A document that was accepted is run, whatever its addresses are.
+        if (!context.Options.IsStored) faults = faults.Concat(signature.CheckAddresses(arguments));
+        foreach (var fault in faults)
+            context.Invalid(given ? PlaceOf(field, fault) : fields.Place, fault.Message);
+    }
+
+    private static PlacedNode PlaceOf(PlacedNode arguments, ArgumentFault fault)
+    {
+        if (fault.Parameter is null) return arguments;
+        var member = arguments.Node.Members.First(member => member.Name == fault.Parameter);
+        var place = fault.Inner is null && member.Value.Kind != DocumentKind.List ? arguments.NameOf(member) : arguments.Member(member);
+        if (fault.Inner is null) return place;
+        return place.Kind == DocumentKind.List
+            ? place.Item(int.Parse(fault.Inner, System.Globalization.CultureInfo.InvariantCulture))
+            : place.Member(place.Node.Members.First(inner => inner.Name == fault.Inner));
+    }
+}

@@ -1,0 +1,91 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Node.Secrets;
+
+/// <summary>
+/// The secrets that the operator gave this node: files of a directory, or variables with a prefix (<c>env:PREFIX</c>). Read at each use,
+/// so a changed file needs no restart.
+/// </summary>
+internal sealed class SecretStore(string? source)
+{
+    public const string NotFound = "SECRET_NOT_FOUND";
+
+    private const string FromEnvironment = "env:";
+    private const int BytesMax = 64 * 1024;
+    private const int ListedMax = 1_000;
+
+    private string? Prefix => source?.StartsWith(FromEnvironment, StringComparison.Ordinal) == true ? source[FromEnvironment.Length..] : null;
+
+    public IEnumerable<string> Faults => Prefix switch
+    {
+        "" => ["--secrets env: needs a prefix, such as env:SECRET_. Without one, workflows could read every variable."],
+        null when source is not null && !Directory.Exists(source) => [$"--secrets '{source}' is not a directory: give one, or env:PREFIX."],
+        _ => [],
+    };
+
+    /// <summary>Puts the secrets into the arguments of an attempt. Another node may have one that is missing here.</summary>
+    public (ReadOnlyMemory<byte> Arguments, SecretMask Mask, TaskFailure? Failure) Fill(ReadOnlyMemory<byte> arguments, CallTerms? call)
+    {
+        if (call is not { SecretMark.Length: > 0 }) return (arguments, SecretMask.None, null);
+        var parts = Encoding.UTF8.GetString(arguments.Span).Split(call.SecretMark + "[");
+        var (filled, values) = (new StringBuilder(parts[0]), new Dictionary<string, string>());
+        foreach (var part in parts.Skip(1).Select(static part => part.Split(']', 2)))
+        {
+            var why = "it makes the arguments too large";
+            if (filled.Length > 2 * Core.Workflows.WorkflowLimits.ArgumentsBytesMax
+                || (values.GetValueOrDefault(part[0]) ?? Find(call.Namespace, part[0], out why)) is not { } value)
+                return (default, SecretMask.None, new TaskFailure(NotFound, $"This node cannot use the secret '{part[0]}': {why}.", true));
+            filled.Append(SecretMask.InJson(values[part[0]] = value)).Append(part[^1]);
+        }
+
+        return (Encoding.UTF8.GetBytes(filled.ToString()), new SecretMask(values.Values), null);
+    }
+
+    /// <summary>For attempts that another node has assigned: which secrets they have is not known.</summary>
+    public SecretMask MaskOfAll() => new(All().OfType<string>().Where(static value => value.Length >= SecretMask.DistinctLength));
+
+    private IEnumerable<string?> All()
+    {
+        if (Prefix is { } prefix)
+            return Environment.GetEnvironmentVariables().Keys.Cast<string>()
+                .Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Select(Environment.GetEnvironmentVariable);
+        var twoLevels = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 };
+        return Directory.Exists(source) ? Directory.EnumerateFiles(source, "*", twoLevels).Take(ListedMax).Select(file => Read(file, out _)) : [];
+    }
+
+    private string? Find(string @namespace, string name, out string why)
+    {
+        why = "start it with --secrets";
+        if (source is null || !IsPlain(name)) return null;
+        if (Prefix is null)
+            return Read(IsPlain(@namespace) && Path.Combine(source, @namespace, name) is var own && File.Exists(own) ? own : Path.Combine(source, name), out why);
+        var variable = Prefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
+        why = $"the variable {variable} is not set";
+        return Environment.GetEnvironmentVariable(variable) is [_, ..] value ? value : null;
+    }
+
+    private static bool IsPlain(string name) => WorkerTool.IsName(name) && name[0] != '.';
+
+    // Editors end a file with a line end, and some write UTF-16.
+    private static string? Read(string file, out string why)
+    {
+        try
+        {
+            using var stream = File.OpenRead(file);
+            var bytes = new byte[BytesMax + 1];
+            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            why = $"its file must have 1 to {BytesMax} bytes of Unicode text";
+            return length <= BytesMax && TextDecoding.Decode(bytes.AsSpan(0, length), out _)?.TrimEnd('\r', '\n') is [_, ..] text ? text : null;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            why = fault is FileNotFoundException ? "the directory of --secrets has no such file" : "its file cannot be read";
+            return null;
+        }
+    }
+}
