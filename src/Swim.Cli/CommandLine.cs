@@ -62,6 +62,12 @@ public static class CommandLine
         root.Add(CancelCommand.Create(runner));
         root.Add(SignalCommand.Create(runner));
         root.Add(SignalCommand.CreateApprove(runner));
+        root.Add(RetryCommand.Create(runner));
+        root.Add(OperateCommands.Pause(runner));
+        root.Add(OperateCommands.Resume(runner));
+        root.Add(OperateCommands.Delete(runner));
+        root.Add(BulkCommand.Create(runner));
+        root.Add(HistoryCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));
         root.Add(WorkersCommand.Create(runner));
         root.Add(McpCommand.Create(runner));

@@ -15,4 +15,47 @@ public sealed partial class SwimClient
         if (request.EventId.Length == 0) request = new SignalWorkflowRequest(request) { EventId = Guid.NewGuid().ToString("N") };
         return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).SignalWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
+
+    /// <summary>Runs failed tasks again, once however often the call is repeated.</summary>
+    /// <exception cref="SwimException">As <c>RetryWorkflow</c> in workflows.proto says, or no server answered.</exception>
+    public Task<RetryWorkflowResponse> RetryAsync(RetryWorkflowRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+    }
+
+    /// <summary>Starts no further task of a workflow.</summary>
+    /// <exception cref="SwimException">As <c>PauseWorkflow</c> in workflows.proto says, or no server answered.</exception>
+    public Task<OperationResponse> PauseAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+    }
+
+    /// <summary>Ends a pause.</summary>
+    /// <exception cref="SwimException">As <c>ResumeWorkflow</c> in workflows.proto says, or no server answered.</exception>
+    public Task<OperationResponse> ResumeAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+    }
+
+    /// <summary>Deletes a workflow that has ended, for good.</summary>
+    /// <exception cref="SwimException">As <c>DeleteWorkflow</c> in workflows.proto says, or no server answered.</exception>
+    public Task<OperationResponse> DeleteAsync(DeleteWorkflowRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).DeleteWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+    }
+
+    /// <summary>One page of what happened to a workflow.</summary>
+    /// <exception cref="SwimException">As <c>GetHistory</c> in workflows.proto says, or no server answered.</exception>
+    public Task<GetHistoryResponse> HistoryAsync(GetHistoryRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
+    }
 }

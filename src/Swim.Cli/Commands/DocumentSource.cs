@@ -10,6 +10,7 @@ internal sealed class DocumentSource
 
     private readonly DocumentFile _document;
     private readonly InputOption _input;
+    private readonly Option<string[]> _labels = new("--label") { Description = "A label to find it by. Repeatable.", HelpName = "NAME=VALUE" };
     private readonly Option<string> _key = new("--key") { Description = "Idempotency key: the same key returns the same workflow, on any node.", HelpName = "KEY", DefaultValueFactory = _ => "" };
     private readonly Option<string?> _ack = new("--ack") { Description = "How many disks must store the workflow before the command returns. Default: k.", HelpName = string.Join('|', AckWords) };
 
@@ -20,6 +21,7 @@ internal sealed class DocumentSource
         _document = new DocumentFile(command);
         _input = new InputOption(command);
         command.Add(_key);
+        command.Add(_labels);
         _ack.CompletionSources.Add(AckWords);
         command.Add(_ack);
         _consistency.CompletionSources.Add("any", "majority");
@@ -44,6 +46,8 @@ internal sealed class DocumentSource
             Ack = AckOf(parsed.GetValue(_ack)),
             Document = await _document.ReadAsync(parsed, terminal, cancel).ConfigureAwait(false),
         };
+        foreach (var pair in (parsed.GetValue(_labels) ?? []).Select(static label => label.Split('=', 2)))
+            request.Labels[pair[0]] = pair.Length == 2 ? pair[1] : throw new BadInputException($"--label '{pair[0]}' needs NAME=VALUE.");
         request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
         return request;
     }

@@ -26,7 +26,7 @@ internal sealed class ClusterTools(SwimClient client, string @namespace)
         CancellationToken cancel = default)
     {
         var request = new ListWorkflowsRequest { Namespace = @namespace, NamePrefix = name ?? "", PageToken = page ?? "" };
-        if (!string.IsNullOrEmpty(state)) request.States.Add(ListCommand.StateOf(state));
+        if (!string.IsNullOrEmpty(state)) request.States.Add(WorkflowFilter.StateOf(state));
         return AnswerAsync(WorkflowPages.ReadAsync(client, request, PageSize, cancel));
     }
 

@@ -13,7 +13,8 @@ public static class ListText
         foreach (var workflow in workflows)
         {
             table.Add(
-                hasWholeIds ? workflow.WorkflowId : ShortId.OfWorkflow(workflow.WorkflowId), StateWord.Of(workflow.State), Done(workflow),
+                hasWholeIds ? workflow.WorkflowId : ShortId.OfWorkflow(workflow.WorkflowId),
+                workflow.Paused ? "PAUSED" : StateWord.Of(workflow.State), Done(workflow),
                 Moment.Text(workflow.CreatedUnixMs), workflow.FinishedUnixMs == 0 ? "-" : Elapsed.Text(workflow.FinishedUnixMs - workflow.CreatedUnixMs), workflow.Name);
         }
 

@@ -17,6 +17,9 @@ public static class WorkflowText
         writer.WriteLine(Printable.Line($"workflow {workflow.WorkflowId}  {workflow.Name}"));
         if (workflow.SubmittedBy.Length > 0) writer.WriteLine(Printable.Line($"submitted by {workflow.SubmittedBy}"));
         if (workflow.CancelledBy.Length > 0) writer.WriteLine(Printable.Line($"cancelled by {workflow.CancelledBy}"));
+        if (workflow.ParentId.Length > 0) writer.WriteLine(Printable.Line($"child of {workflow.ParentId}"));
+        var labels = string.Join(", ", workflow.Labels.Select(static label => $"{label.Key}={label.Value}"));
+        if (labels.Length > 0) writer.WriteLine(Printable.Line($"labels {labels}"));
         var table = new TextTable("TASK", "STATE", "NODE", "ATTEMPT", "TIME", "");
         foreach (var task in workflow.Tasks)
         {
@@ -48,13 +51,15 @@ public static class WorkflowText
         foreach (var task in workflow.Tasks.Where(static task => task.ChildId.Length > 0))
             writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}"));
         writer.WriteLine(Outcome(workflow));
-        if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which has the same idempotency key");
+        var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
+        if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {why}");
         if (workflow.OutputJson.Length > 0) writer.WriteLine(Output(workflow.OutputJson));
     }
 
     private static string Outcome(Workflow workflow)
     {
-        var time = workflow.FinishedUnixMs == 0 ? "" : $" in {Time(workflow.CreatedUnixMs, workflow.FinishedUnixMs)}";
+        var time = workflow.Paused ? ", paused"
+            : workflow.FinishedUnixMs == 0 ? "" : $" in {Time(workflow.CreatedUnixMs, workflow.FinishedUnixMs)}";
         var layers = workflow.Layers == 1 ? "1 layer" : string.Create(CultureInfo.InvariantCulture, $"{workflow.Layers} layers");
         return $"{StateWord.Of(workflow.State)}{time}: {Counts(workflow)}, {layers}, durable {StateWord.Of(workflow.Durable)}";
     }

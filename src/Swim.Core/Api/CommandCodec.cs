@@ -42,20 +42,13 @@ internal static class CommandCodec
                 Head(ref writer, 3, 0, c.Namespace, c.Id);
                 break;
             case SignalCommand c: WriteSignal(ref writer, c); break;
+            case OperateCommand c: Head(ref writer, 11, 7, c.Namespace, c.Id); OperationCodec.Write(ref writer, c); break;
+            case HistoryCommand c: Head(ref writer, 12, 3, c.Namespace, c.Id); OperationCodec.Write(ref writer, c); break;
             case ExplainCommand c:
                 Head(ref writer, 6, 1, c.Namespace, c.Id);
                 writer.Write(c.Task);
                 break;
-            case ListCommand c:
-                Head(ref writer, 4, 7, c.Namespace, c.After.Id);
-                writer.Write(c.After.Created.Value);
-                writer.Write(c.Limit);
-                writer.Write(c.States);
-                writer.Write(c.NamePrefix);
-                writer.Write(c.IdPrefix);
-                writer.Write(c.Buckets.Bytes);
-                writer.Write(c.MergedSinceUnixMs);
-                break;
+            case ListCommand c: WriteList(ref writer, c); break;
             case RemoveMemberCommand c:
                 Head(ref writer, 5, 2, "", SystemCells.Id);
                 writer.Write(c.Node.Value);
@@ -104,6 +97,9 @@ internal static class CommandCodec
             (PrincipalCodec.Type, 6) => PrincipalCodec.ReadCommand(ref reader),
             (17, 5) => new RevokeTokenCommand(reader.ReadUInt64()),
             (5, 6) => new RemoveMemberCommand(new NodeId(reader.ReadUInt64()), reader.ReadBoolean()),
+            (11, 11) => OperationCodec.ReadOperation(ref reader, @namespace, id),
+            (12, 7) => OperationCodec.ReadHistory(ref reader, @namespace, id),
+            (4, 12) => List(ref reader, @namespace, id) with { Search = RunSearch.Read(ref reader) },
             (4, 11) => List(ref reader, @namespace, id),
             _ => throw new MessagePackSerializationException("This version does not know the command."),
         };
@@ -114,6 +110,19 @@ internal static class CommandCodec
 
     private static int Level(ref MessagePackReader reader) =>
         reader.ReadInt32() is > 0 and var level ? level : throw new MessagePackSerializationException("No language level.");
+
+    private static void WriteList(ref MessagePackWriter writer, ListCommand list)
+    {
+        Head(ref writer, 4, list.Search is null ? 7 : 8, list.Namespace, list.After.Id);
+        writer.Write(list.After.Created.Value);
+        writer.Write(list.Limit);
+        writer.Write(list.States);
+        writer.Write(list.NamePrefix);
+        writer.Write(list.IdPrefix);
+        writer.Write(list.Buckets.Bytes);
+        writer.Write(list.MergedSinceUnixMs);
+        list.Search?.Write(ref writer);
+    }
 
     private static void WriteSignal(ref MessagePackWriter writer, SignalCommand signal)
     {

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
+using Swim.Core.Runs.History;
 
 namespace Swim.Core.Api;
 
@@ -32,11 +33,35 @@ internal sealed partial class CommandHandler
     private void Signal(Origin origin, SignalCommand signal)
     {
         if (Changeable(origin, signal.Namespace, signal.Id) is not { Root: { } root }) return;
-        var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray());
+        var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
         var isKnown = Signals.IsKnown(root, sent);
         if (!isKnown && Signals.TryStore(state, root, sent) is { } refusal) Reply(origin, refusal);
-        else AnswerWhenDurable(origin, root, isKnown);
+        else _submits.Add(WaitFor(origin, root) with { Existing = isKnown });
     }
+
+    private void Operate(Origin origin, OperateCommand command)
+    {
+        if (command is DeleteCommand && FindTombstone(command.Id) is { } tombstone) AwaitDeletion(origin, tombstone);
+        else if (Changeable(origin, command.Namespace, command.Id) is { } cells) Operate(origin, command, cells);
+    }
+
+    private void Operate(Origin origin, OperateCommand command, WorkflowCells cells)
+    {
+        var reply = new Operations(state, cells).Carry(command);
+        if (reply is not Operated done || command is RetryCommand { IsDryRun: true }) Reply(origin, reply);
+        else if (command is DeleteCommand) AwaitDeletion(origin, FindTombstone(cells.Id)!);
+        else _submits.Add(WaitFor(origin, cells.Root!) with { Done = done });
+    }
+
+    private void AwaitDeletion(Origin origin, Cell tombstone)
+    {
+        var (id, deadline) = (tombstone.Key.Workflow, state.Now.After(state.Settings.AckTimeout));
+        var write = new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, state.Store.Find(Buckets.BucketOf(id.Place))!.Version);
+        _submits.Add(new SubmitWait(origin, id, [write], AckLevel.K, false, deadline) { Done = Operations.Done, IsDeletion = true });
+    }
+
+    private Reply History(HistoryCommand command) =>
+        Known(command.Namespace, command.Id) is { } cells ? HistoryPages.Of(cells, command) : Unknown(command.Namespace, command.Id);
 
     // Null after a refusal.
     private WorkflowCells? Changeable(Origin origin, string @namespace, WorkflowId id)
@@ -48,9 +73,9 @@ internal sealed partial class CommandHandler
         return null;
     }
 
-    private void AnswerWhenDurable(Origin origin, WorkflowCells cells, bool existing)
+    private SubmitWait WaitFor(Origin origin, WorkflowCells cells)
     {
         var level = cells.Submission!.Ack == AckLevel.None ? AckLevel.K : cells.Submission.Ack;
-        _submits.Add(new SubmitWait(origin, cells.Id, [.. cells.LastWrites], level, existing, state.Now.After(state.Settings.AckTimeout)));
+        return new SubmitWait(origin, cells.Id, [.. cells.LastWrites], level, false, state.Now.After(state.Settings.AckTimeout));
     }
 }

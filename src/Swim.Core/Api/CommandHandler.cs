@@ -196,7 +196,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
     private void Serve(Origin origin, Command command)
     {
-        var isRead = command is GetCommand or LogsCommand;
+        var isRead = command is GetCommand or LogsCommand or HistoryCommand;
         // Also by who is not ready: that may be the reason.
         if (command is ExplainCommand explain) Reply(origin, Explainer.Answer(explain));
         else if (readiness is { HasState: true, IsClockOff: true } && !isRead) Reply(origin, ClockMonitor.Refusal);
@@ -219,6 +219,8 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
             case GetCommand get: Get(origin, get); break;
             case LogsCommand logs: Reply(origin, Logs(logs)); break;
             case CancelCommand cancel: Cancel(origin, cancel); break;
+            case OperateCommand operation: Operate(origin, operation); break;
+            case HistoryCommand history: Reply(origin, History(history)); break;
             case SignalCommand signal: Signal(origin, signal); break;
             case RemoveMemberCommand remove: System.Serve(remove, reply => Reply(origin, reply)); break;
             case RevokeTokenCommand revoke: System.Serve(revoke, reply => Reply(origin, reply)); break;
@@ -300,7 +302,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     {
         if (!state.Placement.Acts(Buckets.BucketOf(id.Place)) && !state.StandsStill) return NotOwner;
         if (FindTombstone(id) is { } tombstone)
-            return new(RefusalReason.NotFound, Collected, $"Workflow {id} ({CellPayloads.Tombstone(tombstone).Outcome.ToString().ToUpperInvariant()}) was deleted after its retention period.");
+            return new(RefusalReason.NotFound, Collected, $"Workflow {id} ({CellPayloads.Tombstone(tombstone).Outcome.ToString().ToUpperInvariant()}) was deleted after its retention period, or by hand.");
         // While it stands still it is asked about buckets of others too.
         if (!state.Placement.Acts(Buckets.BucketOf(id.Place))) return DiskFull.CannotSay;
         if (state.Store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
@@ -367,6 +369,8 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         GetCommand get => get.Id.Place,
         CancelCommand cancel => cancel.Id.Place,
         SignalCommand signal => signal.Id.Place,
+        OperateCommand operation => operation.Id.Place,
+        HistoryCommand history => history.Id.Place,
         ExplainCommand explain => explain.Id.Place,
         LogsCommand logs => logs.Id.Place,
         _ => 0,

@@ -19,7 +19,7 @@ internal static class DiskFull
     public static readonly Refused CannotSay = new(RefusalReason.Unavailable, Code, "This node's disk is full; it does not know the latest state of this workflow. Free some space, or use another node.");
 
     /// <summary>True for a command that changes nothing.</summary>
-    public static bool IsRead(Command command) => command is GetCommand or ListCommand or ExplainCommand or LogsCommand;
+    public static bool IsRead(Command command) => command is GetCommand or ListCommand or ExplainCommand or LogsCommand or HistoryCommand;
 
     /// <summary>Why an owner does not serve the command; null where it does.</summary>
     public static Refused? WhyNot(ReplicaState state, Command command) => command switch
@@ -29,6 +29,7 @@ internal static class DiskFull
         GetCommand get => WhyNot(state, get.Id),
         ExplainCommand explain => WhyNot(state, explain.Id),
         LogsCommand logs => WhyNot(state, logs.Id),
+        HistoryCommand history => WhyNot(state, history.Id),
         _ => AskAnother,
     };
 

@@ -107,6 +107,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
     private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, int? ahead)
     {
         var since = state.Now.WallMs - (long)cells.WaitOf(task, state.Now).TotalMilliseconds;
+        if (cells.IsPaused) return Of(task, current, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
         if (PlannerOf(cells) is var other && other != state.Self)
             return Of(task, current, WaitReason.Planner, $"Ready. Its planner {Name(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", since);
         if (state.StandsStill)

@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Api;
 
@@ -26,6 +27,12 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
             return;
         }
 
+        if (list.Search is not null && NeededLevel.WhyNot(state, TaskFlow.Level) is { } tooOld)
+        {
+            state.Outbox.Add(new Answer(commandId, tooOld));
+            return;
+        }
+
         var gathering = new Gathering(commandId, list, state.Now.Ticks);
         _gatherings[commandId] = gathering;
         Ask(gathering);
@@ -33,7 +40,9 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
 
     /// <summary>Another node, or this one, asks for the part of a list. A node that may still lack writes lists nothing.</summary>
     public void OnForward(NodeId from, long request, ListCommand list) =>
-        state.Send(from, new ForwardAnswer(request, readiness.HasState && !readiness.IsStrangerTo(from) ? lister.List(list) : new Listed([], false, list.Buckets)));
+        state.Send(from, new ForwardAnswer(request, readiness.HasState && !readiness.IsStrangerTo(from)
+            ? NeededLevel.ReadableAt(state.Placement.LevelOf(from), lister.List(list))
+            : new Listed([], false, list.Buckets)));
 
     /// <summary>A part came.</summary>
     public void OnAnswer(NodeId from, long request, Listed answer)

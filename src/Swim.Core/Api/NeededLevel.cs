@@ -22,6 +22,7 @@ internal static class NeededLevel
     {
         _ when InjectedBugs.Is(Mutant.NeededLevelIgnored) => 0,
         SubmitCommand submit => CanonicalWorkflow.LevelOf(submit.Definition.Span),
+        RetryCommand { IsDryRun: false } or PauseCommand => TaskFlow.Level,
         RaiseLevelCommand raise => raise.Level,
         _ => 0,
     };
@@ -39,6 +40,8 @@ internal static class NeededLevel
     public static Reply ReadableAt(int level, Reply reply) => reply switch
     {
         _ when level >= TaskFlow.Level => reply,
+        Listed listed => listed with { Workflows = [.. listed.Workflows.Select(static one => one with { Facts = null })] },
+        Shown { View.Facts: not null } shown => ReadableAt(level, shown with { View = shown.View with { Facts = null } }),
         LogsShown logs => logs with { Task = logs.Task with { Child = null } },
         Shown { View: var view } shown when view.Tasks.Any(static task => task.Child is not null) =>
             shown with { View = view with { Tasks = [.. view.Tasks.Select(static task => task with { Child = null })] } },
@@ -49,7 +52,7 @@ internal static class NeededLevel
     public static int OfOwner(Command command) => command switch
     {
         LogsCommand => WorkerTool.Level,
-        SignalCommand => TaskFlow.Level,
+        SignalCommand or OperateCommand or HistoryCommand => TaskFlow.Level,
         _ => 0,
     };
 

@@ -24,6 +24,9 @@ internal static class ReplyCodec
                 writer.Write((byte)r.Acked);
                 writer.Write(r.Existing);
                 break;
+            case Operated r: Head(ref writer, 12, 3); OperationCodec.Write(ref writer, r); break;
+            case HistoryShown r: Head(ref writer, 13, 2); OperationCodec.Write(ref writer, r); break;
+            case Shown { View.Facts: not null } r: OperationCodec.WriteWithFacts(ref writer, r, withAttempts); break;
             case Shown r:
                 Head(ref writer, r.IsChanges ? (byte)10 : (byte)2, r.Page is null ? 14 : 15);
                 WriteView(ref writer, withAttempts ? r.View : WithoutProgress(r.View), withAttempts);
@@ -56,16 +59,7 @@ internal static class ReplyCodec
                 writer.Write(r.Reachable);
                 writer.Write(r.Members);
                 break;
-            case Explained r:
-                Head(ref writer, 7, 7);
-                WriteId(ref writer, r.Id);
-                writer.Write((byte)r.State);
-                writer.Write(r.AnsweredBy.Value);
-                writer.Write(r.Planner.Value);
-                writer.WriteArrayHeader(r.Tasks.Count);
-                foreach (var task in r.Tasks) WriteExplanation(ref writer, task);
-                writer.Write(r.More);
-                break;
+            case Explained r: WriteExplained(ref writer, r); break;
             case LevelAccepted r:
                 Head(ref writer, 8, 2);
                 writer.Write(r.Level);
@@ -99,6 +93,9 @@ internal static class ReplyCodec
             (1, 4) => new Submitted(ReadId(ref reader), (AckLevel)reader.ReadByte(), reader.ReadBoolean()),
             (2 or 10, 14) => new Shown(ReadView(ref reader)) { IsChanges = type == 10 },
             (2, 15) => new Shown(ReadView(ref reader)) { Page = reader.ReadPair() },
+            (OperationCodec.FactsType, 2) => OperationCodec.ReadWithFacts(ref reader),
+            (12, 3) => new Operated((AckLevel)reader.ReadByte(), reader.ReadTexts(), reader.ReadIndex()),
+            (13, 2) => new HistoryShown(reader.ReadList(OperationCodec.ReadEntry), reader.ReadBoolean()),
             (3, 1) => new CancelAccepted((WorkflowState)reader.ReadByte()),
             (4, 3 or 4) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader))
             {
@@ -122,6 +119,18 @@ internal static class ReplyCodec
         writer.Write(logs.Attempt);
         writer.WriteList(logs.Entries, LogEntry.Write);
         writer.Write(logs.Next);
+    }
+
+    private static void WriteExplained(ref MessagePackWriter writer, Explained reply)
+    {
+        Head(ref writer, 7, 7);
+        WriteId(ref writer, reply.Id);
+        writer.Write((byte)reply.State);
+        writer.Write(reply.AnsweredBy.Value);
+        writer.Write(reply.Planner.Value);
+        writer.WriteArrayHeader(reply.Tasks.Count);
+        foreach (var task in reply.Tasks) WriteExplanation(ref writer, task);
+        writer.Write(reply.More);
     }
 
     private static WorkflowView WithoutProgress(WorkflowView view) =>
@@ -292,7 +301,7 @@ internal static class ReplyCodec
 
     private static void WriteSummary(ref MessagePackWriter writer, WorkflowSummary summary, bool withSteals)
     {
-        writer.WriteArrayHeader(10);
+        writer.WriteArrayHeader(summary.Facts is null ? 10 : 11);
         WriteId(ref writer, summary.Place.Id);
         writer.Write(summary.Place.Created.Value);
         writer.Write(summary.Name);
@@ -302,6 +311,7 @@ internal static class ReplyCodec
         writer.Write(summary.TasksFailed);
         writer.Write(summary.FinishedUnixMs);
         MergeReportCodec.Write(ref writer, summary.Merges, withSteals);
+        summary.Facts?.Write(ref writer);
     }
 
     private static List<WorkflowSummary> ReadSummaries(ref MessagePackReader reader)
@@ -315,13 +325,15 @@ internal static class ReplyCodec
 
     private static WorkflowSummary ReadSummary(ref MessagePackReader reader)
     {
-        if (reader.ReadArrayHeader() != 10) throw new MessagePackSerializationException("A summary must have 10 fields.");
+        var fields = reader.ReadArrayHeader();
+        if (fields is not (10 or 11)) throw new MessagePackSerializationException("A summary must have 10 or 11 fields.");
         var id = ReadId(ref reader);
         return new WorkflowSummary(
             new ListPlace(new HlcTimestamp(reader.ReadUInt64()), id), Text(ref reader), (WorkflowState)reader.ReadByte(),
             reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64())
         {
             Merges = MergeReportCodec.Read(ref reader),
+            Facts = fields > 10 ? RunFacts.Read(ref reader) : null,
         };
     }
 

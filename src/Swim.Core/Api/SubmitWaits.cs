@@ -10,7 +10,16 @@ namespace Swim.Core.Api;
 internal readonly record struct Origin(NodeId Node, long Request);
 
 /// <summary>A submission that waits until what it wrote is durable enough, at the latest until <paramref name="Deadline"/>.</summary>
-internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline);
+internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline)
+{
+    /// <summary>The answer where it is no submission that waits.</summary>
+    public Operated? Done { get; init; }
+
+    /// <summary>True where the write is the workflow's tombstone.</summary>
+    public bool IsDeletion { get; init; }
+
+    public Reply AnswerAt(AckLevel level) => Done is null ? new Submitted(Id, level, Existing) : Done with { Acked = level };
+}
 
 /// <summary>
 /// Answers each submission once: at the level that it asked for, or when its time is up with what was reached. Kept by workflow, since a burst has
@@ -50,7 +59,7 @@ internal sealed class SubmitWaits(ReplicaState state, ReplicationAcks acks)
     {
         foreach (var workflow in _waits.Keys.Where(workflow => Buckets.BucketOf(workflow.Place) == bucket).ToList())
         {
-            foreach (var wait in _waits[workflow]) Reply(wait, new Submitted(workflow, AckLevel.All, wait.Existing));
+            foreach (var wait in _waits[workflow]) Reply(wait, wait.AnswerAt(AckLevel.All));
             _waits.Remove(workflow);
         }
     }
@@ -59,10 +68,11 @@ internal sealed class SubmitWaits(ReplicaState state, ReplicationAcks acks)
     {
         var bucket = Buckets.BucketOf(wait.Id.Place);
         // What was collected meanwhile every owner had.
-        var level = state.Store.Find(bucket)?.Forgotten.Find(wait.Id) is null ? acks.LevelOf(bucket, wait.Writes) : AckLevel.All;
+        var isCollected = !wait.IsDeletion && state.Store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
+        var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
         if (level < wait.Level && state.Now.Ticks < wait.Deadline) return false;
-        var isHere = level == AckLevel.All || state.Store.Find(wait.Id) is not null;
-        Reply(wait, isHere ? new Submitted(wait.Id, level, wait.Existing) : CommandHandler.NotOwner);
+        var isHere = level == AckLevel.All || wait.IsDeletion || state.Store.Find(wait.Id) is not null;
+        Reply(wait, isHere ? wait.AnswerAt(level) : CommandHandler.NotOwner);
         return true;
     }
 

@@ -5,6 +5,7 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Api;
 
@@ -19,6 +20,7 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
         var page = new List<WorkflowSummary>();
         foreach (var (place, run) in runs.After(list.After))
         {
+            if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;
             if (!served.Contains(run.Cells.Bucket) || run.Summary is not { } summary || !Matches(list, run.Cells, summary)) continue;
             if (page.Count == list.Limit) return new Listed(page, true, missing);
             page.Add(Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0));
@@ -34,17 +36,30 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
         run.Namespace == list.Namespace
-        && (cells.Lineage is null || list.IdPrefix.Length > 0 || list.MergedSinceUnixMs >= 0)
+        && (cells.Lineage is null || list.IdPrefix.Length > 0 || list.MergedSinceUnixMs >= 0 || list.Search?.WithChildren == true)
         && run.Name.StartsWith(list.NamePrefix, StringComparison.Ordinal)
         && (list.IdPrefix.Length == 0 || cells.Id.ToString().StartsWith(list.IdPrefix, StringComparison.Ordinal))
         && (list.States == 0 || (list.States & (1 << (int)StateOf(cells, run))) != 0)
-        && (list.MergedSinceUnixMs < 0 || cells.Merges is { } merges && merges.LatestUnixMs >= list.MergedSinceUnixMs);
+        && (list.MergedSinceUnixMs < 0 || cells.Merges is { } merges && merges.LatestUnixMs >= list.MergedSinceUnixMs)
+        && (list.Search is not { } search || Matches(search, cells, run));
+
+    private static bool Matches(RunSearch search, WorkflowCells cells, RunSummary run) =>
+        (search.UntilUnixMs == 0 || cells.Created.PhysicalMs < search.UntilUnixMs)
+        && (!search.OnlyPaused || run.Facts?.IsPaused == true)
+        && search.Labels.All(wanted => run.Facts?.Labels.Any(label => label == wanted || label.Split('=')[0] == wanted) == true)
+        && (search.Error.Length == 0 || (run.Outcome != WorkflowState.Succeeded && HasError(cells, search.Error)));
+
+    private static bool HasError(WorkflowCells cells, string wanted) => cells.OfKind(CellKind.Status).Any(cell =>
+        cell.Status is { Detail.Failure: var failure } status
+        && (failure.Code.Equals(wanted, StringComparison.OrdinalIgnoreCase) || failure.Message.Contains(wanted, StringComparison.OrdinalIgnoreCase)
+            || (status.IsControl && cells.ChildOf((int)cell.Key.Subkey.A) is { } child && HasError(child, wanted))));
 
     private WorkflowSummary Shown(ListPlace place, WorkflowCells cells, RunSummary run, bool withMerges)
     {
         var shown = StateOf(cells, run);
         return new WorkflowSummary(place, run.Name, shown, run.Tasks, run.Ended, run.Failed, shown.IsTerminal() ? run.FinishedMs : 0)
         {
+            Facts = run.Facts,
             Merges = withMerges ? cells.Merges?.Cut(MergeReport.ListedMax) : null,
         };
     }

@@ -41,6 +41,15 @@ public enum CellKind : byte
     /// <summary>Register: whose child a workflow is, and what it was given. One per child.</summary>
     Lineage = 0x0B,
 
+    /// <summary>
+    /// Register: a task was retried by hand. Subkey (task, generation, generations of its key and of the successes that count). Sorts
+    /// before the status, so that repair never brings the new generation without its key.
+    /// </summary>
+    Reopened = 0x0C,
+
+    /// <summary>Register: whether a top-level workflow is paused. At most one.</summary>
+    Paused = 0x0D,
+
     /// <summary>Register: who submitted the workflow, with what grants. At most one per workflow.</summary>
     Submitter = 0x10,
 
@@ -88,6 +97,14 @@ public enum CellKind : byte
 
     /// <summary>Presence, of a top-level workflow: an event met a wait. Subkey (path of the wait, inverted stamp, round).</summary>
     EventUsed = 0x8C,
+
+    /// <summary>Presence, of a top-level workflow: what somebody did by hand. Subkey (hash of the request's ID).</summary>
+    Intervention = 0x8D,
+
+    /// <summary>
+    /// Presence: an attempt succeeded and its task went on, with a round or a child. Subkey (task, generation and attempt, executor).
+    /// </summary>
+    AttemptPassed = 0x8E,
 }
 
 /// <summary>How two values of one cell become one.</summary>

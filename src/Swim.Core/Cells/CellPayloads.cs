@@ -172,6 +172,9 @@ public static class CellPayloads
             case CellKind.Lineage: Lineage.Read(ref reader); break;
             case CellKind.Event: EventValue.Read(ref reader); break;
             case CellKind.PhaseEntered: PhaseEntry.Read(cell, ref reader); break;
+            case CellKind.Reopened or CellKind.AttemptPassed: Note.Read(ref reader); break;
+            case CellKind.Paused: reader.ReadBoolean(); break;
+            case CellKind.Intervention: Intervention.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

@@ -11,19 +11,27 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
 {
     public HlcTimestamp Timestamp { get; private init; }
 
+    /// <summary>Of a child that was reopened: the generation of its parent then.</summary>
+    public int Outer { get; init; }
+
     public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
 
     public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
     {
         var (generation, phase, cause) = cell.Key.Subkey;
-        CellPayloads.Expect(reader.ReadArrayHeader() >= 1 && generation < int.MaxValue && (phase | cause) <= byte.MaxValue);
-        return new PhaseEntry((int)generation, (WorkflowPhase)phase, (StopCause)cause, reader.ReadId()) { Timestamp = cell.Timestamp };
+        CellPayloads.Expect(reader.ReadArrayHeader() >= 2 && generation < int.MaxValue && (phase | cause) <= byte.MaxValue);
+        return new PhaseEntry((int)generation, (WorkflowPhase)phase, (StopCause)cause, reader.ReadId())
+        {
+            Outer = reader.ReadIndex(),
+            Timestamp = cell.Timestamp,
+        };
     }
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(1);
+        writer.WriteArrayHeader(2);
         writer.WriteId(By);
+        writer.Write(Outer);
     });
 }
 

@@ -29,6 +29,15 @@ public sealed partial class WorkflowCells
 
     internal int EventCount => _flow?.Events ?? 0;
 
+    /// <summary>How often it was reopened after its end.</summary>
+    internal int Generation => Entered?.Generation ?? 0;
+
+    /// <summary>True where a task of it was retried by hand.</summary>
+    internal bool HasRetries => _flow?.HasRetries == true;
+
+    /// <summary>True while nothing in its tree may start. A cancel or timeout ends the pause, so that <c>finally</c> runs.</summary>
+    internal bool IsPaused => _flow is not null && Root is { _flow.IsPaused: true, Phase: WorkflowPhase.Active };
+
     private bool LacksLineage => Lineage is null && HeadOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
 
     /// <summary>A workflow of the same bucket; null unless it can be run here.</summary>
@@ -45,6 +54,8 @@ public sealed partial class WorkflowCells
             case CellKind.Lineage: (_flow ??= new()).Lineage = CellPayloads.Read(cell, Lineage.Read); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
             case CellKind.PhaseEntered when Entered is null || cell.Key.Subkey >= Entered.Key: Enter(cell); break;
+            case CellKind.Reopened: (_flow ??= new()).HasRetries = true; break;
+            case CellKind.Paused: (_flow ??= new()).IsPaused = CellPayloads.Read(cell, static (ref from) => from.ReadBoolean()); break;
             default: break;
         }
     }
@@ -58,5 +69,9 @@ public sealed partial class WorkflowCells
         public PhaseEntry? Entered { get; set; }
 
         public int Events { get; set; }
+
+        public bool HasRetries { get; set; }
+
+        public bool IsPaused { get; set; }
     }
 }

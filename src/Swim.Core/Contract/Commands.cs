@@ -188,6 +188,9 @@ public sealed record WorkflowView(
 
     /// <summary>Who ran what twice and who was given what lost; null where nothing of that kind happened.</summary>
     public MergeReport? Merges { get; init; }
+
+    /// <summary>Null where it has no labels, no parent and no pause.</summary>
+    public RunFacts? Facts { get; init; }
 }
 
 /// <summary>A task as it is shown.</summary>

@@ -80,4 +80,7 @@ public enum WaitReason : byte
 
     /// <summary>It waits for its child.</summary>
     Child = 16,
+
+    /// <summary>Its workflow is paused.</summary>
+    Paused = 17,
 }

@@ -53,6 +53,9 @@ public sealed record ListCommand(
     /// most <see cref="MergedLimitMax"/>.
     /// </summary>
     public long MergedSinceUnixMs { get; init; } = -1;
+
+    /// <summary>Null for no further conditions.</summary>
+    public RunSearch? Search { get; init; }
 }
 
 /// <summary>A page of workflows.</summary>
@@ -73,4 +76,7 @@ public sealed record WorkflowSummary(ListPlace Place, string Name, WorkflowState
 {
     /// <summary>Its merge report, of which at most <see cref="MergeReport.ListedMax"/> tasks and attempts; null unless asked for.</summary>
     public MergeReport? Merges { get; init; }
+
+    /// <summary>Null where it has no labels, no parent and no pause.</summary>
+    public RunFacts? Facts { get; init; }
 }

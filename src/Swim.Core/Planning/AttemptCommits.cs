@@ -25,7 +25,12 @@ internal sealed class AttemptCommits(
         AttemptTails.Keep(state, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
-        if (status is not null && status.Generation > attempt.Generation) return true;
+        if (status is not null && status.Generation > attempt.Generation)
+        {
+            if (cells.HasRetries && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) CommitLate(executor, cells, ended, status);
+            return true;
+        }
+
         if (status is not null && status.Generation < attempt.Generation) status = null;
         var mayStillRun = definition.Tasks[attempt.Task].Need.IsForWorker && !ended.IsFromWorker;
         if (mayStillRun && HasMovedOn(executor, attempt, status)) return true;
@@ -33,10 +38,14 @@ internal sealed class AttemptCommits(
         switch (ended.Outcome.Kind)
         {
             case AttemptOutcomeKind.Succeeded when definition.Tasks[attempt.Task].StrictFencing && IsFenced(attempt, status): break;
+            case AttemptOutcomeKind.Succeeded when ReturnedWorkflow.IsIn(ended.Outcome.Output):
+                if (!flow.Returns.TryCommit(executor, cells, ended, status)) return false;
+                break;
             case AttemptOutcomeKind.Succeeded:
                 if (IsLastRound(executor, cells, ended, status) is not { } isLast) return false;
                 if (isLast) CommitSuccess(executor, cells, attempt, ended.Outcome, status);
                 break;
+            case not AttemptOutcomeKind.Succeeded when status?.IsControl == true: break;
             case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, definition.Tasks[attempt.Task], ended, status); break;
             default: CommitStop(executor, cells, ended, status); break;
         }
@@ -60,6 +69,17 @@ internal sealed class AttemptCommits(
     private bool IsForgotten(AttemptId attempt) =>
         state.Store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Forgotten is { } forgotten
         && (forgotten.Find(attempt.Workflow) is not null || (state.Store.Find(attempt.Workflow) is null && attempt.Token < forgotten.Floor.Value));
+
+    // A success from before a retry by hand. Under the same key it is the task's, and the planner takes it. Else it is only reported.
+    private void CommitLate(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus status)
+    {
+        var (attempt, output, task) = (ended.Attempt, ended.Outcome.Output, cells.Definition!.Tasks[ended.Attempt.Task]);
+        if (task.Flow.Until is not null || ReturnedWorkflow.IsIn(output) || HasResultOf(cells, attempt, executor)) return;
+        var value = new ResultValue(attempt.Generation, attempt.Attempt, executor, attempt.Token, Blob.Of(output));
+        if (!task.StrictFencing && attempt.Generation >= Generations.Since(cells, task, status.Generation))
+            state.WriteResult(cells.Id, attempt.Task, state.Clock.Tick(state.Now), value, output);
+        else NoteDuplicate(cells, attempt, value, status with { Attempt = 0 });
+    }
 
     private bool? IsLastRound(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {

@@ -9,6 +9,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
@@ -116,6 +117,8 @@ internal sealed class Planner
 
     private void Look(WorkflowCells cells, RunState run, TaskDefinition task)
     {
+        // A handler that returned a workflow has given up its slot and its limits.
+        if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(run.Definition, cells.Id, task.Index);
         if (_flow.Follow(cells, run, task)) return;
         if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(run.Definition, cells.Id, task.Index);
         else if (run.Stops(task)) Cancel(cells, run, task, null);
@@ -174,7 +177,7 @@ internal sealed class Planner
         {
             if (_grants.NextTurn() is not { } next) return;
             if (!plans(next.Workflow) || _state.Store.Find(next.Workflow) is not { Run: { } run } cells) continue;
-            if (Agenda.IsWhole(next) || run.Rules is not null)
+            if (Agenda.IsWhole(next) || ControlFlow.Concerns(cells, run))
             {
                 TakeTurn(cells, run, next);
                 continue;
@@ -200,8 +203,8 @@ internal sealed class Planner
 
     private void Start(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
-        if (task.IsControl) _flow.Begin(cells, task, generation);
-        else _grants.Claim(cells, task, generation, attempt);
+        if (!task.IsControl) _grants.Claim(cells, task, generation, attempt);
+        else if (!_grants.HoldsBack(cells, task)) _flow.Begin(cells, task, generation);
     }
 
     private void Forget(WorkflowDefinition definition, WorkflowId id, int task)

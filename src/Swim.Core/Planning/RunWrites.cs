@@ -58,7 +58,7 @@ internal static class RunWrites
     /// <summary>Has the tasks of a workflow end. In generation 0 the cell that every version reads says so.</summary>
     public static void WriteStop(this ReplicaState state, WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {
-        var entry = new PhaseEntry(cells.Entered?.Generation ?? 0, WorkflowPhase.Cancelling, cause, by);
+        var entry = new PhaseEntry(cells.Generation, WorkflowPhase.Cancelling, cause, by);
         if (entry.Generation > 0 || cells.Definition!.HasFlow) state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
         if (entry.Generation == 0) state.Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }
@@ -69,6 +69,13 @@ internal static class RunWrites
         if (given.Count == 0) return;
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
         state.Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
+    }
+
+    /// <summary>Notes for the history that an attempt succeeded without ending its task.</summary>
+    public static void WritePassed(this ReplicaState state, WorkflowId workflow, int task, TaskStatus attempt, string why)
+    {
+        var key = CellPayloads.AttemptEndKey(task, attempt.Generation, attempt.Attempt, attempt.Detail.Executor);
+        state.Write(new CellKey(workflow, CellKind.AttemptPassed, key), Note.Encode(why));
     }
 
     /// <summary>What a result was decided on holds for a later generation too.</summary>

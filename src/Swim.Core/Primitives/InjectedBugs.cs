@@ -323,6 +323,24 @@ internal enum Mutant : byte
 
     /// <summary>The end of a loop is lost to a higher round of the other side.</summary>
     LaterRoundWins,
+
+    /// <summary>A retry by hand has a new idempotency key although nobody asked for one.</summary>
+    RetryTakesNewKey,
+
+    /// <summary>A success from before a retry ends the task even if a new effect was wanted.</summary>
+    OldSuccessEndsRetry,
+
+    /// <summary>A cancelled workflow that is retried keeps its phase.</summary>
+    RetryStaysCancelled,
+
+    /// <summary>A retry or pause that is sent again is carried out again.</summary>
+    RequestsCountTwice,
+
+    /// <summary>Resuming makes a cancelled workflow active.</summary>
+    ResumeUndoesCancel,
+
+    /// <summary>The children of a paused workflow go on.</summary>
+    ChildrenIgnorePause,
 }
 
 /// <summary>

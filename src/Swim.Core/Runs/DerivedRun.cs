@@ -49,10 +49,10 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     public bool IsOpen => Summary is { } run && !run.Outcome.IsTerminal();
 
     /// <summary>
-    /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait or a loop ends.
+    /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait, a loop or a retry ends.
     /// </summary>
-    public bool IsToReview => !_isReviewed && State is { Rules: not null } run
-        && (cells.EventCount > 0 || (cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run));
+    public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries
+        || (State is { Rules: not null } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run))));
 
     /// <summary>A planner has seen it as it is.</summary>
     public void NoteReviewed()

@@ -16,6 +16,8 @@ public sealed partial class RunState
     /// <summary>What its planner has in memory; made when it is needed.</summary>
     internal RunMemory Memory => _memory ??= new RunMemory();
 
+    internal bool HasMemory => _memory is not null;
+
     /// <summary>True where the planner has tasks to look at.</summary>
     internal bool IsTouched => _isAllTouched || _touched.Count > 0;
 

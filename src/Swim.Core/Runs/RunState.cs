@@ -147,8 +147,8 @@ public sealed partial class RunState
         {
             case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
             case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: Comparisons?.Add((int)key.Subkey.A); break;
-            case CellKind.ConditionFalse when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
-            case CellKind.Phase or CellKind.PhaseEntered: OnPhase(); break;
+            case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
+            case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused: OnPhase(); break;
             case CellKind.Event: _memory?.OnEvent(key.Subkey.A); break;
             case CellKind.Chunk: foreach (var task in _withoutResult.ToList()) Follow(task); break;
             default: break;

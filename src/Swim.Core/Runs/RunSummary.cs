@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs;
@@ -18,7 +19,18 @@ internal sealed record RunSummary(
     /// <summary>The summary of a run as it stands now.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
         cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount, run.CountOf(TaskState.Failed),
-        run.Outcome.IsTerminal() ? LastEndMs(cells, run) : 0);
+        run.Outcome.IsTerminal() ? LastEndMs(cells, run) : 0)
+    { Facts = FactsOf(cells, run) };
+
+    public RunFacts? Facts { get; private init; }
+
+    public static RunFacts? FactsOf(WorkflowCells cells, RunState run)
+    {
+        var isPaused = cells is { Lineage: null, IsPaused: true } && !run.Outcome.IsTerminal();
+        return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null
+            ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent)
+            : null;
+    }
 
     private static long LastEndMs(WorkflowCells cells, RunState run)
     {

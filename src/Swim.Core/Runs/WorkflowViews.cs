@@ -67,6 +67,7 @@ internal static class WorkflowViews
             SubmittedBy = cells.Submitter?.Name ?? "",
             CancelledBy = cells.Canceller?.Name ?? "",
             Merges = cells.Merges,
+            Facts = RunSummary.FactsOf(cells, run),
         };
     }
 

@@ -81,6 +81,7 @@ public static class CanonicalWorkflow
         WriteField(buffer, "consistency", CanonicalScheduling.Word(definition.Consistency, WorkflowConsistency.Any));
         if (group?.Fallback is { } fallback) WriteValue(buffer, "fallback", fallback.Json);
         WriteTasks(buffer, definition, "finally", Section.Finally);
+        WriteField(buffer, "labels", RunLabels.ToJson(definition.Labels));
         if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
         if (definition.Name != WorkflowDefaults.Name) WriteField(buffer, "name", definition.Name);
         WriteTasks(buffer, definition, "on_failure", Section.OnFailure);

@@ -43,6 +43,9 @@ public sealed record WorkflowDefinition(
     /// <summary>How long it may take as a whole; null for any time.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    /// <summary>To find it by; see <see cref="RunLabels"/>.</summary>
+    public IReadOnlyList<string> Labels { get; init; } = [];
+
     /// <summary>The settings of a child; null for a workflow that is submitted.</summary>
     public TaskGroup? Group { get; init; }
 
@@ -58,10 +61,18 @@ public sealed record WorkflowDefinition(
     /// <summary>How many tasks make an element.</summary>
     internal int Width => Template?.Tasks.Count ?? 1;
 
-    /// <summary>The events that its tree waits for; null where a name is made at run time.</summary>
-    internal SortedSet<string>? EventNames => (field ??= new(AllTasks.Where(static task => task.Tool == ControlTools.Wait)
-        .Select(static task => task.Arguments["event"]).OfType<JsonNode>().Select(ValueTemplate.TextOf)
-        .Select(static name => ValueTemplate.IsIn(name) ? "" : name), StringComparer.Ordinal)).Contains("") ? null : field;
+    /// <summary>
+    /// The events that its tree waits for. Null where that is not known: a name is made at run time, or a handler may return a workflow.
+    /// </summary>
+    internal SortedSet<string>? EventNames =>
+        (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
+
+    /// <summary>The secrets that it names, each as its reference.</summary>
+    internal HashSet<string> Secrets => field ??=
+    [
+        .. AllTasks.SelectMany(static task => ValueTemplate.ReferencesIn(task.Arguments))
+            .Where(static reference => reference.Task is [Variables.Secret, ..]).Select(static secret => secret.Write(anyScript: true)),
+    ];
 
     /// <summary>The stage that has a task of that name, or null.</summary>
     internal TaskDefinition? StageOf(string id) => (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
@@ -72,6 +83,10 @@ public sealed record WorkflowDefinition(
 
     /// <summary>The task of that name, or null.</summary>
     public TaskDefinition? Find(string id) => (_byId ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
+
+    private static string? EventOf(TaskDefinition task) => task.Need.IsForWorker ? ""
+        : task.Tool != ControlTools.Wait || task.Arguments["event"] is not { } written ? null
+        : ValueTemplate.TextOf(written) is var name && ValueTemplate.IsIn(name) ? "" : name;
 }
 
 /// <summary>What happens to a task that was given a result which no longer is the winner.</summary>

@@ -14,7 +14,7 @@ public static class WorkflowReader
     internal static readonly string[] Fields =
     [
         "name", "tasks", "output", "error_handling", "consistency", "retention", "on_winner_change", "max_concurrency",
-        .. SchedulingReader.Fields, "stages", "timeout", "defaults", "on_failure", "finally",
+        .. SchedulingReader.Fields, "stages", "timeout", "defaults", "on_failure", "finally", "labels",
     ];
 
     private static readonly string[] StoredFields = [.. Fields, .. GroupReader.Fields, "parallelism", "on_partial_failure"];
@@ -53,9 +53,11 @@ public static class WorkflowReader
         var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));
         var (retention, consistency) = (ReadRetention(context, fields), ReadConsistency(context, fields));
         if (context.Depth == 0) context.Consistency = consistency;
+        var labels = ReadLabels(context, fields);
         var elements = (int?)fields.Integer("$of", 0, WorkflowLimits.TasksMax);
         var reader = new BodyReader(context, ReadDefaults(context, fields, usual), fields, elements is null ? outer : []);
         if (reader.Read(kind ?? fields.Choice<GroupKind>("$type")) is not { } body) return null;
+        body = RunLabels.Put(body, labels);
         body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };
         return elements is null || body.Group is null ? body : Expansion.Of(body, elements.Value);
     }
@@ -83,6 +85,20 @@ public static class WorkflowReader
         if (name.Length is 0 or > WorkflowLimits.NameLengthMax || name.Any(char.IsControl))
             context.Invalid(fields.TryGet("name", out var field) ? field : fields.Place, $"'name' must have 1 to {WorkflowLimits.NameLengthMax} characters in one line: shorten or correct it.");
         return name;
+    }
+
+    private static Dictionary<string, string> ReadLabels(ReadingContext context, ObjectFields fields)
+    {
+        if (!fields.TryGet("labels", out var field)) return [];
+        var members = field.Node.Members;
+        var labels = members.ToDictionary(one => one.Name, one => one.Value.Kind == DocumentKind.Boolean ? one.Value.Describe() : one.Value.Written);
+        if (field.Kind != DocumentKind.Map || members.Any(static one => one.Value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null))
+            context.Invalid(field, "'labels' has names with texts: write { team: billing }.");
+        else if (RunLabels.FaultOf(labels) is { } fault) context.Invalid(field, fault);
+        else if (!context.Options.IsStored && labels.Values.Any(ValueTemplate.IsIn))
+            context.Invalid(field, "References are not replaced in 'labels': give such labels with the submission (--label).");
+        if (labels.Count > 0) context.Need(TaskFlow.Level);
+        return labels;
     }
 
     private static TimeSpan? ReadRetention(ReadingContext context, ObjectFields fields)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.V1;
 using ProtoState = Swim.V1.WorkflowState;
 
@@ -13,6 +14,7 @@ internal static class ListMapping
     private const int PageSizeDefault = 100;
     private const int PrefixLengthMax = 255;
     private const int StampDigits = 16;
+    private const int SearchLengthMax = 4_096;
 
     /// <summary>The command for a request. Throws INVALID_ARGUMENT with the field that is wrong.</summary>
     public static ListCommand FromProto(ListWorkflowsRequest request, string @namespace)
@@ -22,7 +24,19 @@ internal static class ListMapping
         var idPrefix = request.IdPrefix.ToLowerInvariant();
         if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
-        return new ListCommand(@namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketSet.All());
+        return new ListCommand(@namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketSet.All())
+        {
+            Search = SearchOf(request),
+        };
+    }
+
+    // Null where older members can answer too.
+    private static RunSearch? SearchOf(ListWorkflowsRequest request)
+    {
+        if (request is { Labels.Count: 0, Error: "", SinceUnixMs: 0, UntilUnixMs: 0, Children: false, Paused: false }) return null;
+        if (request.Labels.Count > RunLabels.CountMax || request.Labels.Sum(static label => label.Length) + request.Error.Length > SearchLengthMax)
+            throw ApiErrors.Invalid($"A search has at most {RunLabels.CountMax} labels, and {SearchLengthMax} characters with its error.");
+        return new RunSearch([.. request.Labels], request.Error, request.SinceUnixMs, request.UntilUnixMs, request.Children, request.Paused);
     }
 
     public static ListWorkflowsResponse ToProto(Listed listed, string @namespace)
@@ -48,6 +62,9 @@ internal static class ListMapping
         TasksFailed = summary.TasksFailed,
         CreatedUnixMs = summary.Place.Created.PhysicalMs,
         FinishedUnixMs = summary.FinishedUnixMs,
+        Labels = { RunLabels.ToMap(summary.Facts?.Labels ?? []) },
+        Paused = summary.Facts?.IsPaused == true,
+        ParentId = summary.Facts?.Parent?.ToString() ?? "",
     };
 
     /// <summary>The token of the next page; empty after the last.</summary>

@@ -3,6 +3,7 @@ using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Node.Workers;
 using Swim.V1;
 using TaskState = Swim.V1.TaskState;
@@ -28,6 +29,9 @@ internal static class ProtoMapping
             State = (WorkflowState)view.State,
             OutputJson = Text(view.Output),
             Layers = view.Layers,
+            Labels = { RunLabels.ToMap(view.Facts?.Labels ?? []) },
+            Paused = view.Facts?.IsPaused == true,
+            ParentId = view.Facts?.Parent?.ToString() ?? "",
             CreatedUnixMs = view.CreatedUnixMs,
             FinishedUnixMs = view.FinishedUnixMs,
             Durable = ToProto(view.Durable),

@@ -61,6 +61,7 @@ internal sealed class WatchFeed
             Durable = shown.Durable,
             SupersededBy = shown.SupersededBy,
             Merges = shown.Merges,
+            Paused = shown.Paused,
         };
         delta.Tasks.AddRange(shown.Tasks.Zip(_told.Tasks).Where(static pair => !pair.First.Equals(pair.Second)).Select(static pair => pair.First));
         return new WatchWorkflowResponse { Delta = delta };

@@ -132,7 +132,7 @@ internal static class WorkerMapping
     private static TimeSpan TimeOf(long ms) =>
         TimeSpan.FromMilliseconds(Math.Clamp(ms, -1, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds + 1));
 
-    private static string TokenOf(string token) => token.Length <= TokenLengthMax ? token : "";
+    public static string TokenOf(string token) => token.Length <= TokenLengthMax ? token : "";
 
     private static string Cut(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
 }

@@ -9,6 +9,8 @@ namespace Swim.Node.Grpc;
 /// <summary>The API's workers: checks and translates, for workers outside and for the handlers in this process alike.</summary>
 internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
 {
+    private readonly ReturnedWorkflows _returned = new(parts);
+
     /// <summary>Room for the largest output, however its JSON is escaped.</summary>
     public const int MessageBytesMax = 8 << 20;
 
@@ -97,11 +99,13 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
         return faults.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(faults));
     }
 
-    private static async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages)
+    private async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages)
     {
         while (await messages.MoveNextAsync().ConfigureAwait(false))
         {
-            if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
+            if (messages.Current is { Workflow: { } child, Token: var token })
+                yield return await _returned.ReadAsync(WorkerMapping.TokenOf(token), child, parts.Stopping).ConfigureAwait(false);
+            else if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
         }
     }
 }

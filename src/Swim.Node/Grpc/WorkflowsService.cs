@@ -37,6 +37,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
         if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
         ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
+        if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
         var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
         if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
         var id = request.IdempotencyKey.Length > 0

@@ -20,7 +20,15 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         Get<GetWorkflowRequest>(One, "GetWorkflow", "Returns the state of one workflow; with wait_ms, once it has ended.", Workflow.Descriptor, [400, 404, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).GetWorkflow(request, call).ConfigureAwait(false)),
         Watch(),
-        Cancel(),
+        Post<CancelWorkflowRequest, CancelWorkflowResponse>(
+            "cancel", "CancelWorkflow", "Cancels a workflow. A finished workflow does not change.", api => api.CancelWorkflow),
+        Post<RetryWorkflowRequest, RetryWorkflowResponse>("retry", "RetryWorkflow", "Runs failed tasks again.", api => api.RetryWorkflow),
+        Post<PauseWorkflowRequest, OperationResponse>("pause", "PauseWorkflow", "Starts no further task.", api => api.PauseWorkflow),
+        Post<PauseWorkflowRequest, OperationResponse>("resume", "ResumeWorkflow", "Ends a pause.", api => api.ResumeWorkflow),
+        Post<DeleteWorkflowRequest, OperationResponse>("delete", "DeleteWorkflow", "Deletes a finished workflow.", api => api.DeleteWorkflow),
+        Get<GetHistoryRequest>(
+            One + "/history", "GetHistory", "Returns what happened, in pages.", GetHistoryResponse.Descriptor, [400, 404, 429, 503, 504],
+            static async (node, request, call) => await new WorkflowsService(node).GetHistory(request, call).ConfigureAwait(false)),
         Signal(),
         Validate(),
         Get<ExplainWorkflowRequest>(One + "/explain", "ExplainWorkflow", "Explains why tasks do not run, as the workflow's planner knows it.", ExplainWorkflowResponse.Descriptor, [400, 404, 429, 503, 504],
@@ -98,19 +106,22 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         },
     };
 
-    private HttpRoute Cancel() =>
-        new(HttpMethods.Post, One + "/cancel", "CancelWorkflow", "Cancels a workflow. A finished workflow does not change.")
+    // An action on one workflow, with its fields in the query.
+    private HttpRoute Post<TRequest, TResponse>(
+        string action, string name, string summary, Func<WorkflowsService, Func<TRequest, HttpCall, Task<TResponse>>> method)
+        where TRequest : IMessage, new()
+        where TResponse : IMessage, new() => new(HttpMethods.Post, $"{One}/{action}", name, summary)
         {
-            Request = CancelWorkflowRequest.Descriptor,
-            Response = CancelWorkflowResponse.Descriptor,
+            Request = new TRequest().Descriptor,
+            Response = new TResponse().Descriptor,
             Refusals = [400, 404, 429, 503, 504],
             Handle = async context =>
             {
                 RequestBody.RefuseAny(context.Request);
-                var request = new CancelWorkflowRequest();
+                var request = new TRequest();
                 FieldsOf(context, request);
-                var answer = await new WorkflowsService(await NodeAsync(context).ConfigureAwait(false)).CancelWorkflow(request, CallOf(context)).ConfigureAwait(false);
-                await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
+                var ask = method(new WorkflowsService(await NodeAsync(context).ConfigureAwait(false)));
+                await ProtoJson.WriteAsync(context, await ask(request, CallOf(context)).ConfigureAwait(false)).ConfigureAwait(false);
             },
         };
 

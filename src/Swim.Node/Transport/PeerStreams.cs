@@ -50,7 +50,8 @@ internal sealed class PeerStreams(
         var address = member.Meta.GrpcAddress;
         if (!_streams.TryGetValue((to, address, message.Lane), out var stream))
             _streams[(to, address, message.Lane)] = stream = new PeerStream(
-                () => new Peer.PeerClient(channels.To(address)), identity, counters, () => onClosed(to)) { Replaced = () => channels.Replaced };
+                () => new Peer.PeerClient(channels.To(address)), identity, counters, () => onClosed(to))
+            { Replaced = () => channels.Replaced };
         metrics.FrameSent(message, frame.Length);
         stream.Send(frame);
     }

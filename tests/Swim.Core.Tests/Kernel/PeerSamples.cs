@@ -118,6 +118,10 @@ internal static class PeerSamples
         yield return new Dispatch(Attempt, 1, 2, 3, "http:get", "{}"u8.ToArray(), TimeSpan.FromSeconds(1))
         { Preemptible = Priority.Low, HasPrivateHttp = true, Call = new CallTerms(7, "$SECRET-1", "default") };
         yield return new Forward(1, new SignalCommand("default", Attempt.Workflow, "approval", "one", "1"u8.ToArray()));
+        yield return new Forward(1, new RetryCommand("default", Attempt.Workflow, "a") { NewKey = true, RequestId = "r", Reason = "why" });
+        yield return new Forward(1, new HistoryCommand("default", Attempt.Workflow, new(7), 10));
+        yield return new ForwardAnswer(1, new HistoryShown([new(new(7), HistoryKind.Failed, "no") { Task = "a/b" }], true));
+        yield return new ForwardAnswer(1, new Operated(AckLevel.K, ["a"], 1));
         yield return new Preempt(1, 7, Priority.High);
         yield return new PermitAsks(
             5, [new PermitAsk(permit, PermitStep.Hold, 4, OnLimit.CancelNew, precedence, 8, "a", TimeSpan.FromSeconds(2))]);

@@ -111,7 +111,8 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools)
         var touched = new SortedSet<WorkflowId>();
         foreach (var (attempt, claim) in _claims.ToList())
         {
-            if (claim.HandedBack || IsLost(claim))
+            if (IsDeleted(attempt.Workflow)) Abandon(attempt, claim);
+            else if (claim.HandedBack || IsLost(claim))
             {
                 Touch(attempt);
                 touched.Add(attempt.Workflow);
@@ -141,6 +142,15 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools)
     }
 
     private void Touch(AttemptId attempt) => state.Store.Find(attempt.Workflow)?.Run?.Touch(attempt.Task);
+
+    // By hand, on the side of a partition where it had ended.
+    private bool IsDeleted(WorkflowId workflow) => state.Store.Find(Buckets.BucketOf(workflow.Place))?.Forgotten.Find(workflow) is not null;
+
+    private void Abandon(AttemptId attempt, ClaimWatch claim)
+    {
+        state.Send(claim.Executor, new StopAttempt(attempt));
+        Drop(attempt);
+    }
 
     private void MarkRunning(AttemptId attempt)
     {

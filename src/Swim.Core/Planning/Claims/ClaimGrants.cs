@@ -43,9 +43,20 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time);
     }
 
+    /// <summary>True while the task's workflow is paused. It holds nothing meanwhile, and is looked at when the pause ends.</summary>
+    public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
+    {
+        if (!cells.IsPaused || (cells.Lineage is not null && InjectedBugs.Is(Mutant.ChildrenIgnorePause))) return false;
+        waiting.Leave(new TaskRef(cells.Id, task.Index));
+        majority.Forget(cells.Id, task.Index);
+        cells.Root!.Run!.Memory.Paused.Add(cells.Id);
+        return true;
+    }
+
     /// <summary>Claims the attempt and dispatches it if it is the task's turn, else has it wait; one whose arguments cannot be made fails.</summary>
     public void Claim(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
     {
+        if (HoldsBack(cells, task)) return;
         if (cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
             ClaimWithMost(cells, task, generation, attemptNumber);

@@ -32,8 +32,16 @@ internal static class Dispatches
 
     private static WorkerTerms TermsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
     {
-        var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : TaskCheckpoint.Of(cells, attempt);
+        var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : CheckpointOf(cells, task, attempt);
         var trace = cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default);
+    }
+
+    // A retry by hand that keeps the key goes on where the failed attempt was.
+    private static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
+    {
+        var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));
+        return Enumerable.Range(0, Math.Max(0, attempt.Generation - first) + 1)
+            .Select(back => TaskCheckpoint.Of(cells, attempt with { Generation = attempt.Generation - back })).FirstOrDefault(one => one is not null);
     }
 }

@@ -21,7 +21,8 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
         if ((values.Failure ?? TryBegin(scope, task.Flow.Body!, input, round)) is { } failure) controls.Refuse(scope, failure);
     }
 
-    private TaskFailure? TryBegin(ValueScope scope, WorkflowDefinition body, ChildInput input, int round)
+    /// <summary>Why it cannot start; null where it has.</summary>
+    public TaskFailure? TryBegin(ValueScope scope, WorkflowDefinition body, ChildInput input, int round)
     {
         var (parent, tasks) = (scope.Cells, (long)input.Elements * body.Tasks.Count);
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);

@@ -28,6 +28,7 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
     {
         if (child is not { Parent: { Run: { } run } parent, Root: not null }) return false;
         if (!child.IsOpen) return true;
+        if (parent.Generation < child.Entered?.Outer) return false;
         run.Memory.Children.Add((lineage.Task, child.Id));
         var followed = parent.ChildIdOf(lineage.Task);
         if (run.Stops(run.Definition.Tasks[lineage.Task]))
@@ -68,8 +69,16 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
     // A third side took the child for superseded. Its tasks keep their idempotency keys.
     private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt)
     {
-        if (cells.Run!.IsReady(task))
+        if (task.Flow.Body is null) AskHandlerAgain(cells, task, status);
+        else if (cells.Run!.IsReady(task))
             starts.Begin(new ValueScope(cells, task.Index) { Generation = status.Generation, Attempt = attempt }, task, status.Round);
+    }
+
+    private void AskHandlerAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        var stamp = state.Clock.Tick(state.Now);
+        var waits = new TaskStatus(status.Generation, TaskState.RetryWait, status.Attempt, stamp, state.Self, TaskStatusDetail.Empty);
+        state.WriteStatus(cells.Id, task.Index, stamp, waits);
     }
 
     private void Compare(WorkflowCells cells, TaskDefinition task, TaskStatus status, WorkflowCells child)

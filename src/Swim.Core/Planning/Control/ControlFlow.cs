@@ -28,6 +28,7 @@ internal sealed class ControlFlow
         _ends = new ControlEnds(state, agenda, Rounds, ends);
         _waits = new Waits(state, agenda, _ends, ends);
         _starts = new ChildStarts(state, agenda, _ends);
+        Returns = new ReturnedChildren(state, _starts, ends);
         _children = new Children(state, agenda, _ends, ends, _starts);
     }
 
@@ -35,9 +36,16 @@ internal sealed class ControlFlow
 
     public Rounds Rounds { get; }
 
+    public ReturnedChildren Returns { get; }
+
+    /// <summary>False for a workflow without control flow, as long as no handler has returned a child and nobody has intervened.</summary>
+    public static bool Concerns(WorkflowCells cells, RunState run) => run.Rules is not null || run.HasMemory || cells.HasRetries;
+
     /// <summary>Before the tasks of a workflow are looked at. False where they cannot be yet.</summary>
     public bool Prepare(WorkflowCells cells, RunState run)
     {
+        if (cells.EventCount > 0) _waits.Deliver(cells);
+        if (run.HasMemory && !cells.IsPaused) Resume(cells, run.Memory.Paused);
         if (run.Rules is not { } rules) return true;
         if (cells.Lineage is { } lineage && !_children.MayPlan(cells, lineage))
         {
@@ -45,7 +53,6 @@ internal sealed class ControlFlow
             return false;
         }
 
-        if (cells.EventCount > 0) _waits.Deliver(cells);
         if (cells.Phase != WorkflowPhase.Active || rules.HasMainEnded) Agenda.Drop(cells.Id);
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet) _state.WriteStop(cells, StopCause.NotNeeded);
         else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
@@ -55,7 +62,7 @@ internal sealed class ControlFlow
     /// <summary>After they were looked at. Gives the parent of a child that has ended, to be planned in the same record.</summary>
     public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
     {
-        if (run.Rules is null) return null;
+        if (!Concerns(cells, run)) return null;
         if (run.IsTouched) Agenda.Soon(cells.Id);
         else DerivedRun.Of(cells).NoteReviewed();
         if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
@@ -67,9 +74,9 @@ internal sealed class ControlFlow
     /// <summary>True for a task that the planner has begun itself; all is done for it that can be.</summary>
     public bool Follow(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        if (run.Rules is null) return false;
-        if (task.Flow.Until is not null) Rounds.KeepSuccess(cells, task);
-        if (task.Flow.Body is not null) _children.Wake(run, task.Index);
+        if (!Concerns(cells, run) && !task.Need.IsForWorker) return false;
+        if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Rounds.KeepSuccess(cells, task);
+        if (run.HasMemory && run.Memory.Children.Count > 0) _children.Wake(run, task.Index);
         if (cells.StatusOf(task.Index) is not { IsControl: true } status) return false;
         _state.Store.Budget.Spend(CallBudget.OfEvaluation);
         Agenda.Drop(cells.Id, task.Index);
@@ -113,5 +120,16 @@ internal sealed class ControlFlow
         var leftMs = (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + (long)timeout.TotalMilliseconds - _state.Now.WallMs;
         if (leftMs > 0) Agenda.After(leftMs, cells.Id);
         else if (!InjectedBugs.Is(Mutant.TimeoutForgotten)) _state.WriteStop(cells, StopCause.Timeout);
+    }
+
+    private void Resume(WorkflowCells root, SortedSet<WorkflowId> held)
+    {
+        foreach (var id in held)
+        {
+            root.Relative(id)?.Run!.TouchAll();
+            Agenda.Soon(id);
+        }
+
+        held.Clear();
     }
 }

@@ -32,25 +32,23 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
         return false;
     }
 
-    /// <summary>One side of a partition ended the loop while the other went on to a higher round. The success stands.</summary>
+    /// <summary>A success that comes late stands against a later round, and against a retry with the same key.</summary>
     public void KeepSuccess(WorkflowCells cells, TaskDefinition task)
     {
         if (cells.StatusOf(task.Index) is not { State: not TaskState.Succeeded } status || InjectedBugs.Is(Mutant.LaterRoundWins)) return;
         if (cells.ResultsOf(task.Index).Min(RunOrder.OfResults) is not { } cell || RunPayloads.Result(cell) is not { } result) return;
-        if (result.Generation >= status.Generation || MayBeReopened(cells, task) || cells.BytesOf(result.Output) is not { } json) return;
+        if (result.Generation >= status.Generation || result.Generation < Generations.Since(cells, task, status.Generation)) return;
+        if (cells.BytesOf(result.Output) is not { } json) return;
         state.CopyInputs(cells, task.Index, result, status.Generation);
         state.WriteSuccess(cells.Id, task.Index, result with { Generation = status.Generation }, json, TaskStatusDetail.Empty);
     }
-
-    // Its success may have been replaced on purpose.
-    private static bool MayBeReopened(WorkflowCells cells, TaskDefinition task) =>
-        cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.IsControl || task.RecordsInputs);
 
     private static TaskFailure TooMany(TaskDefinition task) =>
         new(FlowCodes.TooManyRounds, $"'until' was still false after {task.Flow.MaxRounds} rounds: raise 'max_rounds' or 'every'.", false);
 
     private void Next(WorkflowCells cells, TaskDefinition task, TaskStatus round)
     {
+        state.WritePassed(cells.Id, task.Index, round, "'until' is false");
         var stamp = state.Clock.Tick(state.Now);
         var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = state.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };
         state.WriteStatus(cells.Id, task.Index, stamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, stamp, state.Self, detail));

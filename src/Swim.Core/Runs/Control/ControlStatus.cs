@@ -40,6 +40,10 @@ internal static class ControlStatus
                 ? new WorkflowId(Lineage.PlaceOf(cells.Id, task, status.Round), status.Detail.ExecutorEpoch)
                 : null;
 
+        /// <summary>The IDs of the tasks that lead from the top-level workflow to a task, with slashes.</summary>
+        public string PathOf(int task) =>
+            (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
+
         /// <summary>The same where it is here.</summary>
         public WorkflowCells? ChildOf(int task) => cells.ChildIdOf(task) is { } id ? cells.Relative(id) : null;
 

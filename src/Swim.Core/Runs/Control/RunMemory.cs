@@ -20,6 +20,12 @@ internal sealed class RunMemory
     /// <summary>The children that have not ended, each behind the task that started it.</summary>
     public SortedSet<(int Task, WorkflowId Id)> Children => field ??= [];
 
+    /// <summary>Of a top-level workflow: those of its tree whose tasks its pause holds back.</summary>
+    public SortedSet<WorkflowId> Paused => field ??= [];
+
+    /// <summary>The order of its history, as of the latest change in its tree.</summary>
+    public (long Version, History.HistoryMark[] Marks) History { get; set; }
+
     /// <summary>Of a child: its version and its task's status when the two were last compared.</summary>
     public (long Version, ulong Status) Compared { get; set; }
 

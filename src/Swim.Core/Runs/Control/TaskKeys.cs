@@ -15,8 +15,8 @@ internal static class TaskKeys
 {
     public static ulong Of(WorkflowCells cells, int task, int generation) =>
         cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.KeysFromChildId)
-            ? StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)generation)
-            : new AttemptId(cells.Id, task, generation, 0, 0).IdempotencyKey;
+            ? StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)Generations.OfKey(cells, task, generation))
+            : new AttemptId(cells.Id, task, Generations.OfKey(cells, task, generation), 0, 0).IdempotencyKey;
 
     /// <summary>Names a task within its tree, the same in all rounds.</summary>
     public static ulong PathOf(WorkflowCells cells, int task) => StableHash.Of(cells.Lineage?.Path ?? 0, NameOf(cells, task));

@@ -44,11 +44,12 @@ internal sealed record MethodRule(string Name, Audience Audience, Role Role = Ro
         "GetLive" or "GetReady" or "GetStarted" or "Health" => new(name, Audience.Probes),
         "GetPage" or "Login" or "Logout" => new(name, Audience.Visitors),
         "GetWorkflow" or "WatchWorkflow" or "ListWorkflows" or "ListMerges" or "ExplainWorkflow" or "ValidateWorkflow" or "GetLogs"
-            or "GetMembers" or "WatchMembers" or "GetStatus" or "GetRing" or "GetReach" or "GetRtt"
+            or "GetHistory" or "GetMembers" or "WatchMembers" or "GetStatus" or "GetRing" or "GetReach" or "GetRtt"
             or "GetMetrics" or "GetDescription" or "ServerReflectionInfo" or "Unknown" => new(name, Audience.Users, Role.Read),
         "ListKeys" or "ListWorkers" => new(name, Audience.UsersAndNodes, Role.Read),
-        "SubmitWorkflow" or "CancelWorkflow" or "SignalWorkflow" => new(name, Audience.Users, Role.Submit),
-        "Drain" or "Leave" or "RemoveMember" => new(name, Audience.Users, Role.Operate),
+        "SubmitWorkflow" or "CancelWorkflow" or "SignalWorkflow" or "RetryWorkflow" or "PauseWorkflow" or "ResumeWorkflow" =>
+            new(name, Audience.Users, Role.Submit),
+        "Drain" or "Leave" or "RemoveMember" or "DeleteWorkflow" => new(name, Audience.Users, Role.Operate),
         "InstallKey" or "UseKey" or "RemoveKey" => new(name, Audience.UsersAndNodes, Role.Admin),
         "RevokeToken" => new(name, Audience.Users, Role.Admin),
         "Connect" => new(name, Audience.Workers),

@@ -1,0 +1,121 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>
+/// <c>swim bulk</c>: one action on many workflows. It first lists them with a code; given that code, it acts only if the list is the
+/// same.
+/// </summary>
+internal sealed class BulkCommand(WorkflowFilter filter)
+{
+    private const int CountMax = 100_000;
+    private const int AtOnce = 32;
+
+    private static readonly WorkflowState[] Unsuccessful = [WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled];
+
+    private readonly Argument<string> _action = new("ACTION") { Description = "retry, cancel, pause, resume or delete." };
+    private readonly Option<string> _confirm = new("--confirm") { Description = "Acts if the list still has this code.", HelpName = "CODE" };
+    private readonly Option<bool> _yes = new("--yes") { Description = "Lists and acts at once, for scripts." };
+    private readonly Option<string> _reason = OperateCommands.ReasonOption();
+
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("bulk", "Lists the workflows that an action would touch. With --confirm, acts on exactly those.");
+        var self = new BulkCommand(new WorkflowFilter(command));
+        command.Add(self._action.AcceptOnlyFromAmong("retry", "cancel", "pause", "resume", "delete"));
+        foreach (var option in new Option[] { self._confirm, self._yes, self._reason }) command.Add(option);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        return command;
+    }
+
+    private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
+    {
+        var action = parsed.GetRequiredValue(_action);
+        var list = await FindAsync(run, filter.Request(parsed, TimeProvider.System), action, cancel).ConfigureAwait(false);
+        var (code, given) = (CodeOf(action, list), parsed.GetValue(_confirm));
+        if (given is not null && given != code) throw new BadInputException("The list has changed, so nothing was done. List it again without --confirm.");
+        if (!run.IsJson) ListText.Write(run.Terminal.Out, list, hasWholeIds: true);
+        var acts = given is not null || parsed.GetValue(_yes);
+        var errors = acts ? await ActAsync(run.Client, list, action, parsed.GetValue(_reason) ?? "", cancel).ConfigureAwait(false) : [];
+        if (run.IsJson) WriteJson(run.Terminal.Out, list, code, acts, errors);
+        else if (acts) WriteResult(run.Terminal.Out, action, list.Count, errors);
+        else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {list.Count}, add --confirm {code}").ConfigureAwait(false);
+        return errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    private static async Task<List<WorkflowSummary>> FindAsync(CommandRun run, ListWorkflowsRequest request, string action, CancellationToken cancel)
+    {
+        if (request.States.Count == 0) request.States.Add(StatesFor(action));
+        var list = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
+        if (list.NextPageToken.Length > 0) throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
+        if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.Unreached(list)}").ConfigureAwait(false);
+        return [.. list.Workflows.Where(workflow => Applies(action, workflow))];
+    }
+
+    // What somebody cancelled is retried only if --state asks for it.
+    private static WorkflowState[] StatesFor(string action) => action switch
+    {
+        "retry" => [WorkflowState.Failed, WorkflowState.Partial],
+        "delete" => [WorkflowState.Succeeded, .. Unsuccessful],
+        _ => [WorkflowState.Running],
+    };
+
+    private static bool Applies(string action, WorkflowSummary workflow) => workflow.ParentId.Length == 0 && action switch
+    {
+        "retry" => Unsuccessful.Contains(workflow.State) || (workflow.State == WorkflowState.Running && workflow.TasksFailed > 0),
+        "pause" or "resume" => workflow.State == WorkflowState.Running && workflow.Paused == (action == "resume"),
+        _ => StatesFor(action).Contains(workflow.State),
+    };
+
+    private static string CodeOf(string action, List<WorkflowSummary> list) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(action + string.Concat(list.Select(one => one.WorkflowId)))), 0, 4);
+
+    private static async Task<SortedDictionary<string, string>> ActAsync(
+        SwimClient client, List<WorkflowSummary> list, string action, string reason, CancellationToken cancel)
+    {
+        var errors = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        await Parallel.ForEachAsync(list, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel }, async (one, stop) =>
+        {
+            try
+            {
+                await CallAsync(client, action, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = reason }, stop).ConfigureAwait(false);
+            }
+            catch (SwimException failure)
+            {
+                lock (errors) errors[one.WorkflowId] = $"{failure.Code}: {failure.Message}";
+            }
+        }).ConfigureAwait(false);
+        return errors;
+    }
+
+    private static System.Threading.Tasks.Task CallAsync(SwimClient client, string action, PauseWorkflowRequest one, CancellationToken stop) =>
+        action switch
+        {
+            "retry" => client.RetryAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason }, stop),
+            "cancel" => client.CancelAsync(one.WorkflowId, one.Namespace, stop),
+            "pause" => client.PauseAsync(one, stop),
+            "resume" => client.ResumeAsync(one, stop),
+            _ => client.DeleteAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId }, stop),
+        };
+
+    private static void WriteResult(TextWriter writer, string action, int count, SortedDictionary<string, string> errors)
+    {
+        foreach (var (id, error) in errors) writer.WriteLine(Printable.Line($"{id}  {error}"));
+        writer.WriteLine($"{action}: {count - errors.Count} done, {errors.Count} failed");
+    }
+
+    private static void WriteJson(TextWriter writer, List<WorkflowSummary> list, string code, bool acted, SortedDictionary<string, string> errors) =>
+        writer.WriteLine(new JsonObject
+        {
+            ["workflow_ids"] = new JsonArray([.. list.Select(static one => (JsonNode)one.WorkflowId)]),
+            ["confirm"] = code,
+            ["acted"] = acted,
+            ["errors"] = new JsonObject(errors.Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value))),
+        }.ToJsonString());
+}

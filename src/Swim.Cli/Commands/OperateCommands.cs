@@ -1,0 +1,45 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim pause</c>, <c>swim resume</c> and <c>swim delete</c>.</summary>
+internal static class OperateCommands
+{
+    public static Option<string> ReasonOption() => new("--reason") { Description = "Why; kept in the history.", HelpName = "TEXT" };
+
+    public static Command Pause(CommandRunner runner) => Create(
+        new("pause", "Starts no further task of a workflow. Running tasks finish."), runner, ReasonOption(),
+        static (client, request, cancel) => client.PauseAsync(request, cancel));
+
+    public static Command Resume(CommandRunner runner) => Create(
+        new("resume", "Continues a paused workflow."), runner, ReasonOption(),
+        static (client, request, cancel) => client.ResumeAsync(request, cancel));
+
+    public static Command Delete(CommandRunner runner) => Create(
+        new("delete", "Deletes a workflow that has ended, with its results and history."), runner, null,
+        static (client, request, cancel) => client.DeleteAsync(new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, cancel));
+
+    private static Command Create(
+        Command command, CommandRunner runner, Option<string>? reason,
+        Func<SwimClient, PauseWorkflowRequest, CancellationToken, Task<OperationResponse>> ask)
+    {
+        var id = new WorkflowIdArgument(command);
+        if (reason is not null) command.Add(reason);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            var request = new PauseWorkflowRequest
+            {
+                Namespace = id.Namespace(parsed),
+                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                Reason = reason is null ? "" : parsed.GetValue(reason) ?? "",
+            };
+            var answer = await run.AskAsync(ask(run.Client, request, limit)).ConfigureAwait(false);
+            run.Print(answer, (writer, _) => writer.WriteLine($"{request.WorkflowId}  is {command.Name}d"));
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+}

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim retry</c>: runs tasks again.</summary>
+internal sealed class RetryCommand(WorkflowIdArgument id)
+{
+    private readonly Option<bool> _failed = new("--failed") { Description = "All tasks that failed or were cancelled. This is the default." };
+    private readonly Option<string> _task = new("--task") { Description = "Only this task, even if it succeeded.", HelpName = "TASK" };
+    private readonly Option<string> _from = new("--from") { Description = "This task and all that depend on it.", HelpName = "TASK" };
+    private readonly Option<bool> _newKey = new("--new-key") { Description = "New idempotency keys: the effects are wanted again." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only lists the tasks." };
+    private readonly Option<string> _reason = OperateCommands.ReasonOption();
+
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("retry", "Runs the failed tasks of a workflow again, with the same idempotency keys.");
+        var self = new RetryCommand(new WorkflowIdArgument(command));
+        foreach (var option in new Option[] { self._failed, self._task, self._from, self._newKey, self._dryRun, self._reason }) command.Add(option);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        return command;
+    }
+
+    private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
+    {
+        var request = Request(parsed);
+        request.WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, cancel).ConfigureAwait(false);
+        var answer = await run.AskAsync(run.Client.RetryAsync(request, cancel)).ConfigureAwait(false);
+        run.Print(answer, (writer, shown) => Write(writer, request, shown));
+        return ExitCode.Ok;
+    }
+
+    private RetryWorkflowRequest Request(ParseResult parsed)
+    {
+        var (task, from) = (parsed.GetValue(_task), parsed.GetValue(_from));
+        if ((task ?? from) is "" || new[] { task is not null, from is not null, parsed.GetValue(_failed) }.Count(static given => given) > 1)
+            throw new BadInputException("Give one of --failed, --task TASK and --from TASK.");
+        return new RetryWorkflowRequest
+        {
+            Namespace = id.Namespace(parsed),
+            TaskId = task ?? from ?? "",
+            WithDependents = from is not null,
+            NewKey = parsed.GetValue(_newKey),
+            DryRun = parsed.GetValue(_dryRun),
+            Reason = parsed.GetValue(_reason) ?? "",
+        };
+    }
+
+    private static void Write(TextWriter writer, RetryWorkflowRequest request, RetryWorkflowResponse answer)
+    {
+        var count = answer.TaskCount == 1 ? "1 task" : $"{answer.TaskCount} tasks";
+        writer.WriteLine($"{request.WorkflowId}  {(request.DryRun ? "would reopen" : "reopened")} {count}");
+        foreach (var task in answer.Tasks) writer.WriteLine($"  {Printable.Line(task)}");
+        if (answer.Tasks.Count < answer.TaskCount) writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
+    }
+}

@@ -1,0 +1,74 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Api;
+
+/// <summary>Carries out what somebody does to a workflow by hand, in one record. Design: docs/design/retries.md.</summary>
+internal sealed class Operations(ReplicaState state, WorkflowCells cells)
+{
+    public static readonly Operated Done = new(AckLevel.None, [], 0);
+
+    private readonly WorkflowCells _root = cells.Root!;
+
+    public Reply Carry(OperateCommand command) => command switch
+    {
+        DeleteCommand => Delete(),
+        _ when _root.Find(CellKind.Intervention, Intervention.KeyOf(command)) is { } known && !InjectedBugs.Is(Mutant.RequestsCountTwice) =>
+            Done with { Count = CellPayloads.Read(known, Intervention.Read).Tasks },
+        RetryCommand retry => Retry(retry),
+        _ => Pause((PauseCommand)command),
+    };
+
+    private static Refused Refuse(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
+
+    private Reply Retry(RetryCommand command)
+    {
+        var choice = new RetryChoice(cells, command);
+        if ((choice.Choose() ?? WhyNotAllowed(command.By)) is { } refusal) return refusal;
+        var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
+        var done = new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
+        if (command.IsDryRun) return done;
+        Note(command, HistoryKind.Retried, tasks.Count);
+        new Reopener(state).Reopen([.. choice.Tasks]);
+        return done;
+    }
+
+    // A retry starts the submitter's programs.
+    private Refused? WhyNotAllowed(Principal? by) =>
+        by is not null && _root.Tree().SelectMany(static one => GuardedTools.Of(one.Definition!.Template ?? one.Definition)).Distinct()
+            .FirstOrDefault(tool => !by.Grants.MayUse(tool)) is { } missing
+            ? Refuse("PERMISSION_DENIED", $"The workflow uses {missing}, and the token of {by.Name} has no grant for that.")
+            : null;
+
+    private Reply Pause(PauseCommand command)
+    {
+        if (command.IsPaused && (!_root.IsOpen || _root.Phase != WorkflowPhase.Active))
+            return Refuse("WORKFLOW_ENDED", $"The workflow is {EnumName.Of(_root.Run!.Outcome)}: there is nothing to pause.");
+        state.Write(new CellKey(_root.Id, CellKind.Paused, default), CellPayloads.Write((ref writer) => writer.Write(command.IsPaused)));
+        if (!command.IsPaused && InjectedBugs.Is(Mutant.ResumeUndoesCancel)) new Reopener(state).Activate(_root);
+        Note(command, command.IsPaused ? HistoryKind.Paused : HistoryKind.Resumed, 0);
+        return Done;
+    }
+
+    private Reply Delete()
+    {
+        if (cells != _root) return Refuse("IS_CHILD", $"A child is deleted with its top-level workflow, {_root.Id}.");
+        if (cells.IsOpen) return Refuse("WORKFLOW_RUNNING", "The workflow has not ended: cancel it first.");
+        // Children that nothing follows are left to the collector.
+        foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
+            state.Write(new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(one.Created, one.Run!.Outcome)));
+        return Done;
+    }
+
+    private void Note(OperateCommand command, HistoryKind kind, int tasks) => state.Write(
+        new CellKey(_root.Id, CellKind.Intervention, Intervention.KeyOf(command)),
+        new Intervention(kind, command.By?.Name ?? "", command.Reason, tasks).Encode());
+}

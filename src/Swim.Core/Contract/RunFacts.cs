@@ -1,0 +1,50 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract;
+
+/// <summary>What is shown of a workflow from language level 2 on. Each label is <c>name=value</c>.</summary>
+public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
+{
+    internal static RunFacts Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(3);
+        return new RunFacts(reader.ReadTexts(), reader.ReadBoolean(), reader.ReadId() is var parent && parent == default ? null : parent);
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(3);
+        writer.WriteTexts(Labels);
+        writer.Write(IsPaused);
+        writer.WriteId(Parent ?? default);
+    }
+}
+
+/// <summary>Further conditions of a list, which need language level 2 of all members.</summary>
+/// <param name="Labels">Each must be there: <c>name=value</c>, or a name with any value.</param>
+/// <param name="Error">The code of a task's error, or a part of its message, in any letter case; empty for any.</param>
+/// <param name="SinceUnixMs">Submitted then or later.</param>
+/// <param name="UntilUnixMs">Submitted before; 0 for any time.</param>
+/// <param name="WithChildren">Child workflows too.</param>
+/// <param name="OnlyPaused">Only those that are paused.</param>
+public sealed record RunSearch(
+    IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false, bool OnlyPaused = false)
+{
+    internal static RunSearch Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(6);
+        return new(reader.ReadTexts(), reader.ReadText(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadBoolean());
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(6);
+        writer.WriteTexts(Labels);
+        writer.Write(Error);
+        writer.Write(SinceUnixMs);
+        writer.Write(UntilUnixMs);
+        writer.Write(WithChildren);
+        writer.Write(OnlyPaused);
+    }
+}

@@ -1,0 +1,54 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>Writes the new generations of a retry by hand.</summary>
+internal sealed class Reopener(ReplicaState state)
+{
+    public void Reopen(IReadOnlyList<Reopening> tasks)
+    {
+        // Parents first. A workflow that runs keeps its generation, so a cancel from elsewhere still counts.
+        var ended = tasks.Select(static task => task.Cells).Distinct().Where(static cells => !cells.IsOpen).OrderBy(DepthOf).ToList();
+        ended.ForEach(Activate);
+        foreach (var task in tasks) Reopen(task);
+    }
+
+    public void Activate(WorkflowCells cells)
+    {
+        var entry = new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { Outer = cells.Parent?.Generation ?? 0 };
+        if (!InjectedBugs.Is(Mutant.RetryStaysCancelled)) state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+    }
+
+    public static int DepthOf(WorkflowCells cells) => cells.Parent is { } parent ? 1 + DepthOf(parent) : 0;
+
+    private void Reopen(Reopening one)
+    {
+        var (cells, task) = (one.Cells, one.Cells.Definition!.Tasks[one.Task]);
+        var (status, given) = (cells.StatusOf(one.Task)!, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);
+        WriteKey(one, task, status);
+        var stamp = state.Clock.Tick(state.Now);
+        var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, state.Self, TaskStatusDetail.Empty);
+        var follows = status.Detail with { Token = stamp.Value, Result = default, Failure = TaskFailure.None };
+        if (one.KeepsChild) next = next with { State = TaskState.Running, Attempt = status.Attempt, Detail = follows };
+        state.WriteStatus(cells.Id, one.Task, stamp, next);
+        if (one.KeepsChild) state.WriteInputs(ClaimedAttempt.Of(cells.Id, one.Task, next), NodeId.None, given);
+    }
+
+    private void WriteKey(Reopening one, TaskDefinition task, TaskStatus ended)
+    {
+        const int CodeBytesMax = 32;
+        var (next, hasSucceeded) = (ended.Generation + 1, ended.State == TaskState.Succeeded);
+        var key = one.NewKey ? next : Generations.OfKey(one.Cells, one.Task, one.Cells.ChildIdOf(one.Task) is not null ? ended.Round : ended.Generation);
+        var since = one.NewKey || hasSucceeded ? next : Generations.Since(one.Cells, task, ended.Generation);
+        var was = hasSucceeded ? EnumName.Of(ended.State) : CellPayloads.Clip(ended.Detail.Failure.Code, CodeBytesMax);
+        state.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));
+    }
+}

@@ -1,0 +1,40 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>
+/// What a generation of a task has in common with those before it. By itself nothing; after a retry by hand, its idempotency key.
+/// </summary>
+internal static class Generations
+{
+    /// <summary>
+    /// The subkey of <see cref="CellKind.Reopened"/>. If two sides retry differently, the lower one counts: the key is kept.
+    /// </summary>
+    public static Subkey KeyOf(int task, int generation, int key, int since) => new((ulong)task, (ulong)generation, (ulong)key << 32 | (uint)since);
+
+    /// <summary>The generation that its idempotency key is made from.</summary>
+    public static int OfKey(WorkflowCells cells, int task, int generation) =>
+        RetryOf(cells, task, generation) is { } retry && !InjectedBugs.Is(Mutant.RetryTakesNewKey) ? (int)(retry.C >> 32) : generation;
+
+    /// <summary>The first generation whose success, however late, ends the task.</summary>
+    public static int Since(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        if (cells.HasRetries && InjectedBugs.Is(Mutant.OldSuccessEndsRetry)) return 0;
+        if (RetryOf(cells, task.Index, generation) is { } retry) return (int)(uint)retry.C;
+        if (task.Flow.Until is null || MayBeRerun(cells, task)) return generation;
+        var last = cells.OfTask(CellKind.Reopened, task.Index).LastOrDefault(cell => cell.Key.Subkey.B < (ulong)generation);
+        return (int)(uint)(last?.Key.Subkey.C ?? 0);
+    }
+
+    // Its success may have been replaced on purpose.
+    private static bool MayBeRerun(WorkflowCells cells, TaskDefinition task) =>
+        cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.IsControl || task.RecordsInputs);
+
+    private static Subkey? RetryOf(WorkflowCells cells, int task, int generation) => cells.HasRetries
+        && cells.From(CellKind.Reopened, KeyOf(task, generation, 0, 0)).FirstOrDefault()?.Key.Subkey is { } key && key.B == (ulong)generation
+            ? key
+            : null;
+}

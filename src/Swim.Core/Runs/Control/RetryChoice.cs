@@ -1,0 +1,102 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>A task to open again. With <paramref name="KeepsChild"/> it goes on following its child, whose tasks are opened.</summary>
+internal sealed record Reopening(WorkflowCells Cells, int Task, bool NewKey, bool KeepsChild);
+
+/// <summary>
+/// Which tasks a retry by hand opens again: those asked for, the tasks that run them as children, and the handlers after them.
+/// </summary>
+internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
+{
+    private readonly OrderedDictionary<(WorkflowId, int), Reopening> _chosen = [];
+    private readonly HashSet<WorkflowId> _withHandlers = [];
+    private Refused? _refusal;
+
+    public IEnumerable<Reopening> Tasks => _chosen.Values;
+
+    /// <summary>Why there is no retry; null where <see cref="Tasks"/> has it.</summary>
+    public Refused? Choose()
+    {
+        if (command.Task.Length == 0) AddFailed(target);
+        else if (Find() is var (cells, task)) AddNamed(cells, task);
+        if (_chosen.Count == 0)
+            Refuse("NOTHING_TO_RETRY", command.Task.Length == 0 ? "No task has failed. To run one again, name it." : "The task has not run.");
+        return _refusal;
+    }
+
+    private (WorkflowCells Cells, int Task)? Find()
+    {
+        if (target.Definition!.Find(command.Task) is { } own) return (target, own.Index);
+        var name = command.Task.Split('/')[^1];
+        var found = target.Tree().Select(cells => (Cells: cells, Task: cells.Definition!.Find(name)?.Index ?? -1))
+            .Where(one => one.Task >= 0 && $"/{one.Cells.PathOf(one.Task)}".EndsWith($"/{command.Task}", StringComparison.Ordinal)).Take(2).ToList();
+        if (found is [var only]) return only;
+        if (found is [var first, _]) Refuse("TASK_AMBIGUOUS", $"Several children have that task: write {first.Cells.PathOf(first.Task)}.");
+        var meant = NearestName.Suggest(name, target.Definition.AllTasks.Select(static task => task.Id));
+        Refuse("TASK_NOT_FOUND", $"The workflow has no task '{command.Task}'.{meant}");
+        return null;
+    }
+
+    private void AddNamed(WorkflowCells cells, int task)
+    {
+        if (cells.ChildOf(task) is not { } child || command.WithDependents || !AddFailed(child)) Add(cells, task, command.NewKey);
+        if (command.WithDependents) AddDependents(cells, task);
+    }
+
+    private bool AddFailed(WorkflowCells cells)
+    {
+        var (run, before) = (cells.Run!, _chosen.Count);
+        foreach (var task in Enumerable.Range(0, run.Definition.Tasks.Count).Where(task => run[task] != TaskState.Succeeded))
+        {
+            var child = run[task] == TaskState.Skipped ? null : cells.ChildOf(task);
+            if (_chosen.ContainsKey((cells.Id, task)) || (child is not null && AddFailed(child))) continue;
+            if (run[task] is TaskState.Failed or TaskState.Cancelled) Add(cells, task, command.NewKey, child is not null && !NeedsNewChild(cells, task));
+        }
+
+        return _chosen.Count > before;
+    }
+
+    // All of its child's tasks succeeded, and that was not enough.
+    private static bool NeedsNewChild(WorkflowCells cells, int task) => cells.StatusOf(task)!.Detail.Failure.Code == FlowCodes.NoMajority;
+
+    private void AddDependents(WorkflowCells cells, int first)
+    {
+        var (definition, after) = (cells.Definition!, new HashSet<int> { first });
+        foreach (var task in definition.TopologicalOrder.Select(index => definition.Tasks[index]))
+        {
+            var follows = task.DependsOn.Any(after.Contains) || (definition.Group?.IsSequential == true && task.Index > first);
+            if (follows && after.Add(task.Index)) Add(cells, task.Index, command.NewKey);
+        }
+
+        if (cells.Parent is { } parent) AddDependents(parent, cells.Lineage!.Task);
+    }
+
+    private void Add(WorkflowCells cells, int task, bool newKey, bool keepsChild = false)
+    {
+        if (cells.StatusOf(task) is not { State: not TaskState.Pending } status || _chosen.ContainsKey((cells.Id, task))) return;
+        if (cells.IsOpen && cells.Phase != WorkflowPhase.Active) Refuse("CANCELLING", "The workflow is being stopped: wait for its end.");
+        if (cells.SupersededBy is { } other) Refuse("SUPERSEDED", $"Workflow {other} has taken its place: retry that one.");
+        if (status.State.IsTerminal()) _chosen[(cells.Id, task)] = new Reopening(cells, task, newKey, keepsChild);
+        else if (!keepsChild) Refuse("TASK_RUNNING", $"'{cells.PathOf(task)}' has not ended: wait for it, or cancel the workflow.");
+        if (cells.Definition!.Tasks[task].Flow.Section == Section.Tasks && _withHandlers.Add(cells.Id)) AddHandlers(cells);
+        if (cells.Lineage is not { } lineage) return;
+        if (cells.Parent?.ChildIdOf(lineage.Task) == cells.Id) Add(cells.Parent, lineage.Task, newKey: false, keepsChild: true);
+        else Refuse("SUPERSEDED", "Its parent does not follow this child any more: retry the parent.");
+    }
+
+    // They have another end to answer. One that succeeded has had its effect, and is to have another.
+    private void AddHandlers(WorkflowCells cells)
+    {
+        foreach (var task in cells.Definition!.Tasks.Where(static task => task.Flow.Section != Section.Tasks))
+            Add(cells, task.Index, command.NewKey || cells.Run![task.Index] == TaskState.Succeeded);
+    }
+
+    private void Refuse(string code, string message) => _refusal ??= new Refused(RefusalReason.FailedPrecondition, code, message);
+}

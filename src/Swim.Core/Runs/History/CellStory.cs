@@ -1,0 +1,123 @@
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Runs.History;
+
+/// <summary>What one cell adds to the history.</summary>
+internal readonly struct CellStory(WorkflowCells cells, Cell cell)
+{
+    private const int TextBytesMax = 1_024;
+    private const int NamedMax = 8;
+
+    private int Task => (int)cell.Key.Subkey.A;
+
+    private bool IsOfTask => cell.Key.Subkey.A < (ulong)cells.Definition!.Tasks.Count;
+
+    // The stamp of the attempt's claim, where the cell has it; else 0.
+    private ulong Token => cell.Key.Kind switch
+    {
+        CellKind.Result => RunPayloads.Result(cell).Token,
+        CellKind.Status => cell.Status.State == TaskState.Claimed ? cell.Timestamp.Value : cell.Status.Detail.Token,
+        _ => 0,
+    };
+
+    private bool HasEnd => cell.Key.Kind switch
+    {
+        CellKind.Definition or CellKind.Event or CellKind.Intervention => true,
+        CellKind.Phase => !cells.Definition!.HasFlow,
+        CellKind.PhaseEntered => cell.Key.Subkey.B != (ulong)WorkflowPhase.Active,
+        CellKind.Status => IsOfTask && cell.Status is { Rank: 1 } status && !cells.EndsOf(Task, status.Generation).Any(end => Tells(end.End, status)),
+        CellKind.Result or CellKind.AttemptEnd or CellKind.Duplicate or CellKind.Inputs or CellKind.ConditionFalse or CellKind.Reopened
+            or CellKind.AttemptPassed or CellKind.Displaced => IsOfTask,
+        _ => false,
+    };
+
+    public IEnumerable<HistoryMark> Marks()
+    {
+        if (IsOfTask && Token != 0) yield return new HistoryMark(new HlcTimestamp(Token), cell.Key, IsStart: true);
+        if (HasEnd) yield return new HistoryMark(cell.Timestamp, cell.Key, IsStart: false);
+    }
+
+    public HistoryEntry Tell(bool isStart)
+    {
+        var entry = OfWorkflow() ?? OfTask() with { Task = cells.PathOf(Task) };
+        return isStart ? entry with { Timestamp = new HlcTimestamp(Token), Kind = HistoryKind.Started, Text = "" } : entry;
+    }
+
+    private static bool Tells(AttemptEndValue end, TaskStatus status) => !end.Lost && end.Failure == status.Detail.Failure;
+
+    private HistoryEntry? OfWorkflow() => cell.Key.Kind switch
+    {
+        CellKind.Definition when cells.Lineage is not null => Whole(HistoryKind.Submitted, $"child {cells.Id}", null),
+        CellKind.Definition => Whole(HistoryKind.Submitted, cells.Definition!.Name, cells.Submitter?.Name),
+        CellKind.PhaseEntered when (StopCause)cell.Key.Subkey.C is not StopCause.Cancelled and var cause =>
+            Whole(HistoryKind.Stopped, EnumName.Of(cause), null),
+        CellKind.Phase or CellKind.PhaseEntered => Whole(HistoryKind.Stopped, "CANCELLED", cells.Canceller?.Name),
+        CellKind.Event when CellPayloads.Read(cell, EventValue.Read) is var sent =>
+            Whole(HistoryKind.Event, $"{sent.Name}: {Encoding.UTF8.GetString(sent.Payload)}", sent.By),
+        CellKind.Intervention when CellPayloads.Read(cell, Intervention.Read) is var done => Whole(done.Kind, done.Reason, done.By),
+        _ => null,
+    };
+
+    private HistoryEntry OfTask() => cell.Key.Kind switch
+    {
+        CellKind.Result => OfResult(RunPayloads.Result(cell)),
+        CellKind.Status => OfStatus(cell.Status),
+        CellKind.AttemptEnd when CellPayloads.AttemptEnd(cell) is var end =>
+            OfAttempt(end.Lost ? HistoryKind.Lost : HistoryKind.Failed, $"{end.Failure.Code}: {end.Failure.Message}"),
+        CellKind.Duplicate => OfAttempt(HistoryKind.Succeeded, $"result {Short(RunPayloads.Duplicate(cell).Hash)}, too late to count"),
+        CellKind.AttemptPassed => OfAttempt(HistoryKind.Succeeded, CellPayloads.Read(cell, Note.Read)),
+        CellKind.Displaced => OfAttempt(HistoryKind.Decided, $"another end has replaced {RunPayloads.Displaced(cell).ErrorCode}"),
+        CellKind.Inputs when RunPayloads.Inputs(cell) is var given => OfAttempt(HistoryKind.Decided, Of(given)) with { Executor = given.Executor },
+        CellKind.ConditionFalse => Entry(HistoryKind.Skipped, $"'when' is false: {cells.Definition!.Tasks[Task].Flow.When}"),
+        _ => OfReopening(cell.Key.Subkey),
+    };
+
+    private HistoryEntry OfReopening(Subkey key)
+    {
+        var text = $"after {CellPayloads.Read(cell, Note.Read)}, with {(key.C >> 32 == key.B ? "a new" : "the same")} idempotency key";
+        return Entry(HistoryKind.Reopened, text) with { Generation = (int)key.B };
+    }
+
+    private HistoryEntry OfResult(ResultValue result)
+    {
+        var text = $"result {Short(result.Hash)}{(cells.WinnerOf(Task)?.Dot == cell.Dot ? "" : ", since replaced")}";
+        return Entry(HistoryKind.Succeeded, text) with { Generation = result.Generation, Attempt = result.Attempt, Executor = result.Executor };
+    }
+
+    private HistoryEntry OfStatus(TaskStatus status)
+    {
+        var kind = status.State == TaskState.Cancelled ? HistoryKind.Cancelled : HistoryKind.Failed;
+        var entry = Entry(kind, $"{status.Detail.Failure.Code}: {status.Detail.Failure.Message}");
+        return entry with { Generation = status.Generation, Attempt = status.Attempt, Executor = status.Detail.Executor };
+    }
+
+    private string Of(InputsValue given)
+    {
+        var tasks = cells.Definition!.Tasks;
+        var names = given.Inputs.Take(NamedMax).Select(GivenEnd.Of).Select(end =>
+            $"{tasks.ElementAtOrDefault(end.Task)?.Id} ({(end.State == TaskState.Succeeded ? Short(end.Hash) : EnumName.Of(end.State))})");
+        return $"on {string.Join(", ", names)}{(given.Inputs.Count > NamedMax ? $" and {given.Inputs.Count - NamedMax} more" : "")}";
+    }
+
+    private static string Short(ulong hash) => $"{hash >> 32:x8}";
+
+    private HistoryEntry OfAttempt(HistoryKind kind, string text) => Entry(kind, text) with
+    {
+        Generation = (int)(cell.Key.Subkey.B >> 32),
+        Attempt = (int)(uint)cell.Key.Subkey.B,
+        Executor = new NodeId(cell.Key.Subkey.C),
+    };
+
+    private HistoryEntry Whole(HistoryKind kind, string text, string? by) =>
+        Entry(kind, text) with { By = by ?? "", Task = cells.Parent?.PathOf(cells.Lineage!.Task) ?? "" };
+
+    private HistoryEntry Entry(HistoryKind kind, string text) => new(cell.Timestamp, kind, CellPayloads.Clip(text, TextBytesMax));
+}

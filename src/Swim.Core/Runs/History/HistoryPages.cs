@@ -1,0 +1,60 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Runs.History;
+
+/// <summary>Where an entry of the history comes from: a cell, which may tell of a start and of an end.</summary>
+internal readonly record struct HistoryMark(HlcTimestamp Timestamp, CellKey Cell, bool IsStart);
+
+/// <summary>
+/// The history of a tree, page by page. Nothing is stored for it: it is the cells in the order of their stamps, so replicas with the same
+/// cells tell the same.
+/// </summary>
+internal static class HistoryPages
+{
+    // A page stays below the 4 MiB that stock clients take.
+    private const int CharactersMax = 1_000_000;
+
+    public static HistoryShown Of(WorkflowCells cells, HistoryCommand command)
+    {
+        var (entries, characters) = (new List<HistoryEntry>(), 0);
+        foreach (var mark in MarksOf(cells).SkipWhile(mark => mark.Timestamp <= command.After))
+        {
+            var isFull = entries.Count >= command.Limit || characters > CharactersMax;
+            if (isFull && mark.Timestamp != entries.LastOrDefault()?.Timestamp) return new HistoryShown(entries, HasMore: true);
+            if (EntryOf(cells, mark) is not { } entry || !Matches(entry, command.Task)) continue;
+            entries.Add(entry);
+            characters += entry.Text.Length + entry.Task.Length;
+        }
+
+        if (!cells.IsOpen && command.Task.Length == 0 && entries is [.., var last])
+            entries.Add(new HistoryEntry(last.Timestamp, HistoryKind.Ended, EnumName.Of(cells.Run!.Outcome)));
+        return new HistoryShown(entries, HasMore: false);
+    }
+
+    private static HistoryEntry? EntryOf(WorkflowCells top, HistoryMark mark) =>
+        top.Relative(mark.Cell.Workflow) is { } cells && cells.Find(mark.Cell.Kind, mark.Cell.Subkey) is { } cell
+            ? new CellStory(cells, cell).Tell(mark.IsStart)
+            : null;
+
+    private static bool Matches(HistoryEntry entry, string task) =>
+        task.Length == 0 || $"/{entry.Task}/".Contains($"/{task}/", StringComparison.Ordinal);
+
+    private static HistoryMark[] MarksOf(WorkflowCells top)
+    {
+        // Also the children of past rounds, and those that were superseded.
+        var tree = top.Home!.Workflows.Where(cells => IsWithin(cells, top) && cells.Definition is not null).ToList();
+        var (memory, version) = (top.Run!.Memory, tree.Max(static cells => cells.Version));
+        if (memory.History.Version == version) return memory.History.Marks;
+        var marks = tree.SelectMany(static cells => cells.All.SelectMany(cell => new CellStory(cells, cell).Marks()));
+        return (memory.History = (version, [.. marks.OrderBy(static mark => mark.Timestamp)])).Marks;
+    }
+
+    private static bool IsWithin(WorkflowCells? cells, WorkflowCells top) =>
+        cells == top || (cells?.Lineage?.Root == (top.Lineage?.Root ?? top.Id) && IsWithin(cells.Parent, top));
+}

@@ -1,0 +1,37 @@
+using System.Globalization;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Translates the history. A page token is the stamp of the page's last entry.</summary>
+internal static class HistoryMapping
+{
+    public static HistoryCommand FromProto(V1.GetHistoryRequest request, string @namespace, WorkflowId id)
+    {
+        const int Most = HistoryCommand.LimitMax;
+        if (request.PageSize is < 0 or > Most) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {Most}.");
+        if (!ulong.TryParse("0" + request.PageToken, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var after))
+            throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
+        return new HistoryCommand(@namespace, id, new HlcTimestamp(after), request.PageSize == 0 ? Most : request.PageSize, request.TaskId);
+    }
+
+    public static V1.GetHistoryResponse ToProto(HistoryShown page) => new()
+    {
+        Entries = { page.Entries.Select(ToProto) },
+        NextPageToken = page is { HasMore: true, Entries: [.., var last] } ? ProtoMapping.Hex(last.Timestamp.Value) : "",
+    };
+
+    private static V1.HistoryEntry ToProto(HistoryEntry entry) => new()
+    {
+        UnixMs = entry.Timestamp.PhysicalMs,
+        Kind = (V1.HistoryKind)entry.Kind,
+        Task = entry.Task,
+        Generation = entry.Generation,
+        Attempt = entry.Attempt,
+        Executor = entry.Executor == NodeId.None ? "" : entry.Executor.ToString(),
+        By = entry.By,
+        Text = entry.Text,
+    };
+}
