@@ -68,6 +68,8 @@ public static class CommandLine
         root.Add(OperateCommands.Delete(runner));
         root.Add(BulkCommand.Create(runner));
         root.Add(HistoryCommand.Create(runner));
+        root.Add(new Schedules.ScheduleCommand(runner).Create());
+        root.Add(NamespaceCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));
         root.Add(WorkersCommand.Create(runner));
         root.Add(McpCommand.Create(runner));

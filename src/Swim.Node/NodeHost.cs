@@ -367,8 +367,10 @@ public sealed class NodeHost : IAsyncDisposable
         _web.MapGrpcService<ClusterService>();
         _web.MapGrpcService<PeerService>();
         _web.MapGrpcService<WorkersService>();
+        _web.MapGrpcService<Schedules.SchedulesService>();
+        _web.MapGrpcService<NamespacesService>();
         StandardServices.Map(_web);
-        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), new HttpRoute(HttpMethods.Get, "/metrics", "GetMetrics", "Returns the metrics in the Prometheus text format.") { ContentType = PrometheusScrape.ContentType, Handle = ScrapeAsync }).Map(_web);
+        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), new HttpRoute(HttpMethods.Get, "/metrics", "GetMetrics", "Returns the metrics in the Prometheus text format.") { ContentType = PrometheusScrape.ContentType, Handle = ScrapeAsync }).Map(_web, new(_options.HttpNamespace));
     }
 
     private static (int Grpc, int Http) PortsOf(WebApplication web)

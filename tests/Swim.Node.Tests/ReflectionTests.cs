@@ -36,7 +36,8 @@ public sealed class ReflectionTests : IAsyncLifetime
     {
         var answer = await AskAsync(new ServerReflectionRequest { ListServices = "" }, isAlpha);
         Assert.Equal(
-            ["grpc.health.v1.Health", "grpc.reflection.v1.ServerReflection", "grpc.reflection.v1alpha.ServerReflection", "swim.v1.Cluster", "swim.v1.Workers", "swim.v1.Workflows"],
+            ["grpc.health.v1.Health", "grpc.reflection.v1.ServerReflection", "grpc.reflection.v1alpha.ServerReflection", "swim.v1.Cluster",
+            "swim.v1.Namespaces", "swim.v1.Schedules", "swim.v1.Workers", "swim.v1.Workflows"],
             answer.ListServicesResponse.Service.Select(static service => service.Name).Order(StringComparer.Ordinal));
     }
 

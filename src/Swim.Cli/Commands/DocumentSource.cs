@@ -10,7 +10,7 @@ internal sealed class DocumentSource
 
     private readonly DocumentFile _document;
     private readonly InputOption _input;
-    private readonly Option<string[]> _labels = new("--label") { Description = "A label to find it by. Repeatable.", HelpName = "NAME=VALUE" };
+    private readonly Option<string[]> _labels = LabelOption.Create();
     private readonly Option<string> _key = new("--key") { Description = "Idempotency key: the same key returns the same workflow, on any node.", HelpName = "KEY", DefaultValueFactory = _ => "" };
     private readonly Option<string?> _ack = new("--ack") { Description = "How many disks must store the workflow before the command returns. Default: k.", HelpName = string.Join('|', AckWords) };
 
@@ -43,11 +43,10 @@ internal sealed class DocumentSource
             InputJson = await _input.ReadAsync(parsed, terminal, cancel).ConfigureAwait(false),
             IdempotencyKey = parsed.GetValue(_key),
             Consistency = parsed.GetRequiredValue(_consistency).ToLowerInvariant(),
+            Labels = { LabelOption.Read(parsed.GetValue(_labels)) },
             Ack = AckOf(parsed.GetValue(_ack)),
             Document = await _document.ReadAsync(parsed, terminal, cancel).ConfigureAwait(false),
         };
-        foreach (var pair in (parsed.GetValue(_labels) ?? []).Select(static label => label.Split('=', 2)))
-            request.Labels[pair[0]] = pair.Length == 2 ? pair[1] : throw new BadInputException($"--label '{pair[0]}' needs NAME=VALUE.");
         request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
         return request;
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MessagePack;
+using Swim.Core.Api.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -44,6 +45,9 @@ internal static class CommandCodec
             case SignalCommand c: WriteSignal(ref writer, c); break;
             case OperateCommand c: Head(ref writer, 11, 7, c.Namespace, c.Id); OperationCodec.Write(ref writer, c); break;
             case HistoryCommand c: Head(ref writer, 12, 3, c.Namespace, c.Id); OperationCodec.Write(ref writer, c); break;
+            case ScheduleCommand c: Head(ref writer, 13, 7, c.Namespace, default); ScheduleCodec.Write(ref writer, c); break;
+            case NamespacesCommand c: Head(ref writer, 14, 1, "", default); writer.WriteOptional(c.Set, (ref to, set) => set.Write(ref to)); break;
+            case AdmitCommand c: Head(ref writer, 15, 1, c.Namespace, c.Id); writer.Write(c.Tasks); break;
             case ExplainCommand c:
                 Head(ref writer, 6, 1, c.Namespace, c.Id);
                 writer.Write(c.Task);
@@ -99,6 +103,9 @@ internal static class CommandCodec
             (5, 6) => new RemoveMemberCommand(new NodeId(reader.ReadUInt64()), reader.ReadBoolean()),
             (11, 11) => OperationCodec.ReadOperation(ref reader, @namespace, id),
             (12, 7) => OperationCodec.ReadHistory(ref reader, @namespace, id),
+            (13, 11) => ScheduleCodec.ReadCommand(ref reader, @namespace),
+            (14, 5) => new NamespacesCommand(reader.ReadOptional(NamespaceLimits.Read)),
+            (15, 5) => new AdmitCommand(@namespace, id, reader.ReadIndex()),
             (4, 12) => List(ref reader, @namespace, id) with { Search = RunSearch.Read(ref reader) },
             (4, 11) => List(ref reader, @namespace, id),
             _ => throw new MessagePackSerializationException("This version does not know the command."),

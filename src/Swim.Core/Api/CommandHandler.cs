@@ -115,6 +115,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         if (!state.StandsStill) _submits.Tend();
         foreach (var (workflow, waits) in _gets.ToList()) Review(workflow, waits);
         _looks.Tend();
+        Accounts.Tend();
 
         foreach (var (request, relay) in _relays.ToList())
         {
@@ -221,6 +222,9 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
             case CancelCommand cancel: Cancel(origin, cancel); break;
             case OperateCommand operation: Operate(origin, operation); break;
             case HistoryCommand history: Reply(origin, History(history)); break;
+            case ScheduleCommand schedule: Schedule(origin, schedule); break;
+            case AdmitCommand admit: Reply(origin, Accounts.Admit(admit)); break;
+            case NamespacesCommand namespaces: System.Serve(namespaces, reply => Reply(origin, reply)); break;
             case SignalCommand signal: Signal(origin, signal); break;
             case RemoveMemberCommand remove: System.Serve(remove, reply => Reply(origin, reply)); break;
             case RevokeTokenCommand revoke: System.Serve(revoke, reply => Reply(origin, reply)); break;
@@ -228,49 +232,10 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         }
     }
 
-    private void Submit(Origin origin, SubmitCommand submit)
-    {
-        var bucket = Buckets.BucketOf(submit.Id.Place);
-        if (WhyNot(bucket, submit) is { } refusal)
-        {
-            Reply(origin, state.Placement.LevelOf(origin.Node) > 0 ? refusal : refusal with { RetryAfter = default });
-            return;
-        }
-
-        if (FindTombstone(submit.Id) is not null)
-        {
-            Reply(origin, new Submitted(submit.Id, AckLevel.K, submit.Key.Length > 0));
-            return;
-        }
-
-        var isKnown = state.Store.Find(submit.Id)?.IsComplete == true;
-        if (!isKnown)
-        {
-            state.WriteDefinition(submit);
-            Plan(submit.Id);
-        }
-
-        var level = submit.Ack == AckLevel.None ? AckLevel.K : submit.Ack;
-        _submits.Add(new SubmitWait(origin, submit.Id, [.. state.Store.Find(submit.Id)!.LastWrites], level, isKnown && submit.Key.Length > 0, state.Now.After(state.Settings.AckTimeout)));
-    }
-
     private void Plan(WorkflowId workflow)
     {
         if (Duties.Plans(workflow)) Planner.Plan(workflow);
     }
-
-    private Refused? WhyNot(int bucket, SubmitCommand submit)
-    {
-        if (!state.Placement.Acts(bucket)) return NotOwner;
-        if (submit.Key.Length > 0 && HolderOf(bucket, submit) is { } holder && holder != submit.Id)
-            return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
-        if (state.Store.Find(submit.Id)?.IsComplete == true) return null;
-        if (Cap.IsBarred(bucket)) return Cap.Refusal;
-        return NeededLevel.WhyNotStore(state, submit) ?? (FindTombstone(submit.Id) is null ? Planner.Waiting.Backlog.Refusal : null);
-    }
-
-    private WorkflowId? HolderOf(int bucket, SubmitCommand submit) =>
-        state.Store.Find(bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
 
     private void Get(Origin origin, GetCommand get)
     {
@@ -369,6 +334,8 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         GetCommand get => get.Id.Place,
         CancelCommand cancel => cancel.Id.Place,
         SignalCommand signal => signal.Id.Place,
+        ScheduleCommand schedule => schedule.Id.Place,
+        AdmitCommand admit => LimitedNamespaces.PlaceOf(admit.Namespace),
         OperateCommand operation => operation.Id.Place,
         HistoryCommand history => history.Id.Place,
         ExplainCommand explain => explain.Id.Place,
@@ -378,8 +345,6 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
     private void Reply(Origin origin, Reply reply) =>
         state.Send(origin.Node, new ForwardAnswer(origin.Request, NeededLevel.ReadableAt(state.Placement.LevelOf(origin.Node), reply)));
-
-    private void Answer(long commandId, Reply reply) => state.Outbox.Add(new Answer(commandId, reply));
 
     private sealed record GetWait(Origin Origin, long Deadline, GetCommand Get);
 }

@@ -23,6 +23,7 @@ internal static class NeededLevel
         _ when InjectedBugs.Is(Mutant.NeededLevelIgnored) => 0,
         SubmitCommand submit => CanonicalWorkflow.LevelOf(submit.Definition.Span),
         RetryCommand { IsDryRun: false } or PauseCommand => TaskFlow.Level,
+        ScheduleCommand { Action: ScheduleAction.Create or ScheduleAction.Replace } or NamespacesCommand { Set: not null } => TaskFlow.Level,
         RaiseLevelCommand raise => raise.Level,
         _ => 0,
     };
@@ -52,7 +53,7 @@ internal static class NeededLevel
     public static int OfOwner(Command command) => command switch
     {
         LogsCommand => WorkerTool.Level,
-        SignalCommand or OperateCommand or HistoryCommand => TaskFlow.Level,
+        SignalCommand or OperateCommand or HistoryCommand or ScheduleCommand or NamespacesCommand or AdmitCommand => TaskFlow.Level,
         _ => 0,
     };
 

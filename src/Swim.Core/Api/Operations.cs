@@ -32,7 +32,8 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
     private Reply Retry(RetryCommand command)
     {
         var choice = new RetryChoice(cells, command);
-        if ((choice.Choose() ?? WhyNotAllowed(command.By)) is { } refusal) return refusal;
+        var tools = _root.Tree().SelectMany(static one => GuardedTools.Of(one.Definition!.Template ?? one.Definition));
+        if ((choice.Choose() ?? WhyNotAllowed(command.By, tools)) is { } refusal) return refusal;
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
         var done = new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
         if (command.IsDryRun) return done;
@@ -41,10 +42,9 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
         return done;
     }
 
-    // A retry starts the submitter's programs.
-    private Refused? WhyNotAllowed(Principal? by) =>
-        by is not null && _root.Tree().SelectMany(static one => GuardedTools.Of(one.Definition!.Template ?? one.Definition)).Distinct()
-            .FirstOrDefault(tool => !by.Grants.MayUse(tool)) is { } missing
+    /// <summary>Who starts the programs of somebody else needs the grants for them.</summary>
+    public static Refused? WhyNotAllowed(Principal? by, IEnumerable<string> tools) =>
+        by?.Grants is { } grants && tools.FirstOrDefault(tool => !grants.MayUse(tool)) is { } missing
             ? Refuse("PERMISSION_DENIED", $"The workflow uses {missing}, and the token of {by.Name} has no grant for that.")
             : null;
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MessagePack;
+using Swim.Core.Api.Schedules;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -24,6 +25,9 @@ internal static class ReplyCodec
                 writer.Write((byte)r.Acked);
                 writer.Write(r.Existing);
                 break;
+            case ScheduleShown r: Head(ref writer, 14, 2); ScheduleCodec.Write(ref writer, r); break;
+            case NamespacesShown r: Head(ref writer, 15, 1); writer.WriteList(r.All, static (ref to, one) => one.Write(ref to)); break;
+            case NamespaceUse r: Head(ref writer, 24, 1); r.Write(ref writer); break;
             case Operated r: Head(ref writer, 12, 3); OperationCodec.Write(ref writer, r); break;
             case HistoryShown r: Head(ref writer, 13, 2); OperationCodec.Write(ref writer, r); break;
             case Shown { View.Facts: not null } r: OperationCodec.WriteWithFacts(ref writer, r, withAttempts); break;
@@ -96,6 +100,9 @@ internal static class ReplyCodec
             (OperationCodec.FactsType, 2) => OperationCodec.ReadWithFacts(ref reader),
             (12, 3) => new Operated((AckLevel)reader.ReadByte(), reader.ReadTexts(), reader.ReadIndex()),
             (13, 2) => new HistoryShown(reader.ReadList(OperationCodec.ReadEntry), reader.ReadBoolean()),
+            (14, 2) => new ScheduleShown(reader.ReadOptional(ScheduleView.Read), (AckLevel)reader.ReadByte()),
+            (15, 1) => new NamespacesShown(reader.ReadList(NamespaceLimits.Read)),
+            (24, 1) => NamespaceUse.Read(ref reader),
             (3, 1) => new CancelAccepted((WorkflowState)reader.ReadByte()),
             (4, 3 or 4) => new Refused((RefusalReason)reader.ReadByte(), Text(ref reader), Text(ref reader))
             {

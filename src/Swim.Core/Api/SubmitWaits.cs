@@ -13,12 +13,17 @@ internal readonly record struct Origin(NodeId Node, long Request);
 internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline)
 {
     /// <summary>The answer where it is no submission that waits.</summary>
-    public Operated? Done { get; init; }
+    public Reply? Done { get; init; }
 
     /// <summary>True where the write is the workflow's tombstone.</summary>
     public bool IsDeletion { get; init; }
 
-    public Reply AnswerAt(AckLevel level) => Done is null ? new Submitted(Id, level, Existing) : Done with { Acked = level };
+    public Reply AnswerAt(AckLevel level) => Done switch
+    {
+        Operated done => done with { Acked = level },
+        ScheduleShown shown => shown with { Acked = level },
+        _ => new Submitted(Id, level, Existing),
+    };
 }
 
 /// <summary>

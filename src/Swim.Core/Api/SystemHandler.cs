@@ -45,6 +45,20 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
         Await(level => reply(new LevelAccepted(command.Level, level)));
     }
 
+    /// <summary>Shows the limits of namespaces, or sets those of one.</summary>
+    public void Serve(NamespacesCommand command, Action<Reply> reply)
+    {
+        if (command.Set is not { } limits) reply(new NamespacesShown([.. state.Limits.Values]));
+        else if (!state.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
+        else if (state.Limits.Count >= NamespaceLimits.CountMax && !state.Limits.ContainsKey(limits.Name))
+            reply(new Refused(RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits."));
+        else
+        {
+            Write(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
+            Await(_ => reply(new NamespacesShown([limits])));
+        }
+    }
+
     /// <summary>Revokes a token, whether or not one has that ID: tokens are not stored.</summary>
     public void Serve(RevokeTokenCommand command, Action<Reply> reply)
     {
@@ -59,7 +73,7 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
     }
 
     /// <summary>True for the commands of the system bucket.</summary>
-    public static bool Serves(Command command) => command is RemoveMemberCommand or RaiseLevelCommand or RevokeTokenCommand;
+    public static bool Serves(Command command) => command is RemoveMemberCommand or RaiseLevelCommand or RevokeTokenCommand or NamespacesCommand;
 
     private static Refused TooManyRevoked => new(RefusalReason.FailedPrecondition, "TOO_MANY_REVOKED",
         $"A cluster keeps {Revocations.Max} revoked tokens. Change its key instead: that ends all tokens.");
@@ -84,9 +98,9 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
         });
     }
 
-    private void Write(CellKey key)
+    private void Write(CellKey key, byte[]? payload = null)
     {
-        var (stamp, value) = (state.Clock.Tick(state.Now), SystemCells.Encode(state.Self, state.Now.WallMs));
+        var (stamp, value) = (state.Clock.Tick(state.Now), payload ?? SystemCells.Encode(state.Self, state.Now.WallMs));
         state.Store.Write(state.Self, stamp, dot => new Cell(key, stamp, state.Self, dot, value), Buckets.System);
     }
 

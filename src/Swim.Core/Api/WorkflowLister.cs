@@ -1,3 +1,4 @@
+using Swim.Core.Api.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -10,13 +11,14 @@ using Swim.Core.Runs.Control;
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, InitialSync initialSync, RunTable runs)
+internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, InitialSync initialSync, RunTable runs, ScheduleClock schedules)
 {
     /// <summary>The page of the buckets that this node acts for and has complete; the others are missing from it.</summary>
     public Listed List(ListCommand list)
     {
         var (served, missing) = (new BucketSet(), new BucketSet());
         foreach (var bucket in list.Buckets.Members) (Serves(bucket) ? served : missing).Add(bucket);
+        if (list.Search?.IsOfSchedules == true) return Schedules(list, served, missing);
         var page = new List<WorkflowSummary>();
         foreach (var (place, run) in runs.After(list.After))
         {
@@ -27,6 +29,18 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
         }
 
         return new Listed(page, false, missing);
+    }
+
+    private Listed Schedules(ListCommand list, BucketSet served, BucketSet missing)
+    {
+        var found = schedules.All.Where(one => served.Contains(one.Cells.Bucket) && one.Cells.Submission!.Namespace == list.Namespace)
+            .Select(static one => (Place: new ListPlace(one.Cells.Created, one.Cells.Id), Schedule: one))
+            .Where(one => one.Place > list.After).OrderBy(static one => one.Place).Take(list.Limit + 1).ToList();
+        var page = found.Take(list.Limit).Select(one => new WorkflowSummary(one.Place, "", default, 0, 0, 0, 0)
+        {
+            Facts = new RunFacts([], false, null) { Schedule = schedules.ViewOf(one.Schedule) },
+        });
+        return new Listed([.. page], found.Count > list.Limit, missing);
     }
 
     // A bucket with workflows that this node cannot read is listed by an owner that can.

@@ -50,6 +50,12 @@ public enum CellKind : byte
     /// <summary>Register: whether a top-level workflow is paused. At most one.</summary>
     Paused = 0x0D,
 
+    /// <summary>Register: what a schedule submits and when; an empty list once it is deleted. One per schedule.</summary>
+    Schedule = 0x0E,
+
+    /// <summary>Register: how far a schedule has come. One per schedule.</summary>
+    ScheduleProgress = 0x0F,
+
     /// <summary>Register: who submitted the workflow, with what grants. At most one per workflow.</summary>
     Submitter = 0x10,
 
@@ -58,6 +64,12 @@ public enum CellKind : byte
 
     /// <summary>Register, in the system bucket: a token that is refused. Subkey (its ID).</summary>
     TokenRevoked = 0x12,
+
+    /// <summary>Register, in the system bucket: the limits of a namespace. Subkey (hash of its name).</summary>
+    NamespaceLimits = 0x18,
+
+    /// <summary>Register: the past ticks that a schedule is to run. At most one per schedule.</summary>
+    Backfill = 0x19,
 
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,

@@ -175,6 +175,10 @@ public static class CellPayloads
             case CellKind.Reopened or CellKind.AttemptPassed: Note.Read(ref reader); break;
             case CellKind.Paused: reader.ReadBoolean(); break;
             case CellKind.Intervention: Intervention.Read(ref reader); break;
+            case CellKind.Schedule: StoredSchedule.Read(ref reader); break;
+            case CellKind.ScheduleProgress: ScheduleProgress.Read(ref reader); break;
+            case CellKind.Backfill: TickRange.Read(ref reader); break;
+            case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

@@ -71,6 +71,9 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     /// <summary>The bucket, or null while it holds nothing.</summary>
     public Bucket? Find(int bucket) => _buckets.GetValueOrDefault(bucket);
 
+    /// <summary>What canonical bytes say; null where this version cannot read them.</summary>
+    public WorkflowDefinition? Read(ReadOnlyMemory<byte> canonical) => _definitions.Of(canonical);
+
     /// <summary>The cells of a workflow, or null.</summary>
     public WorkflowCells? Find(WorkflowId workflow) => Find(Swim.Core.Primitives.Buckets.BucketOf(workflow.Place))?.Find(workflow);
 

@@ -6,18 +6,25 @@ namespace Swim.Core.Contract;
 /// <summary>What is shown of a workflow from language level 2 on. Each label is <c>name=value</c>.</summary>
 public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
 {
+    /// <summary>In a list of schedules, the schedule; else null.</summary>
+    public ScheduleView? Schedule { get; init; }
+
     internal static RunFacts Read(ref MessagePackReader reader)
     {
-        reader.ExpectFields(3);
-        return new RunFacts(reader.ReadTexts(), reader.ReadBoolean(), reader.ReadId() is var parent && parent == default ? null : parent);
+        reader.ExpectFields(4);
+        return new RunFacts(reader.ReadTexts(), reader.ReadBoolean(), reader.ReadId() is var parent && parent == default ? null : parent)
+        {
+            Schedule = reader.ReadOptional(ScheduleView.Read),
+        };
     }
 
     internal void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(3);
+        writer.WriteArrayHeader(4);
         writer.WriteTexts(Labels);
         writer.Write(IsPaused);
         writer.WriteId(Parent ?? default);
+        writer.WriteOptional(Schedule, static (ref to, view) => view.Write(ref to));
     }
 }
 
@@ -31,20 +38,27 @@ public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, Workf
 public sealed record RunSearch(
     IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false, bool OnlyPaused = false)
 {
+    /// <summary>True: schedules are listed in the place of workflows.</summary>
+    public bool IsOfSchedules { get; init; }
+
     internal static RunSearch Read(ref MessagePackReader reader)
     {
-        reader.ExpectFields(6);
-        return new(reader.ReadTexts(), reader.ReadText(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadBoolean());
+        reader.ExpectFields(7);
+        return new(reader.ReadTexts(), reader.ReadText(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadBoolean())
+        {
+            IsOfSchedules = reader.ReadBoolean(),
+        };
     }
 
     internal void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(6);
+        writer.WriteArrayHeader(7);
         writer.WriteTexts(Labels);
         writer.Write(Error);
         writer.Write(SinceUnixMs);
         writer.Write(UntilUnixMs);
         writer.Write(WithChildren);
         writer.Write(OnlyPaused);
+        writer.Write(IsOfSchedules);
     }
 }

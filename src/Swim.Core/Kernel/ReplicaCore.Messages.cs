@@ -50,6 +50,7 @@ public sealed partial class ReplicaCore
             case ForwardAnswer { Reply: Listed listed } m: _lists.OnAnswer(from, m.Request, listed); break;
             case Forward m: _commands.OnForward(from, m); break;
             case ForwardAnswer m: _commands.OnAnswer(from, m); break;
+            case UsageReport m: _commands.Accounts.OnReport(from, m); break;
             case CreditGrant m: _planner.Waiting.Credits.OnGrant(from, m); break;
             case PermitAsks m: _planner.Waiting.Limits.OnAsks(from, m); break;
             case PermitAnswers m: _planner.Waiting.Gates.OnAnswers(from, m); break;

@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Api.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
@@ -63,7 +64,7 @@ public sealed partial class ReplicaCore
     {
         _state = new ReplicaState(settings, prng);
         Keeper = new RingKeeper(settings.Self, settings.ClusterId, settings.Replicas, settings.Ring);
-        _state.Store.Opened = _table.Add;
+        _state.Store.Opened = OnOpened;
         _views = new RingViews(_state);
         _acks = new ReplicationAcks(_state);
         _intake = new FrameIntake(_state);
@@ -97,7 +98,7 @@ public sealed partial class ReplicaCore
             Planner = _planner,
             Duties = _duties,
         };
-        _lists = new ListHandler(_state, _readiness, new WorkflowLister(_state, _acks, _initialSync, _table));
+        _lists = new ListHandler(_state, _readiness, new WorkflowLister(_state, _acks, _initialSync, _table, _commands.Schedules));
     }
 
     /// <summary>Makes the placements that <see cref="OnPlacement"/> is told of.</summary>
@@ -234,6 +235,7 @@ public sealed partial class ReplicaCore
             PlanIfMine(next);
         }
 
+        _commands.Schedules.Tend();
         _planner.PlaceWaiting(_duties.Plans);
         _state.Store.TakeChanged(_changed);
         _changed.SortOnce();
@@ -309,6 +311,13 @@ public sealed partial class ReplicaCore
 
     private void PlanIfMine(WorkflowId workflow)
     {
-        if (_duties.Plans(workflow)) _planner.Plan(workflow);
+        if (ScheduleClock.Has(workflow)) _commands.Schedules.Note(workflow);
+        else if (_duties.Plans(workflow)) _planner.Plan(workflow);
+    }
+
+    private void OnOpened(WorkflowCells cells)
+    {
+        if (ScheduleClock.Has(cells.Id)) _commands.Schedules.Note(cells.Id);
+        else _table.Add(cells);
     }
 }

@@ -216,7 +216,7 @@ internal sealed class Planner
 
     private void TellOfEnd(WorkflowCells cells, RunState run)
     {
-        Waiting.Backlog.Follow(cells.Id, run);
+        Waiting.Backlog.Follow(cells, run);
         var outcome = run.Outcome;
         if (outcome.IsTerminal() && cells.WasSeenOpen && cells.Lineage is null) _state.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
         cells.WasSeenOpen = !outcome.IsTerminal();

@@ -116,7 +116,8 @@ internal static class RunWrites
             Buckets.BucketOf(workflow.Place));
     }
 
-    private static Blob WriteParts(ReplicaState state, WorkflowId workflow, ReadOnlyMemory<byte> bytes)
+    /// <summary>Writes the chunks of bytes that are too many for one cell.</summary>
+    public static Blob WriteParts(this ReplicaState state, WorkflowId workflow, ReadOnlyMemory<byte> bytes)
     {
         var blob = Blob.Of(bytes);
         for (var part = 0; part < blob.ChunkCount; part++)

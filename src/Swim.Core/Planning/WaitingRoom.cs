@@ -68,6 +68,7 @@ internal sealed class WaitingRoom
     public void Tend()
     {
         Queue.Tasks.Age(_state.Now.WallMs);
+        Backlog.Shares.Tend();
         Gates.Tend();
         Limits.Tend();
         Credits.Tend();

@@ -341,6 +341,24 @@ internal enum Mutant : byte
 
     /// <summary>The children of a paused workflow go on.</summary>
     ChildrenIgnorePause,
+
+    /// <summary>Each node that fires a tick gives it another idempotency key.</summary>
+    TickKeyOfNode,
+
+    /// <summary>A tick counts as handled before its run is stored.</summary>
+    TickNotedFirst,
+
+    /// <summary>A schedule starts a run whether or not the last one has ended.</summary>
+    OverlapIgnored,
+
+    /// <summary>A paused schedule goes on.</summary>
+    PausedScheduleFires,
+
+    /// <summary>A schedule catches up on ticks whose runs may have been collected.</summary>
+    CatchUpWithoutWindow,
+
+    /// <summary>An owner that did not plan a schedule at its tick never takes it over.</summary>
+    ScheduleStaysWithOwner,
 }
 
 /// <summary>

@@ -78,6 +78,16 @@ internal static class Packed
 
     public static int ReadIndex(this ref MessagePackReader reader) => (int)reader.ReadCount(int.MaxValue);
 
+    public static void WriteOptional<T>(this ref MessagePackWriter writer, T? item, Writing<T> write)
+        where T : class
+    {
+        if (item is null) writer.WriteNil();
+        else write(ref writer, item);
+    }
+
+    public static T? ReadOptional<T>(this ref MessagePackReader reader, Reading<T> read)
+        where T : class => reader.TryReadNil() ? null : read(ref reader);
+
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
         Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
 

@@ -1,7 +1,8 @@
-using Swim.Core.Ownership;
 using Swim.Core.Membership;
+using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Writers;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
@@ -39,7 +40,10 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     public int BacklogMax { get; init; } = UsualBacklogMax;
 
     /// <summary>The language level that this node understands. Only tests and the simulator have another than this program's.</summary>
-    internal int Level { get; init; } = Swim.Core.Workflows.LanguageLevel.Spoken;
+    internal int Level { get; init; } = LanguageLevel.Spoken;
+
+    /// <summary>The ticks of a cron expression in a time zone; null where this node cannot tell. Default: only fixed periods.</summary>
+    public Func<string, string, Timetable?> TimetableOf { get; init; } = static (cron, _) => Timetables.Every(cron);
 
     /// <summary>Writers of a context with which it is full: 64. Only tests and the simulator have fewer.</summary>
     internal int WritersFull { get; init; } = WriterCap.Full;

@@ -10,6 +10,8 @@ namespace Swim.Core.Replication;
 /// <summary>What the parts of the state core share: the cells, the clock, the placement, and the input being handled.</summary>
 internal sealed class ReplicaState
 {
+    private readonly LimitedNamespaces _limited = new();
+
     public ReplicaState(ReplicaSettings settings, Prng prng)
     {
         Settings = settings;
@@ -33,6 +35,9 @@ internal sealed class ReplicaState
 
     /// <summary>The language level that the cluster uses.</summary>
     public ClusterLevel Level { get; } = new();
+
+    /// <summary>The namespaces that have limits.</summary>
+    public IReadOnlyDictionary<string, NamespaceLimits> Limits => _limited.In(Store);
 
     public NodeId Self => Settings.Self;
 

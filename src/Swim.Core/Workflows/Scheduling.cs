@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>When and where a task gets its slot. Keys are as written: they may hold references.</summary>
@@ -75,6 +77,15 @@ public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit
 
     /// <summary>What messages call it.</summary>
     public string Describe() => IsRate ? $"the rate '{Key}' ({Rate})" : $"the concurrency key '{Key}' (max {Max})";
+
+    /// <summary>Reads <c>100/min</c>, <c>5/10s</c> or <c>3 per hour</c>; null for anything else.</summary>
+    public static Limit? OfRate(string key, string text) =>
+        text.Split(["/", " per "], StringSplitOptions.TrimEntries) is [var count, [var first, ..] time]
+        && int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var max) && max is > 0 and <= CountMax
+        && DurationText.TryParse(char.IsAsciiDigit(first) ? time : "1" + time, out var period)
+        && period > TimeSpan.Zero && period <= PeriodMax && period.Ticks % TimeSpan.TicksPerSecond == 0
+            ? new Limit(key, max, period, OnLimit.Queue)
+            : null;
 }
 
 /// <summary>What happens when a task finds its limit reached.</summary>

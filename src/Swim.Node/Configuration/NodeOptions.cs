@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
+using Swim.Node.Schedules;
 
 namespace Swim.Node.Configuration;
 
@@ -92,6 +93,9 @@ public sealed record NodeOptions
     /// </summary>
     public IReadOnlyList<string> HttpHosts { get; init; } = [];
 
+    /// <summary>Where the HTTP port finds the namespace of a request (docs/NAMESPACES.md). Default null: in the query.</summary>
+    public string? HttpNamespace { get; init; }
+
     /// <summary>Serve at once although seeds are given: this node begins the cluster. Default false.</summary>
     public bool Bootstrap { get; init; }
 
@@ -173,5 +177,5 @@ public sealed record NodeOptions
     public IEnumerable<string> Validate() => OptionFaults.In(this);
 
     internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) =>
-        new(self, clusterId, Replicas) { Forgetting = Forgetting, Aging = Aging, BacklogMax = MaxQueued };
+        new(self, clusterId, Replicas) { Forgetting = Forgetting, Aging = Aging, BacklogMax = MaxQueued, TimetableOf = CronTimes.Of };
 }

@@ -33,6 +33,8 @@ public static class NodeSettings
         Text("pools", "FILE", "File with pools of worker processes that this node runs.", (o, v) => o with { PoolsFile = v }),
         Text("mcp-servers", "FILE", "File with MCP servers whose tools this node offers.", (o, v) => o with { McpServersFile = v }),
         Text("secrets", "DIR|env:PREFIX", "Where $SECRET[name] is found: files, or variables.", (o, v) => o with { Secrets = v }),
+        Text("http-namespace", "RULE[,RULE]", "Where the namespace of an HTTP request is found: host:DOMAIN, path, header, fixed:NAME.",
+            (o, v) => o with { HttpNamespace = v }),
         new("http-allow", "CIDR[,CIDR]", "Address ranges that http:get and http:post may access from this node, besides public addresses.", HttpAllow),
         new("http-host", "NAME[,NAME]", "Additional host names that the HTTP port accepts from clients on this machine.", HttpHosts),
         Flag("bootstrap", "Serves at once, without waiting for a seed to answer.", (o, v) => o with { Bootstrap = v }),

@@ -23,7 +23,7 @@ internal static class OptionFaults
     [
         .. Names(options), .. Tags(options), .. Keys(options), .. Addresses(options), .. Ports(options), .. Counts(options),
         .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. Scheduling(options), .. new PoolFiles(options).Faults,
-        .. Enrolment.FaultsIn(options),
+        .. Enrolment.FaultsIn(options), .. new Http.NamespaceRules(options.HttpNamespace).Faults,
         .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(), .. new Secrets.SecretStore(options.Secrets).Faults,
     ];
 

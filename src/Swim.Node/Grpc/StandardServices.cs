@@ -12,12 +12,14 @@ namespace Swim.Node.Grpc;
 internal static class StandardServices
 {
     // Those of the API share one status, since none of them works without the others.
-    private static readonly string[] Named = ["swim.v1.Workflows", "swim.v1.Cluster", "swim.v1.Workers"];
+    private static readonly string[] Named =
+        ["swim.v1.Workflows", "swim.v1.Cluster", "swim.v1.Workers", "swim.v1.Schedules", "swim.v1.Namespaces"];
 
     // Not the service between nodes.
     private static readonly FileDescriptor[] Shown =
     [
         WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor, HealthReflection.Descriptor,
+        SchedulesReflection.Descriptor, NamespacesReflection.Descriptor,
         global::Grpc.Reflection.V1.ReflectionReflection.Descriptor, global::Grpc.Reflection.V1Alpha.ReflectionReflection.Descriptor,
     ];
 

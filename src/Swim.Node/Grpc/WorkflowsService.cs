@@ -30,16 +30,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
     {
         var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
-        var consistency = ReadConsistency(request.Consistency);
-        var input = ReadInput(request.InputJson);
-        var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
-        var options = new ReaderOptions { Input = input };
-        var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
-        if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
-        ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
-        if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
-        var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
-        if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
+        var (read, definition, inputBytes) = await CompileAsync(request, context).ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
             : WorkflowId.FromRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), definition, inputBytes);
@@ -57,6 +48,26 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
             Warnings = { reply.Existing ? [] : _pools.Warnings(read) },
         };
     }
+
+    /// <summary>Checks a submission, and gives its document and input in the form that is stored.</summary>
+    public async Task<(WorkflowDefinition Read, byte[] Definition, byte[] Input)> CompileAsync(
+        SubmitWorkflowRequest request, ServerCallContext context)
+    {
+        var consistency = ReadConsistency(request.Consistency);
+        var input = ReadInput(request.InputJson);
+        var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
+        var options = new ReaderOptions { Input = input };
+        var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
+        if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
+        ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
+        if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
+        var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
+        if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
+        return (read, definition, inputBytes);
+    }
+
+    /// <summary>Asks the state core; throws a refusal as the API's error.</summary>
+    public Task<T> AskAsync<T>(Command command, ServerCallContext context) where T : Reply => AskAsync<T>(command, Patience, context);
 
     public override async Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context)
     {
@@ -218,7 +229,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
     }
 
     // The only way to a namespace, so that no method can forget the check.
-    private static string NamespaceOf(string text, ServerCallContext context)
+    public static string NamespaceOf(string text, ServerCallContext context)
     {
         Check("namespace", text);
         var name = text.Length == 0 ? "default" : text;
@@ -229,7 +240,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
     private static WorkflowId IdOf(string text) =>
         WorkflowId.TryParse(text, out var id) ? id : throw ApiErrors.Invalid("workflow_id must be the 32 hexadecimal digits that the submission returned.");
 
-    private static void Check(string field, string text)
+    public static void Check(string field, string text)
     {
         if (Encoding.UTF8.GetByteCount(text) > NameBytesMax || text.Any(char.IsControl))
             throw ApiErrors.Invalid($"{field} must have at most {NameBytesMax} bytes and no control characters.");

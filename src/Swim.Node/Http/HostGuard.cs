@@ -19,6 +19,7 @@ internal sealed class HostGuard(NodeOptions options)
     [
         "localhost", "*.localhost", "*.internal", Dns.GetHostName(), $"{Dns.GetHostName()}.local", .. Domain(),
         Advertised.HostOf(options), .. options.HttpHosts.Select(static name => new StringSegment(name)),
+        .. new NamespaceRules(options.HttpNamespace).Hosts.Select(static name => new StringSegment(name)),
     ];
 
     /// <summary>Passes on what may pass.</summary>

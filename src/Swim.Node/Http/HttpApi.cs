@@ -32,7 +32,7 @@ internal sealed class HttpApi
     public IReadOnlyList<HttpRoute> Routes { get; }
 
     /// <summary>Serves the routes.</summary>
-    public void Map(WebApplication web) => Map(web, Routes);
+    public void Map(WebApplication web, NamespaceRules rules) => Map(web, Routes.SelectMany(rules.Apply));
 
     /// <summary>Under their names, by which the gate knows them.</summary>
     public static void Map(WebApplication web, IEnumerable<HttpRoute> routes)

@@ -20,7 +20,7 @@ internal sealed partial class ProtoComments
     public static ProtoComments Read()
     {
         var comments = new ProtoComments();
-        foreach (var file in new[] { "workflows.proto", "cluster.proto", "workers.proto" })
+        foreach (var file in new[] { "workflows.proto", "cluster.proto", "workers.proto", "schedules.proto", "namespaces.proto" })
         {
             using var reader = new StreamReader(typeof(ProtoComments).Assembly.GetManifestResourceStream(file)!);
             while (reader.ReadLine() is { } line) comments.Add(line);

@@ -7,7 +7,7 @@ using Swim.V1;
 namespace Swim.Node.Http;
 
 /// <summary>The routes of the API: each gathers the request message of one RPC and hands it to the service that gRPC clients use.</summary>
-internal sealed class WorkflowRoutes(Task<NodeParts> parts)
+internal sealed partial class WorkflowRoutes(Task<NodeParts> parts)
 {
     private const string One = "/v1/workflows/{workflow_id}";
 
@@ -52,6 +52,8 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         Get<GetRingRequest>("/v1/cluster/ring", "GetRing", "Returns the ring as the answering node sees it, and the owners of a workflow.", GetRingResponse.Descriptor, [400, 503],
             static async (node, request, call) => await new ClusterService(node).GetRing(request, call).ConfigureAwait(false)),
         RemoveMember(),
+        .. OfSchedules(),
+        .. OfNamespaces(),
     ];
 
     private HttpRoute Submit() => new(HttpMethods.Post, "/v1/workflows", "SubmitWorkflow", "Submits a workflow.")
@@ -91,39 +93,41 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
         },
     };
 
-    private HttpRoute RemoveMember() => new(HttpMethods.Post, "/v1/cluster/members/{member}/remove", "RemoveMember", "Removes a dead member from the cluster permanently.")
-    {
-        Request = RemoveMemberRequest.Descriptor,
-        Response = RemoveMemberResponse.Descriptor,
-        Refusals = [400, 404, 429, 503, 504],
-        Handle = async context =>
-        {
-            RequestBody.RefuseAny(context.Request);
-            var request = new RemoveMemberRequest();
-            FieldsOf(context, request);
-            var answer = await new ClusterService(await NodeAsync(context).ConfigureAwait(false)).RemoveMember(request, CallOf(context)).ConfigureAwait(false);
-            await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
-        },
-    };
+    private HttpRoute RemoveMember() => Call<RemoveMemberRequest, RemoveMemberResponse>(
+        HttpMethods.Post, "/v1/cluster/members/{member}/remove", "RemoveMember", "Removes a dead member from the cluster permanently.",
+        static node => new ClusterService(node).RemoveMember);
 
-    // An action on one workflow, with its fields in the query.
+    // An action on one workflow.
     private HttpRoute Post<TRequest, TResponse>(
         string action, string name, string summary, Func<WorkflowsService, Func<TRequest, HttpCall, Task<TResponse>>> method)
         where TRequest : IMessage, new()
-        where TResponse : IMessage, new() => new(HttpMethods.Post, $"{One}/{action}", name, summary)
+        where TResponse : IMessage, new() => Call(HttpMethods.Post, $"{One}/{action}", name, summary, node => method(new(node)));
+
+    // A call with its fields in path and query, and its document, if it has one, in the body.
+    private HttpRoute Call<TRequest, TResponse>(
+        string verb, string path, string name, string summary, Func<NodeParts, Func<TRequest, HttpCall, Task<TResponse>>> method)
+        where TRequest : IMessage, new()
+        where TResponse : IMessage, new()
+    {
+        var takesDocument = new TRequest().Descriptor.FindFieldByName("document") is not null;
+        return new HttpRoute(verb, path, name, summary)
         {
             Request = new TRequest().Descriptor,
             Response = new TResponse().Descriptor,
-            Refusals = [400, 404, 429, 503, 504],
+            TakesDocument = takesDocument,
+            Refusals = takesDocument ? [400, 403, 409, 413, 415, 429, 501, 503, 504] : [400, 404, 429, 503, 504],
             Handle = async context =>
             {
-                RequestBody.RefuseAny(context.Request);
                 var request = new TRequest();
-                FieldsOf(context, request);
-                var ask = method(new WorkflowsService(await NodeAsync(context).ConfigureAwait(false)));
-                await ProtoJson.WriteAsync(context, await ask(request, CallOf(context)).ConfigureAwait(false)).ConfigureAwait(false);
+                var fields = FieldsOf(context, request);
+                if (path.Contains("{name}", StringComparison.Ordinal)) fields.Set("name", context.Request.RouteValues["name"] as string);
+                if (takesDocument) await RequestBody.ReadAsync(context.Request, fields).ConfigureAwait(false);
+                else RequestBody.RefuseAny(context.Request);
+                var answer = await method(await NodeAsync(context).ConfigureAwait(false))(request, CallOf(context)).ConfigureAwait(false);
+                await ProtoJson.WriteAsync(context, answer).ConfigureAwait(false);
             },
         };
+    }
 
     private HttpRoute Signal() => new(HttpMethods.Post, One + "/signal", "SignalWorkflow", "Sends an event. A JSON body is its payload.")
     {
@@ -181,6 +185,8 @@ internal sealed class WorkflowRoutes(Task<NodeParts> parts)
     {
         var fields = new RequestFields(request);
         if (resumeToken is not null) fields.SetText(ResumeToken, [resumeToken]);
+        if (NamespaceRules.FoundIn(context) is { } space && request.Descriptor.FindFieldByName("namespace") is not null)
+            fields.Set("namespace", space);
         // An application that serves these routes below its own may have further parameters.
         foreach (var (name, value) in context.Request.RouteValues.Where(static value => value.Key is "workflow_id" or "member"))
             fields.SetText(name, [value as string]);

@@ -19,7 +19,8 @@ public sealed class PublicApiTests
     /// <summary>What is added to a proto file breaks nobody, so it needs no approval.</summary>
     [Fact]
     public void The_protos_have_all_that_is_approved() =>
-        AssertApproved(Protos, [.. new[] { WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor }
+        AssertApproved(Protos, [.. new[] { WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor,
+            SchedulesReflection.Descriptor, NamespacesReflection.Descriptor }
             .SelectMany(ApiText.OfProto)], mayGrow: true);
 
     [Fact]

@@ -122,6 +122,9 @@ internal static class PeerSamples
         yield return new Forward(1, new HistoryCommand("default", Attempt.Workflow, new(7), 10));
         yield return new ForwardAnswer(1, new HistoryShown([new(new(7), HistoryKind.Failed, "no") { Task = "a/b" }], true));
         yield return new ForwardAnswer(1, new Operated(AckLevel.K, ["a"], 1));
+        yield return new UsageReport("default", new NamespaceUse(1, 2), [Attempt.Workflow]);
+        yield return new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Timing = new("@every 1s") });
+        yield return new Forward(1, new NamespacesCommand(new NamespaceLimits("a", 1, 2, 3, 4)));
         yield return new Preempt(1, 7, Priority.High);
         yield return new PermitAsks(
             5, [new PermitAsk(permit, PermitStep.Hold, 4, OnLimit.CancelNew, precedence, 8, "a", TimeSpan.FromSeconds(2))]);

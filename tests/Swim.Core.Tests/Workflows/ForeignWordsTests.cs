@@ -23,7 +23,7 @@ public sealed class ForeignWordsTests
     [InlineData("steps", "Did you mean 'tasks'?")]
     [InlineData("outputs", "Did you mean 'output'?")]
     [InlineData("input", "--input")]
-    [InlineData("schedule", "submit them from cron")]
+    [InlineData("schedule", "swim schedule create")]
     public void A_workflow(string field, string says) =>
         Assert.Contains(says, OnlyError($$"""{"{{field}}":1,"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":1} }]}""").Message, StringComparison.Ordinal);
 

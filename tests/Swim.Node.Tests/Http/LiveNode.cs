@@ -18,9 +18,12 @@ public sealed class LiveNode : IAsyncLifetime
 
     public SwimClient Grpc { get; private set; } = null!;
 
+    public string? HttpNamespace { get; init; }
+
     public async Task InitializeAsync()
     {
-        Host = await NodeHost.StartAsync(new NodeOptions { DataDirectory = _directory.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0, LogLevel = LogLevel.Warning });
+        var options = new NodeOptions { DataDirectory = _directory.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0 };
+        Host = await NodeHost.StartAsync(options with { LogLevel = LogLevel.Warning, HttpNamespace = HttpNamespace });
         Http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{Host.HttpPort}"), Timeout = TimeSpan.FromSeconds(60) };
         Grpc = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", Host.GrpcPort)] });
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));

@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -11,11 +12,13 @@ internal sealed class Backlog(ReplicaState state)
     private const double ComeBackSecondsMax = 30;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<WorkflowId, int> _counts = [];
+    private readonly Dictionary<WorkflowId, (string Namespace, int Workflows, int Tasks)> _counts = [];
     private (long SinceTicks, long Started, double PerSecond) _rate;
     private object? _placement;
 
     public long Count { get; private set; }
+
+    public NamespaceShares Shares { get; } = new(state);
 
     /// <summary>The answer to a new submission; null while there is room.</summary>
     public Refused? Refusal => Count < state.Settings.BacklogMax ? null : new Refused(RefusalReason.ResourceExhausted, "QUEUE_FULL",
@@ -28,14 +31,16 @@ internal sealed class Backlog(ReplicaState state)
         Math.Min(ComeBackSecondsMax, Math.Ceiling((Count - state.Settings.BacklogMax + 1) / Math.Max(1, _rate.PerSecond))));
 
     /// <summary>The workflow was planned.</summary>
-    public void Follow(WorkflowId id, RunState run)
+    public void Follow(WorkflowCells cells, RunState run)
     {
-        var count = run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait);
-        var more = count - _counts.GetValueOrDefault(id);
+        var (count, hasEnded) = (run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait), run.Outcome.IsTerminal());
+        var isNew = !_counts.TryGetValue(cells.Id, out var before) && cells.Lineage is null;
+        var (more, workflows) = (count - before.Tasks, hasEnded || cells.Lineage is not null ? 0 : 1);
         Count += more;
         _rate.Started += Math.Max(0, -more);
-        if (run.Outcome.IsTerminal()) _counts.Remove(id);
-        else _counts[id] = count;
+        Shares.Add(cells.Submission!.Namespace, workflows - before.Workflows, more, isNew ? cells.Id : null);
+        if (hasEnded) _counts.Remove(cells.Id);
+        else _counts[cells.Id] = (cells.Submission.Namespace, workflows, count);
     }
 
     /// <summary>Takes out the workflows that this node plans no more; null for none. Looks only now and then.</summary>
@@ -46,8 +51,15 @@ internal sealed class Backlog(ReplicaState state)
         else if (ReferenceEquals(_placement, state.Placement)) return null;
         _placement = state.Placement;
         var gone = _counts.Keys.Where(IsGone).ToHashSet();
-        foreach (var id in gone) Count -= _counts.Remove(id, out var count) ? count : 0;
+        foreach (var id in gone) Drop(id);
         return gone.Count > 0 ? gone : null;
+    }
+
+    private void Drop(WorkflowId id)
+    {
+        _counts.Remove(id, out var gone);
+        Count -= gone.Tasks;
+        Shares.Add(gone.Namespace, -gone.Workflows, -gone.Tasks);
     }
 
     // One may have ended while this node was not ready to plan.

@@ -9,7 +9,7 @@ internal static class ForeignWords
     private const string InArguments = " Put it into the task's 'arguments'.";
     private const string InPlacement = " Write placement: { affinity, locality, strategy, prefer, fallback }.";
     private const string Submission = " Pass values with the submission (--input), and refer to them as $INPUT.name.";
-    private const string Schedule = " Workflows have no schedule: submit them from cron or another scheduler.";
+    private const string Schedule = " A schedule stands outside the document: 'swim schedule create NAME FILE --cron ...'.";
     private const string Attempts = " Write max_attempts, which includes the first attempt: one more than the retries.";
     private const string InMilliseconds = " A plain number means milliseconds; 30s works too.";
 

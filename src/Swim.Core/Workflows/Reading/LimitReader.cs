@@ -50,15 +50,9 @@ internal sealed class LimitReader(ReadingContext context, SchedulingReader keys,
 
     private Limit ParseRate(PlacedNode place)
     {
-        if (place.Node.Value.Split(["/", " per "], StringSplitOptions.TrimEntries) is [var count, [var first, ..] time]
-            && int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var max) && max is > 0 and <= Limit.CountMax
-            && DurationText.TryParse(char.IsAsciiDigit(first) ? time : "1" + time, out var period) && IsPeriod(period))
-            return new Limit(tool, max, period, OnLimit.Queue);
+        if (Limit.OfRate(tool, place.Node.Value) is { } rate) return rate;
         context.Invalid(place, $"A rate is 1 to {Limit.CountMax} starts in whole seconds, up to a day: "
             + "write 100/min, 5/10s or { key: api, max: 100/min }.");
         return new Limit(tool, 1, Limit.PeriodMax, OnLimit.Queue);
     }
-
-    private static bool IsPeriod(TimeSpan time) =>
-        time > TimeSpan.Zero && time <= Limit.PeriodMax && time.Ticks % TimeSpan.TicksPerSecond == 0;
 }

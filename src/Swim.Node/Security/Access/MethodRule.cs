@@ -51,7 +51,10 @@ internal sealed record MethodRule(string Name, Audience Audience, Role Role = Ro
             new(name, Audience.Users, Role.Submit),
         "Drain" or "Leave" or "RemoveMember" or "DeleteWorkflow" => new(name, Audience.Users, Role.Operate),
         "InstallKey" or "UseKey" or "RemoveKey" => new(name, Audience.UsersAndNodes, Role.Admin),
-        "RevokeToken" => new(name, Audience.Users, Role.Admin),
+        "GetSchedule" or "ListSchedules" or "ListNamespaces" => new(name, Audience.Users, Role.Read),
+        "CreateSchedule" or "PauseSchedule" or "ResumeSchedule" or "DeleteSchedule" or "TriggerSchedule" or "BackfillSchedule" =>
+            new(name, Audience.Users, Role.Submit),
+        "RevokeToken" or "SetNamespace" => new(name, Audience.Users, Role.Admin),
         "Connect" => new(name, Audience.Workers),
         "FetchKey" => new(name, Audience.Joiners),
         "Exchange" or "PushPull" or "Ping" => new(name, Audience.Nodes),

@@ -51,5 +51,6 @@ internal sealed class NodeTrust
     private static IEnumerable<string> HostsOf(NodeOptions options) => NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(static port => port.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address.ToString())
         .Concat([Advertised.HostOf(options), Dns.GetHostName(), "localhost", "127.0.0.1", "::1", .. options.HttpHosts])
+        .Concat(new Http.NamespaceRules(options.HttpNamespace).Hosts)
         .Where(static host => HostPort.IsHost(host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host)).Distinct();
 }

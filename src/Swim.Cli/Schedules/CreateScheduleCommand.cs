@@ -1,0 +1,69 @@
+using System.CommandLine;
+using Swim.Cli.Commands;
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Schedules;
+
+/// <summary><c>swim schedule create</c>: shows the next ticks, then saves.</summary>
+internal sealed class CreateScheduleCommand(Command command)
+{
+    private readonly ScheduleName _name = new(command);
+    private readonly DocumentFile _document = new(command);
+    private readonly InputOption _input = new(command);
+    private readonly Option<string> _cron = Text(command, "--cron", "CRON", "When, such as \"0 2 * * *\" or \"@every 90s\". Required.");
+    private readonly Option<string> _zone = Text(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
+    private readonly Option<string> _jitter = Text(command, "--jitter", "TIME", "Each run starts up to this long after its tick.");
+    private readonly Option<string> _overlap = Text(command, "--overlap", "POLICY", "skip (default), queue, cancel_running or allow.");
+    private readonly Option<string> _catchUp = Text(command, "--catch-up", "TICKS", "Which missed ticks run: latest (default), all or none.");
+    private readonly Option<string> _window = Text(command, "--catch-up-window", "TIME", "How old a missed tick may be.");
+    private readonly Option<string[]> _labels = LabelOption.Create();
+    private readonly Option<bool> _replace = new("--replace") { Description = "Takes the place of a schedule with this name." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only checks it and shows the next ticks." };
+
+    public static Command Create(CommandRunner runner)
+    {
+        var create = new Command("create", "Shows when a workflow would run, and saves the schedule.");
+        var self = new CreateScheduleCommand(create);
+        foreach (var option in new Option[] { self._labels, self._replace, self._dryRun }) create.Add(option);
+        create.SetAction((parsed, cancel) => runner.RunAsync(parsed, false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        return create;
+    }
+
+    /// <summary>Adds an option that is empty unless it is given.</summary>
+    public static Option<string> Text(Command command, string name, string value, string description)
+    {
+        var option = new Option<string>(name) { Description = description, HelpName = value, DefaultValueFactory = static _ => "" };
+        command.Add(option);
+        return option;
+    }
+
+    private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
+    {
+        var request = Request(parsed, _name.Read(parsed));
+        request.InputJson = await _input.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
+        request.Document = await _document.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
+        request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
+        var schedule = await run.AskAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
+        if (!run.IsJson) ScheduleText.Write(run.Terminal.Out, schedule);
+        if (!request.DryRun) schedule = await run.AskAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);
+        run.Print(schedule, (writer, saved) => writer.WriteLine(request.DryRun ? "not saved" : saved.Paused ? "saved; it is paused" : "saved"));
+        return ExitCode.Ok;
+    }
+
+    private CreateScheduleRequest Request(ParseResult parsed, ScheduleRequest named) => new()
+    {
+        Namespace = named.Namespace,
+        Name = named.Name,
+        Cron = parsed.GetValue(_cron),
+        TimeZone = parsed.GetValue(_zone),
+        Jitter = parsed.GetValue(_jitter),
+        Overlap = parsed.GetValue(_overlap),
+        CatchUp = parsed.GetValue(_catchUp),
+        CatchUpWindow = parsed.GetValue(_window),
+        Format = _document.Format(parsed),
+        Labels = { LabelOption.Read(parsed.GetValue(_labels)) },
+        Replace = parsed.GetValue(_replace),
+        DryRun = parsed.GetValue(_dryRun),
+    };
+}

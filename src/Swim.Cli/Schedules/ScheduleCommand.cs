@@ -1,0 +1,83 @@
+using System.CommandLine;
+using Google.Protobuf;
+using Swim.Cli.Commands;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Cli.Schedules;
+
+/// <summary><c>swim schedule</c>: workflows that are submitted at set times.</summary>
+internal sealed class ScheduleCommand(CommandRunner runner)
+{
+    private delegate Task<T> Call<T>(SwimClient client, ScheduleRequest named, ParseResult parsed, CancellationToken cancel);
+
+    public Command Create() => new("schedule", "Runs workflows at set times.")
+    {
+        CreateScheduleCommand.Create(runner),
+        List(),
+        Of(new("get", "Shows a schedule."), (client, one, _, cancel) => client.GetScheduleAsync(one, cancel), ScheduleText.Write),
+        Of(new("pause", "Skips its ticks."), (client, one, _, cancel) => client.PauseScheduleAsync(one, cancel), ScheduleText.Write),
+        Of(new("resume", "Goes on with the next tick."), (client, one, _, cancel) => client.ResumeScheduleAsync(one, cancel), ScheduleText.Write),
+        Of(new("trigger", "Starts a run now, and prints its ID."),
+            (client, one, _, cancel) => client.TriggerScheduleAsync(new() { Namespace = one.Namespace, Name = one.Name }, cancel),
+            static (writer, run) => writer.WriteLine(Printable.Line(run.WorkflowId))),
+        Backfill(),
+        Of(new("delete", "Deletes a schedule; its runs stay."), (client, one, _, cancel) => client.DeleteScheduleAsync(one, cancel),
+            static (writer, gone) => writer.WriteLine(Printable.Line($"{gone.Name}  is deleted"))),
+    };
+
+    private Command Backfill()
+    {
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only counts the ticks." };
+        var command = new Command("backfill", "Runs the ticks of a time in the past, in order.") { dryRun };
+        var from = CreateScheduleCommand.Text(command, "--from", "DATE", "The first time, such as 2027-01-31, in the schedule's zone.");
+        var to = CreateScheduleCommand.Text(command, "--to", "DATE", "The time before which it ends. Default: now.");
+        return Of(command, (client, one, parsed, cancel) => client.BackfillScheduleAsync(new()
+        {
+            Namespace = one.Namespace,
+            Name = one.Name,
+            From = parsed.GetValue(from),
+            To = parsed.GetValue(to),
+            DryRun = parsed.GetValue(dryRun),
+        }, cancel), static (writer, schedule) => writer.WriteLine(Printable.Line($"{schedule.Name}  {schedule.BackfillLeft} ticks in that time")));
+    }
+
+    private Command List()
+    {
+        var space = NamespaceOption.Create();
+        var command = new Command("list", "Lists the schedules of a namespace.") { space };
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            var all = await run.AskAsync(ReadAsync(run.Client, new() { Namespace = parsed.GetValue(space), PageSize = 1_000 }, limit)).ConfigureAwait(false);
+            run.Print(all, ScheduleText.WriteList);
+            if (all.Incomplete) await run.Terminal.Error.WriteLineAsync("swim: incomplete: some nodes could not be reached").ConfigureAwait(false);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+
+    private static async Task<ListSchedulesResponse> ReadAsync(SwimClient client, ListSchedulesRequest request, CancellationToken cancel)
+    {
+        var all = new ListSchedulesResponse();
+        do
+        {
+            (request.PageToken, all.NextPageToken) = (all.NextPageToken, "");
+            all.MergeFrom(await client.ListSchedulesAsync(request, cancel).ConfigureAwait(false));
+        }
+        while (all.NextPageToken.Length > 0 && all.NextPageToken != request.PageToken);
+        return all;
+    }
+
+    private Command Of<T>(Command command, Call<T> call, Action<TextWriter, T> write)
+        where T : IMessage
+    {
+        var name = new ScheduleName(command);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            run.Print(await run.AskAsync(call(run.Client, name.Read(parsed), parsed, limit)).ConfigureAwait(false), write);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+}

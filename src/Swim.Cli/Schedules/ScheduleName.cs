@@ -1,0 +1,21 @@
+using System.CommandLine;
+using Swim.Cli.Commands;
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Schedules;
+
+/// <summary>The argument that names a schedule, with its namespace.</summary>
+internal sealed class ScheduleName
+{
+    private readonly Argument<string> _name = new("NAME") { Description = "The name of the schedule." };
+    private readonly Option<string> _space = NamespaceOption.Create();
+
+    public ScheduleName(Command command)
+    {
+        command.Add(_name);
+        command.Add(_space);
+    }
+
+    public ScheduleRequest Read(ParseResult parsed) => new() { Namespace = parsed.GetValue(_space), Name = parsed.GetRequiredValue(_name) };
+}

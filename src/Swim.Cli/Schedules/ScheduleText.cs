@@ -1,0 +1,35 @@
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Schedules;
+
+/// <summary>Schedules for people.</summary>
+internal static class ScheduleText
+{
+    public static void Write(TextWriter writer, Schedule schedule)
+    {
+        foreach (var line in LinesOf(schedule)) writer.WriteLine(Printable.Line(line));
+    }
+
+    public static void WriteList(TextWriter writer, ListSchedulesResponse list)
+    {
+        var table = new TextTable("NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", "");
+        foreach (var one in list.Schedules.OrderBy(static one => one.Name, StringComparer.Ordinal))
+            table.Add(one.Name, one.Cron, one.TimeZone, one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-"), one.WorkflowName, one.Problem);
+        table.WriteTo(writer);
+    }
+
+    private static IEnumerable<string> LinesOf(Schedule one)
+    {
+        yield return $"schedule {one.Name}: {one.WorkflowName} at '{one.Cron}' in {one.TimeZone}{(one.Paused ? ", paused" : "")}";
+        yield return $"overlap {one.Overlap}, catch-up {one.CatchUp}{Time(" within", one.CatchUpWindowMs)}{Time(", jitter", one.JitterMs)}";
+        if (one.SavedBy.Length > 0) yield return $"saved by {one.SavedBy}";
+        if (one.LastTickUnixMs > 0) yield return $"last tick {Moment.Text(one.LastTickUnixMs)}; {one.Skipped} skipped so far";
+        if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
+        if (one.BackfillLeft > 0) yield return $"backfill: {one.BackfillLeft} ticks left";
+        if (one.Problem.Length > 0) yield return one.Problem;
+        foreach (var tick in one.NextTicks) yield return $"next {tick}";
+    }
+
+    private static string Time(string what, long ms) => ms == 0 ? "" : $"{what} {Elapsed.Text(ms)}";
+}

@@ -1,0 +1,83 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Api.Schedules;
+
+/// <summary>
+/// Fires the schedules that this node plans. Every owner keeps their times, so one takes over as soon as a tick is its to handle. Design:
+/// docs/design/schedules.md.
+/// </summary>
+internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking ask)
+{
+    private const int FiringMax = 512;
+    private const long AgainMs = 500;
+
+    private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
+    private readonly SortedDictionary<WorkflowId, Entry> _entries = [];
+    private int _firing;
+
+    /// <summary>Those that are held here and not deleted.</summary>
+    public IEnumerable<ScheduleState> All => _entries.Keys.Select(id => ScheduleState.Of(state, id)).OfType<ScheduleState>();
+
+    public static bool Has(WorkflowId id) => id.Content == ScheduleCommand.Content;
+
+    /// <summary>A cell of a schedule has changed.</summary>
+    public void Note(WorkflowId id)
+    {
+        if (!_entries.TryGetValue(id, out var entry)) _entries[id] = entry = new Entry();
+        if (!entry.IsFiring) Set(id, entry, 0);
+    }
+
+    public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
+        ? $"{state.Placement.NameOf(state.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: install tzdata there."
+        : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "");
+
+    /// <summary>Time has passed, or a firing has ended.</summary>
+    public void Tend()
+    {
+        while (_firing < FiringMax && _ordered.Count > 0 && _ordered.Min is var (atMs, id) && atMs <= state.Now.WallMs)
+        {
+            _ordered.Remove((atMs, id));
+            if (ScheduleState.Of(state, id) is { } schedule) Look(id, _entries[id], schedule);
+            else _entries.Remove(id);
+        }
+    }
+
+    private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
+    {
+        var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
+        if (due.AtMs > state.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
+        else if (!duties.Plans(id)) Set(id, entry, InjectedBugs.Is(Mutant.ScheduleStaysWithOwner) ? long.MaxValue : state.Now.WallMs + AgainMs);
+        else Fire(id, entry, schedule, due);
+    }
+
+    private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)
+    {
+        (entry.IsFiring, _firing) = (true, _firing + 1);
+        new Firing(state, ask, schedule, due, problem =>
+        {
+            (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - 1);
+            // One that waits for long is looked at less often.
+            Set(id, entry, problem is null ? 0 : state.Now.WallMs + Math.Clamp((state.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
+        }).Begin();
+    }
+
+    private Entry Set(WorkflowId id, Entry entry, long atMs)
+    {
+        _ordered.Remove((entry.AtMs, id));
+        _ordered.Add((entry.AtMs = atMs, id));
+        return entry;
+    }
+
+    private sealed class Entry
+    {
+        public long AtMs { get; set; }
+
+        public bool IsFiring { get; set; }
+
+        public string? Problem { get; set; }
+    }
+}

@@ -1,0 +1,113 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Api.Schedules;
+
+/// <summary>The next tick of a schedule, when to handle it, and whether it waits for the last run whatever the policy is.</summary>
+internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, bool IsBackfill = false);
+
+/// <summary>What follows from the cells of a schedule at one moment.</summary>
+internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, StoredSchedule stored)
+{
+    /// <summary>A tick that is later than this was missed. A takeover is quicker.</summary>
+    public const long LateMs = 30_000;
+
+    private readonly Cell? _pause = cells.Find(CellKind.Paused, default);
+    private readonly Cell? _backfill = cells.Find(CellKind.Backfill, default);
+
+    public WorkflowCells Cells => cells;
+
+    public StoredSchedule Stored => stored;
+
+    public ScheduleProgress Progress { get; } =
+        cells.Find(CellKind.ScheduleProgress, default) is { } cell ? CellPayloads.Read(cell, ScheduleProgress.Read) : default;
+
+    public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
+
+    /// <summary>Null where this node cannot read the cron or the zone.</summary>
+    public Timetable? Ticks => field ??= state.Settings.TimetableOf(stored.Timing.Cron, stored.Timing.Zone);
+
+    private long NowMs => state.Now.WallMs;
+
+    // What is left of the backfill; zero for nothing.
+    private TickRange Backfill
+    {
+        get
+        {
+            if (_backfill is null) return default;
+            var range = CellPayloads.Read(_backfill, TickRange.Read);
+            if (Progress.Backfill == _backfill.Timestamp.Value) range = range with { AfterMs = Progress.BackfilledMs };
+            return Ticks?.Invoke(range.AfterMs) <= range.ToMs ? range : default;
+        }
+    }
+
+    public static ScheduleState? Of(ReplicaState state, WorkflowId id) =>
+        state.Store.Find(id) is { } cells && StoredSchedule.Of(cells) is { } stored ? new ScheduleState(state, cells, stored) : null;
+
+    public ScheduleView View(string problem) => new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem);
+
+    /// <summary>A backfill goes on while no regular tick is due, also during a pause.</summary>
+    public DueTick? Next()
+    {
+        var (regular, past) = (IsPaused && !InjectedBugs.Is(Mutant.PausedScheduleFires) ? null : NextRegular(), Backfill);
+        if (past == default) return regular;
+        return regular?.AtMs <= NowMs ? regular.Value with { IsInLine = true } : new DueTick(Ticks!(past.AfterMs)!.Value, NowMs, true, true);
+    }
+
+    /// <summary>The progress once a tick is handled, with a run or without.</summary>
+    public ScheduleProgress After(DueTick due, WorkflowId? run)
+    {
+        var next = run is { } id ? Progress with { Run = id } : Progress with { Skipped = Progress.Skipped + 1 };
+        return due.IsBackfill
+            ? next with { Backfill = _backfill!.Timestamp.Value, BackfilledMs = due.TickMs }
+            : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!(due.TickMs) <= NowMs };
+    }
+
+    /// <summary>Null while a part of the document is on its way.</summary>
+    public SubmitCommand? Submission(string tick)
+    {
+        if (cells.BytesOf(stored.Definition) is not { } definition || cells.BytesOf(stored.Input) is not { } input) return null;
+        var (@namespace, key) = (cells.Submission!.Namespace, Timetables.KeyOf(stored.Name, tick));
+        if (InjectedBugs.Is(Mutant.TickKeyOfNode)) key = Timetables.KeyOf($"{stored.Name}/{state.Self}", tick);
+        var id = WorkflowId.FromKey(@namespace, key, definition.Span, input.Span);
+        return new SubmitCommand(id, @namespace, key, definition, input, AckLevel.K) { By = stored.By == StoredSchedule.Nobody ? null : stored.By };
+    }
+
+    private DueTick? NextRegular()
+    {
+        var timing = stored.Timing;
+        // The key of an older tick may be free again, and would give it a second run.
+        var graceMs = (long)state.Settings.Forgetting.Grace.TotalMilliseconds;
+        var oldest = NowMs - timing.JitterMs - (timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs)));
+        var from = Math.Max(Math.Max(Progress.TickMs, stored.SinceMs), _pause?.Timestamp.PhysicalMs ?? 0);
+        if (Ticks?.Invoke(InjectedBugs.Is(Mutant.CatchUpWithoutWindow) ? from : Math.Max(from, oldest)) is not { } tick) return null;
+        if (NowMs - StartOf(tick) <= LateMs || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue)) return At(tick, false);
+        return timing.CatchUp switch
+        {
+            CatchUpPolicy.All => At(tick, isInLine: true),
+            CatchUpPolicy.Latest => At(Latest(tick), isInLine: false),
+            _ => Ticks.After(Math.Max(tick, NowMs - timing.JitterMs - LateMs)).Select(one => (DueTick?)At(one, false))
+                .FirstOrDefault(one => NowMs - one!.Value.AtMs <= LateMs),
+        };
+    }
+
+    // By halving: a day has many seconds.
+    private long Latest(long missed)
+    {
+        for (var step = NowMs - missed; step >= 0;)
+        {
+            if (Ticks!(missed + step) is { } later && later <= NowMs) missed = later;
+            else step = step == 0 ? -1 : step / 2;
+        }
+
+        return missed;
+    }
+
+    private DueTick At(long tick, bool isInLine) => new(tick, StartOf(tick), isInLine);
+
+    // The same on every node.
+    private long StartOf(long tick) => tick + (long)(StableHash.Of(cells.Id.Place, (ulong)tick) % (ulong)(stored.Timing.JitterMs + 1));
+}

@@ -1,0 +1,27 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells;
+
+/// <summary>The namespaces with limits, as the system bucket has them.</summary>
+internal sealed class LimitedNamespaces
+{
+    private readonly SortedDictionary<string, NamespaceLimits> _all = new(StringComparer.Ordinal);
+    private long _version;
+
+    public static CellKey KeyOf(string name) => new(SystemCells.Id, CellKind.NamespaceLimits, new Subkey(StableHash.Of(name)));
+
+    /// <summary>The place on the ring whose first active owner keeps the namespace's count.</summary>
+    public static ulong PlaceOf(string name) => StableHash.Of(name);
+
+    public IReadOnlyDictionary<string, NamespaceLimits> In(CellStore store)
+    {
+        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return _all;
+        _version = bucket.Version;
+        _all.Clear();
+        var cells = bucket.Find(SystemCells.Id)?.OfKind(CellKind.NamespaceLimits) ?? [];
+        foreach (var limits in cells.Select(static cell => CellPayloads.Read(cell, NamespaceLimits.Read)).Where(static one => one.IsAny))
+            _all[limits.Name] = limits;
+        return _all;
+    }
+}

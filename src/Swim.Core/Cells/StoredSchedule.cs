@@ -1,0 +1,41 @@
+using MessagePack;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells;
+
+/// <summary>
+/// What a schedule submits and when. Ticks count after <paramref name="SinceMs"/>. <paramref name="Tools"/> are those that need a grant.
+/// </summary>
+internal sealed record StoredSchedule(
+    string Name, string Workflow, ScheduleTiming Timing, long SinceMs, Blob Definition, Blob Input, IReadOnlyList<string> Tools, Principal By)
+{
+    /// <summary>Stands for whoever saved it through a node without TLS.</summary>
+    public static readonly Principal Nobody = new("", "");
+
+    /// <summary>Null where it is deleted, or has not arrived.</summary>
+    public static StoredSchedule? Of(WorkflowCells? cells) =>
+        cells?.Submission is not null && cells.Find(CellKind.Schedule, default) is { } cell ? CellPayloads.Read(cell, Read) : null;
+
+    internal static StoredSchedule? Read(ref MessagePackReader reader)
+    {
+        if (reader.ReadArrayHeader() is var fields && fields == 0) return null;
+        CellPayloads.Expect(fields >= 8);
+        return new StoredSchedule(
+            reader.ReadText(), reader.ReadText(), ScheduleTiming.Read(ref reader), reader.ReadCount(), Blob.Read(ref reader),
+            Blob.Read(ref reader), reader.ReadTexts(), Principal.Read(ref reader));
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(8);
+        writer.Write(Name);
+        writer.Write(Workflow);
+        Timing.Write(ref writer);
+        writer.Write(SinceMs);
+        Definition.Write(ref writer);
+        Input.Write(ref writer);
+        writer.WriteTexts(Tools);
+        By.Write(ref writer);
+    }
+}

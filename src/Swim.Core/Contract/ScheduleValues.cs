@@ -1,0 +1,136 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract;
+
+/// <summary>When a schedule submits.</summary>
+/// <param name="Cron">Its ticks, in a form that the nodes can read.</param>
+/// <param name="Zone">The time zone of those.</param>
+/// <param name="JitterMs">Each run starts up to so long after its tick.</param>
+/// <param name="Overlap">What happens when the last run has not ended.</param>
+/// <param name="CatchUp">Which of the ticks run that were missed.</param>
+/// <param name="WindowMs">How far back those may lie; 0 for the grace period, which is also the most.</param>
+public sealed record ScheduleTiming(
+    string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default, long WindowMs = 0)
+{
+    internal static ScheduleTiming Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(6);
+        return new ScheduleTiming(
+            reader.ReadText(1_024), reader.ReadText(1_024), reader.ReadCount(), (OverlapPolicy)reader.ReadByte(),
+            (CatchUpPolicy)reader.ReadByte(), reader.ReadCount());
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(6);
+        writer.Write(Cron);
+        writer.Write(Zone);
+        writer.Write(JitterMs);
+        writer.Write((byte)Overlap);
+        writer.Write((byte)CatchUp);
+        writer.Write(WindowMs);
+    }
+}
+
+/// <summary>What a tick does while the schedule's last run has not ended.</summary>
+public enum OverlapPolicy : byte
+{
+    /// <summary>It has no run.</summary>
+    Skip,
+
+    /// <summary>Its run starts after that one.</summary>
+    Queue,
+
+    /// <summary>That one is cancelled first.</summary>
+    CancelRunning,
+
+    /// <summary>Both run.</summary>
+    Allow,
+}
+
+/// <summary>Which ticks run that passed while no node could submit them.</summary>
+public enum CatchUpPolicy : byte
+{
+    /// <summary>The last of them.</summary>
+    Latest,
+
+    /// <summary>Each, in order.</summary>
+    All,
+
+    /// <summary>Not one.</summary>
+    None,
+}
+
+/// <summary>The ticks after one time, up to and with another.</summary>
+public readonly record struct TickRange(long AfterMs, long ToMs)
+{
+    internal static TickRange Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(2);
+        return new TickRange(reader.ReadCount(), reader.ReadCount());
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(2);
+        writer.Write(AfterMs);
+        writer.Write(ToMs);
+    }
+}
+
+/// <summary>How far a schedule has come.</summary>
+/// <param name="TickMs">The last tick that was handled.</param>
+/// <param name="Run">The last run; zero for none.</param>
+/// <param name="Skipped">How many ticks had no run because of an overlap.</param>
+/// <param name="IsQueueing">True while ticks are late because they wait for a run. Those are not missed.</param>
+/// <param name="Backfill">The stamp of the backfill that <paramref name="BackfilledMs"/> belongs to.</param>
+/// <param name="BackfilledMs">Its last tick that was handled.</param>
+public readonly record struct ScheduleProgress(long TickMs, WorkflowId Run, long Skipped, bool IsQueueing, ulong Backfill, long BackfilledMs)
+{
+    internal static ScheduleProgress Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(6);
+        return new ScheduleProgress(
+            reader.ReadCount(), reader.ReadId(), reader.ReadCount(), reader.ReadBoolean(), reader.ReadUInt64(), reader.ReadCount());
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(6);
+        writer.Write(TickMs);
+        writer.WriteId(Run);
+        writer.Write(Skipped);
+        writer.Write(IsQueueing);
+        writer.Write(Backfill);
+        writer.Write(BackfilledMs);
+    }
+}
+
+/// <summary>
+/// A schedule as it is shown. <paramref name="Backfill"/> is what is left of one; <paramref name="Problem"/> is why its tick waits.
+/// </summary>
+public sealed record ScheduleView(
+    string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy, string Problem)
+{
+    internal static ScheduleView Read(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(8);
+        return new ScheduleView(
+            reader.ReadText(), reader.ReadText(), ScheduleTiming.Read(ref reader), reader.ReadBoolean(),
+            ScheduleProgress.Read(ref reader), TickRange.Read(ref reader), reader.ReadText(), reader.ReadText());
+    }
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(8);
+        writer.Write(Name);
+        writer.Write(Workflow);
+        Timing.Write(ref writer);
+        writer.Write(IsPaused);
+        Progress.Write(ref writer);
+        Backfill.Write(ref writer);
+        writer.Write(SavedBy);
+        writer.Write(Problem);
+    }
+}

@@ -1,0 +1,53 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Planning.Queue;
+
+/// <summary>What this planner has of each namespace. Reported for those with limits: soon after a change, and every second.</summary>
+internal sealed class NamespaceShares(ReplicaState state)
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+
+    private readonly SortedDictionary<string, Share> _shares = new(StringComparer.Ordinal);
+
+    public void Add(string @namespace, int workflows, int queued, WorkflowId? counted = null)
+    {
+        if (workflows == 0 && queued == 0 && counted is null) return;
+        if (!_shares.TryGetValue(@namespace, out var share)) _shares[@namespace] = share = new Share();
+        (share.Workflows, share.Queued, share.DueTicks) = (share.Workflows + workflows, share.Queued + queued, long.MinValue);
+        if (counted is { } id) share.Counted.Add(id);
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        foreach (var (name, share) in _shares.Where(one => one.Value.DueTicks <= state.Now.Ticks).ToList())
+        {
+            if (state.Limits.ContainsKey(name)) Report(name, share);
+            share.Counted.Clear();
+            share.DueTicks = state.Now.After(Period);
+            if (share is { Workflows: 0, Queued: 0 }) _shares.Remove(name);
+        }
+    }
+
+    // To several owners, so that the next one knows the count when the first fails.
+    private void Report(string name, Share share)
+    {
+        var report = new UsageReport(name, new NamespaceUse(share.Workflows, share.Queued), [.. share.Counted]);
+        var owners = state.Placement.ActingOwners(Buckets.BucketOf(LimitedNamespaces.PlaceOf(name)));
+        foreach (var owner in owners.Where(owner => state.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3)) state.Send(owner, report);
+    }
+
+    private sealed class Share
+    {
+        public long Workflows { get; set; }
+
+        public long Queued { get; set; }
+
+        public long DueTicks { get; set; }
+
+        public List<WorkflowId> Counted { get; } = [];
+    }
+}

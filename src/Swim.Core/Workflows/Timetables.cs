@@ -1,0 +1,35 @@
+using System.Globalization;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>The first tick after a time, in milliseconds since 1970; null where none follows.</summary>
+public delegate long? Timetable(long afterMs);
+
+/// <summary>The ticks of schedules, as far as the core knows them. Cron and time zones come from its host.</summary>
+public static class Timetables
+{
+    /// <summary>What a fixed period begins with.</summary>
+    public const string EveryWord = "@every";
+
+    private const string KeyPrefix = "schedule/";
+
+    /// <summary>Reads <c>@every 90s</c>: whole seconds, counted from 1970. Null for anything else.</summary>
+    public static Timetable? Every(string text) => text.StartsWith(EveryWord, StringComparison.OrdinalIgnoreCase)
+        && (long?)WaitTerms.LengthOf(text[EveryWord.Length..])?.TotalMilliseconds is > 0 and long ms && ms % 1_000 == 0
+            ? afterMs => ((afterMs / ms) + 1) * ms
+            : null;
+
+    /// <summary>All ticks after a time.</summary>
+    public static IEnumerable<long> After(this Timetable next, long afterMs)
+    {
+        for (var tick = next(afterMs); tick is { } ms; tick = next(ms)) yield return ms;
+    }
+
+    /// <summary>The idempotency key of a run: the same whoever submits it.</summary>
+    internal static string KeyOf(string schedule, string tick) => $"{KeyPrefix}{schedule}/{tick}";
+
+    /// <summary>The tick in such a key; null for another key.</summary>
+    internal static string? TickOf(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal) && key.Split('/')[^1] is [.. var time, 'Z']
+        && DateTime.TryParseExact(time, "s", CultureInfo.InvariantCulture, DateTimeStyles.None, out _) ? time + "Z" : null;
+}

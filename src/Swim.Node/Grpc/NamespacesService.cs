@@ -1,0 +1,51 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Workflows;
+using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
+using Swim.V1;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>The API's limits of namespaces.</summary>
+internal sealed class NamespacesService(NodeParts parts) : Namespaces.NamespacesBase
+{
+    private readonly WorkflowsService _workflows = new(parts);
+
+    public override async Task<NamespaceStatus> SetNamespace(SetNamespaceRequest request, ServerCallContext context)
+    {
+        var limits = new NamespaceLimits(WorkflowsService.NamespaceOf(request.Name, context), request.MaxWorkflows, request.MaxQueued);
+        if (request.MaxWorkflows < 0 || request.MaxQueued < 0) throw ApiErrors.Invalid("A limit must not be negative; 0 means none.");
+        if (request.Rate.Length > 0)
+        {
+            var rate = Limit.OfRate("", request.Rate) ?? throw ApiErrors.Invalid("rate is a number in whole seconds, up to a day: write 100/min.");
+            limits = limits with { Rate = rate.Max, PeriodMs = (long)rate.Period.TotalMilliseconds };
+        }
+
+        await _workflows.AskAsync<NamespacesShown>(new NamespacesCommand(limits), context).ConfigureAwait(false);
+        return ToProto(limits, new NamespaceUse(0, 0));
+    }
+
+    public override async Task<ListNamespacesResponse> ListNamespaces(ListNamespacesRequest request, ServerCallContext context)
+    {
+        var shown = await _workflows.AskAsync<NamespacesShown>(new NamespacesCommand(null), context).ConfigureAwait(false);
+        var response = new ListNamespacesResponse();
+        foreach (var limits in shown.All.Where(one => ApiCall.Of(context)?.Grants.Covers(one.Name) != false))
+        {
+            var use = await _workflows.AskAsync<NamespaceUse>(new AdmitCommand(limits.Name), context).ConfigureAwait(false);
+            response.Namespaces.Add(ToProto(limits, use));
+        }
+
+        return response;
+    }
+
+    private static NamespaceStatus ToProto(NamespaceLimits limits, NamespaceUse use) => new()
+    {
+        Name = limits.Name,
+        MaxWorkflows = (int)limits.Workflows,
+        MaxQueued = (int)limits.Queued,
+        Rate = limits.Rate == 0 ? "" : $"{limits.Rate}/{DurationText.Of(TimeSpan.FromMilliseconds(limits.PeriodMs))}",
+        Workflows = use.Workflows,
+        Queued = use.Queued,
+    };
+}

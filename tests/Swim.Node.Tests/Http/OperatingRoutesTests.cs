@@ -1,0 +1,74 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Xunit;
+
+namespace Swim.Node.Tests.Http;
+
+public sealed class OperatingRoutesTests : IAsyncLifetime
+{
+    private readonly LiveNode _node = new() { HttpNamespace = "path:/teams, host:swim.example, header, fixed:rest" };
+
+    public Task InitializeAsync() => _node.InitializeAsync();
+
+    public Task DisposeAsync() => _node.DisposeAsync();
+
+    [Fact]
+    public async Task The_first_rule_that_finds_a_namespace_counts()
+    {
+        (string, string) host = ("Host", "eu.B.swim.example"), header = ("X-Cascade-Affinity", "c");
+        Assert.Equal("a", await NamespaceAsync("/teams/a", host, header));
+        Assert.Equal("b", await NamespaceAsync("", host, header));
+        Assert.Equal("c", await NamespaceAsync("", header));
+        Assert.Equal("rest", await NamespaceAsync(""));
+        await PostAsync("/teams/a/v1/workflows?namespace=b", LiveNode.Document("x", 1), HttpStatusCode.BadRequest);
+    }
+
+    [Fact]
+    public async Task A_schedule_fires_and_its_run_is_retried_read_and_deleted()
+    {
+        const string Failing = "tasks: [{ id: a, tool: 'builtin:fail', arguments: { message: broken } }]";
+        var saved = await PostAsync("/v1/schedules/s?cron=*+*+*+*+*+*&time_zone=Europe/Berlin", Failing);
+        Assert.Equal(5, saved["next_ticks"]!.AsArray().Count);
+        var run = $"/v1/workflows/{await FirstAsync("/v1/workflows?labels=schedule=s&error=broken")}";
+        await PostAsync("/v1/schedules/s/delete");
+        Assert.Equal(1, (int)(await PostAsync($"{run}/retry?reason=again"))["task_count"]!);
+        await _node.GetAsync($"{run}?wait_ms=30000");
+        Assert.Contains((await _node.GetAsync($"{run}/history"))["entries"]!.AsArray(), static entry => (string?)entry!["text"] == "again");
+        await PostAsync($"{run}/delete");
+        await PostAsync($"{run}/pause", status: HttpStatusCode.NotFound);
+    }
+
+    [Fact]
+    public async Task A_submission_beyond_a_limit_is_told_when_to_come_back()
+    {
+        await PostAsync("/v1/namespaces/rest?rate=1/h");
+        await _node.SubmitAsync(LiveNode.Document("x", 1));
+        using var refused = await _node.PostAsync("/v1/workflows", LiveNode.Document("x", 1));
+        Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
+        Assert.InRange(refused.Headers.RetryAfter!.Delta!.Value.TotalMinutes, 50, 61);
+    }
+
+    private async Task<string> NamespaceAsync(string prefix, params (string, string)[] headers)
+    {
+        using var answer = await _node.PostAsync($"{prefix}/v1/workflows", LiveNode.Document("x", 1), headers: headers);
+        var name = answer.Headers.Location!.OriginalString.Split('=')[^1];
+        return (await _node.Grpc.GetAsync((string)(await LiveNode.JsonAsync(answer))["workflow_id"]!, name)).Namespace;
+    }
+
+    private async Task<string> FirstAsync(string list)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        for (; ; await Task.Delay(100, patience.Token))
+        {
+            if ((await _node.GetAsync(list))["workflows"] is JsonArray and [{ } first, ..]) return (string)first["workflow_id"]!;
+        }
+    }
+
+    private async Task<JsonNode> PostAsync(string path, string body = "", HttpStatusCode status = HttpStatusCode.OK)
+    {
+        using var answer = await _node.PostAsync(path, body);
+        var json = await LiveNode.JsonAsync(answer);
+        Assert.True(answer.StatusCode == status, json.ToJsonString());
+        return json;
+    }
+}
