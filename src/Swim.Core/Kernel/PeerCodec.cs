@@ -104,11 +104,7 @@ public static class PeerCodec
             case Dispatch { Preemptible: { } priority } m: WritePreemptible(ref writer, priority, m); break;
             case UsageReport m: Head(ref writer, 55, 3); m.Write(ref writer); break;
             case Preempt m: Head(ref writer, 51, 3); SchedulingCodec.Write(ref writer, m); break;
-            case PermitAsks m:
-                Head(ref writer, 52, 2);
-                writer.Write(m.SentTicks);
-                writer.WriteList(m.Asks, SchedulingCodec.WriteAsk);
-                break;
+            case PermitAsks m: Head(ref writer, 52, 2); SchedulingCodec.Write(ref writer, m); break;
             case PermitAnswers m: Head(ref writer, 53, 1); writer.WriteList(m.Answers, SchedulingCodec.WriteAnswer); break;
             case Dispatch { ForWorker: { } terms } m: Head(ref writer, 44, 14); WorkerCodec.Write(ref writer, m, terms); break;
             case AttemptsHeld m: Head(ref writer, 45, 2); writer.Write(m.ExecutorEpoch); writer.WriteList(m.Attempts, WorkerCodec.WriteHeld); break;

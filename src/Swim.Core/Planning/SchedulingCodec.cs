@@ -85,6 +85,12 @@ internal static class SchedulingCodec
         writer.Write(ask.Left.Ticks);
     }
 
+    public static void Write(ref MessagePackWriter writer, PermitAsks asks)
+    {
+        writer.Write(asks.SentTicks);
+        writer.WriteList(asks.Asks, WriteAsk);
+    }
+
     public static PermitAsk ReadAsk(ref MessagePackReader reader)
     {
         reader.ExpectFields(15);

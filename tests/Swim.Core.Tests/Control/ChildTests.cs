@@ -70,6 +70,14 @@ public sealed class ChildTests
     }
 
     [Fact]
+    public void A_hundred_runs_four_at_a_time_have_their_own_values_and_the_same_result()
+    {
+        var end = Submit("replicas:100, max_concurrency:4, input:$OUTPUT[o], run:{tasks:[{id:a, echo(`${{ $INPUT + 1 }}`)}], output:$OUTPUT[a]}").End();
+        Loose.Equal($"[{string.Join(',', Enumerable.Repeat(6, 100))}]", end.Tasks[1].Output);
+        Assert.InRange(end.FinishedUnixMs - end.CreatedUnixMs, 0, 5_000);
+    }
+
+    [Fact]
     public void Elements_that_are_not_needed_are_stopped_and_skipped()
     {
         var cluster = Submit("foreach:[9000,100,5], max_concurrency:2, after($ITEM, 1), complete:first").Pass(1_000);

@@ -51,7 +51,7 @@ public sealed partial class OpenApiTests(LiveNode node) : IClassFixture<LiveNode
         var schemas = (await node.GetAsync("/openapi.json"))["components"]!["schemas"]!;
         Assert.Equal("0: never started", (string)schemas["Task"]!["properties"]!["attempt"]!["description"]!);
         Assert.StartsWith("What differs from the state before.", (string)schemas["WorkflowDelta"]!["description"]!, StringComparison.Ordinal);
-        Assert.Contains("TASK_STATE_SKIPPED: a dependency did not succeed.", (string)schemas["TaskState"]!["description"]!, StringComparison.Ordinal);
+        Assert.Contains("TASK_STATE_SKIPPED: it will not run", (string)schemas["TaskState"]!["description"]!, StringComparison.Ordinal);
     }
 
     [Fact]
