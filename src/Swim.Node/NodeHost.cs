@@ -179,7 +179,7 @@ public sealed class NodeHost : IAsyncDisposable
         _connectionFaults = new ConnectionFaults(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
         // Requests wait for the node until it has published itself: the ports must be known before.
         await _web.StartAsync(cancellation).ConfigureAwait(false);
-        (GrpcPort, HttpPort) = PortsOf(_web);
+        (GrpcPort, HttpPort) = WebHosting.PortsOf(_web);
         StartLoops(identity, clusterId, udp);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
         if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
@@ -254,12 +254,6 @@ public sealed class NodeHost : IAsyncDisposable
     {
         _metrics = new NodeMetrics(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
         _page = new MetricsPage(_metrics, () => _parts.Task.IsCompletedSuccessfully ? _parts.Task.Result : null, _options.Slots);
-    }
-
-    private async Task ScrapeAsync(HttpContext context)
-    {
-        var page = await _page.WriteAsync(context.RequestAborted).ConfigureAwait(false);
-        await ProtoJson.WriteAsync(context, PrometheusScrape.ContentType, page).ConfigureAwait(false);
     }
 
     private void StartLoops(Identity identity, ulong clusterId, UdpPort udp)
@@ -370,13 +364,8 @@ public sealed class NodeHost : IAsyncDisposable
         _web.MapGrpcService<Schedules.SchedulesService>();
         _web.MapGrpcService<NamespacesService>();
         StandardServices.Map(_web);
-        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), new HttpRoute(HttpMethods.Get, "/metrics", "GetMetrics", "Returns the metrics in the Prometheus text format.") { ContentType = PrometheusScrape.ContentType, Handle = ScrapeAsync }).Map(_web, new(_options.HttpNamespace));
-    }
-
-    private static (int Grpc, int Http) PortsOf(WebApplication web)
-    {
-        var ports = web.Urls.Select(static url => new Uri(url).Port).ToList();
-        return (ports[0], ports[1]);
+        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
+            .Map(_web, new(_options.HttpNamespace));
     }
 
     private void OnFullChanged(bool isFull)

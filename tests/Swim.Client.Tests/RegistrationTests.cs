@@ -44,7 +44,9 @@ public sealed class RegistrationTests
         Assert.Equal([60, 7, 0.25, 3, 0], seconds);
         Assert.Equal(2, options.RoundsMax);
         var settable = typeof(SwimClientOptions).GetProperties().Where(static property => property.SetMethod is { IsPublic: true }).Select(static property => property.Name);
-        Assert.Equal(["Servers", "CallTimeout", "ServerTimeout", "RoundsMax", "BackoffMin", "BackoffMax", "FollowPatience"], settable);
+        Assert.Equal(
+            ["Servers", "Token", "TokenFile", "CallTimeout", "ServerTimeout", "RoundsMax", "BackoffMin", "BackoffMax", "FollowPatience"],
+            settable.Except([nameof(SwimClientOptions.TokenProvider)]));
     }
 
     [Fact]
@@ -59,6 +61,8 @@ public sealed class RegistrationTests
     [Theory]
     [InlineData("Swim:Servers", "a:0", "'a:0', which is not an address")]
     [InlineData("Swim:Servers", ",", "not an address")]
+    [InlineData("Swim:Token", "swimu_abc", "Token is cut off")]
+    [InlineData("Swim:TokenFile", "no-such-file", "TokenFile cannot be read")]
     [InlineData("Swim:CallTimeout", "5", "'5', which is not a duration")]
     [InlineData("Swim:CallTimeout", "soon:ish", "'soon:ish', which is not a duration")]
     [InlineData("Swim:CallTimeout", "-00:00:05", "CallTimeout (-00:00:05) must be more than zero")]

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Swim.Client;
 
 namespace Swim.Cli.Commands;
 

@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Swim.Cli.Output;
 using Swim.Cli.Security;
 using Swim.Client;
-using Swim.Node.Configuration;
 using Swim.Node.Transport.Sealing;
 using Swim.V1;
 

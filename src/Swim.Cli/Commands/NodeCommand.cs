@@ -133,7 +133,8 @@ internal static class NodeCommand
     private static void SayHowToJoin(NodeHost node, Terminal terminal)
     {
         if (terminal.ErrorScreen is not null && node.Parts is { Options: { Tls: TlsMode.On, Seeds: [] }, Security: { } security })
-            terminal.Error.WriteLine($"For an hour, others join with (later: swim token join)\n  swim node --join {security.NewJoinToken()}");
+            terminal.Error.WriteLine(
+                $"For an hour, others join with (later: swim token join)\n  swim node --join {security.NewJoinToken()}");
     }
 
     private static async Task SayReadyAsync(NodeHost node, NodeOptions options, TextWriter output)

@@ -10,7 +10,6 @@ using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Embedding;
-using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
 
@@ -48,7 +47,8 @@ internal static class UiCommand
         }
         catch (Exception fault) when (fault is IOException or System.Net.Sockets.SocketException)
         {
-            throw new BadInputException($"--port {port} cannot be used: {fault.GetBaseException().Message}. Leave it out for any free port.");
+            throw new BadInputException(
+                $"--port {port} cannot be used: {fault.GetBaseException().Message}. Leave it out for any free port.");
         }
 
         var url = $"{web.Urls.First()}{root}/";
@@ -81,7 +81,8 @@ internal static class UiCommand
 
     private static async Task WorkflowAsync(HttpContext http, SwimClient client)
     {
-        var asking = client.GetAsync($"{http.Request.RouteValues["id"]}", $"{http.Request.Query["namespace"]}", default, http.RequestAborted);
+        var asking =
+            client.GetAsync($"{http.Request.RouteValues["id"]}", $"{http.Request.Query["namespace"]}", default, http.RequestAborted);
         await ProtoJson.WriteAsync(http, await asking.ConfigureAwait(false)).ConfigureAwait(false);
     }
 

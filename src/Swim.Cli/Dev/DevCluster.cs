@@ -41,6 +41,7 @@ internal sealed class DevCluster : IAsyncDisposable
         {
             // The first by itself: its port may be any, and the others must know it. It also compiles what they run.
             cluster._nodes.Add(await NodeHost.StartAsync(OptionsOf(0, []), cancel).ConfigureAwait(false));
+            if (plan.HasTls) LocalNode.Tell(cluster._nodes[0].Parts.Options, cluster._nodes[0].GrpcPort);
             var first = new HostPort(IPAddress.Loopback.ToString(), cluster._nodes[0].GrpcPort);
             await cluster.AddAsync([.. Enumerable.Range(1, nodes - 1).Select(node => OptionsOf(node, [first]))], cancel).ConfigureAwait(false);
             return cluster;

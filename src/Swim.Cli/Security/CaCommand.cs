@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -21,7 +20,8 @@ internal static class CaCommand
         command.SetAction((parsed, cancel) => new LocalKeys(parsed, terminal.Environment) is { Path: not null } keys
             ? runner.RunHereAsync(parsed, isJson => Print(Authority.PemOf(keys.Ring.Keys.Select(static key => new Authority(key))), isJson))
             : runner.RunAsync(
-                parsed, follows: false, async (run, limit) => Print(await FetchAsync(run, limit).ConfigureAwait(false), run.IsJson), cancel));
+                parsed, follows: false, async (run, limit) =>
+                    Print(await FetchAsync(run, limit).ConfigureAwait(false), run.IsJson), cancel));
         return command;
 
         int Print(string pem, bool isJson)
@@ -40,7 +40,8 @@ internal static class CaCommand
         {
             try
             {
-                using var stream = (SslStream)await TlsDial.For(token).ConnectAsync(new(server.Host, server.Port), limit).ConfigureAwait(false);
+                using var stream =
+                    (SslStream)await TlsDial.For(token).ConnectAsync(new(server.Host, server.Port), limit).ConfigureAwait(false);
                 using var root = NodeProof.RootOf((X509Certificate2)stream.RemoteCertificate!);
                 return root.ExportCertificatePem();
             }

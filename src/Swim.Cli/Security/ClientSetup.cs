@@ -17,9 +17,9 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
     {
         var options = new SwimClientOptions { Servers = servers ?? connection.Servers(parsed), Token = "" };
         var isElsewhere = servers is not null || connection.NamesServers(parsed);
-        if (!connection.NamesContext(parsed) && Credential.Of(terminal.Environment) is { } variable) return With(options, variable);
-        if (Saved() is not { } saved)
-            return Credential.Of(terminal.Environment) is { } given ? With(options, given) : await ByKeysAsync(options, cancel).ConfigureAwait(false);
+        var (saved, variable) = (Saved(), Credential.Of(terminal.Environment));
+        if (variable is not null && (saved is null || !connection.NamesContext(parsed))) return With(options, variable);
+        if (saved is null) return await ByKeysAsync(options, cancel).ConfigureAwait(false);
         // Who is logged in to one cluster can still use 'swim dev'.
         var isOpen = isElsewhere && options.Servers.All(IsLoopback) && await AreOpenAsync(options.Servers, cancel).ConfigureAwait(false);
         return isOpen ? options : With(options, saved);
@@ -44,7 +44,8 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         if (hasNode) options.Servers = [LocalNode.Find(terminal.Environment)];
         if (!await AreOpenAsync(options.Servers, cancel).ConfigureAwait(false)) return options with { TokenProvider = _keys.AdminTokens() };
         if (!options.Servers.All(IsLoopback))
-            await terminal.Error.WriteLineAsync($"swim: no TLS at {string.Join(", ", options.Servers)}; using clear text").ConfigureAwait(false);
+            await terminal.Error.WriteLineAsync(
+                $"swim: no TLS at {string.Join(", ", options.Servers)}; using clear text").ConfigureAwait(false);
         return options;
     }
 

@@ -15,7 +15,8 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
     private const string FileOption = "--keys-file", DataOption = "--data";
     private readonly ulong _tokenId = ClusterToken.NewId();
 
-    public SecurityFiles Files => new(Given(DataOption) ?? SettingText.Variable(environment, "SWIM_DATA") ?? new NodeOptions().DataDirectory);
+    public SecurityFiles Files =>
+        new(Given(DataOption) ?? SettingText.Variable(environment, "SWIM_DATA") ?? new NodeOptions().DataDirectory);
 
     /// <summary>The file that is named, else that of the data directory if it has one.</summary>
     public string? Path => Named ?? (File.Exists(Files.Keys) ? Files.Keys : null);
@@ -23,7 +24,7 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
     public bool CanBeRead => Path is { } path && KeysFile.TryRead(path, []) is not null;
 
     public KeyRing Ring => Reported(() => KeysFile.Read(Path ?? throw new BadInputException(
-        $"There are no keys at {Files.Keys}. Run this where a node with --tls on runs, as its user, or give {DataOption} or {FileOption}.")));
+        $"There are no keys at {Files.Keys}. Run this beside a node with TLS, as its user, or give {DataOption} or {FileOption}.")));
 
     /// <summary>As the node of the data directory last knew it.</summary>
     public Contact? Contact => Reported(() => Contact.Read(Files.Contact));

@@ -11,13 +11,15 @@ namespace Swim.Cli.Security;
 internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions connection, Terminal terminal)
 {
     private readonly Argument<string> _token = new("TOKEN") { Description = "A token of 'swim token user', or - for standard input." };
-    private readonly Option<string?> _name = new("--as") { Description = "Name of the context. Default: the cluster's.", HelpName = "NAME" };
+    private readonly Option<string?> _name =
+        new("--as") { Description = "Name of the context. Default: the cluster's.", HelpName = "NAME" };
 
     public Command Create()
     {
         var command = new Command("login", "Saves a token and its addresses as a context, and selects it.") { _token, _name };
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, _ => Task.FromResult(OptionsOf(parsed)), CommandRunner.DefaultTimeout, (run, limit) => SaveAsync(run, parsed, limit), cancel));
+            parsed, _ => Task.FromResult(OptionsOf(parsed)), CommandRunner.DefaultTimeout,
+            (run, limit) => SaveAsync(run, parsed, limit), cancel));
         return command;
     }
 
@@ -42,7 +44,8 @@ internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions conne
         contexts.SetToken(name, run.Options.Token!);
         contexts.Use(name);
         file.Write(contexts);
-        var json = new JsonObject { ["context"] = name, ["name"] = token.Name, ["grants"] = token.Grants, ["expires"] = $"{token.Expires:s}Z" };
+        var json =
+            new JsonObject { ["context"] = name, ["name"] = token.Name, ["grants"] = token.Grants, ["expires"] = $"{token.Expires:s}Z" };
         var text = Printable.Line($"using {name} as {token.Name}, who may '{token.Grants}' until {token.Expires:u}");
         await terminal.Out.WriteLineAsync(run.IsJson ? json.ToJsonString() : text).ConfigureAwait(false);
         return ExitCode.Ok;

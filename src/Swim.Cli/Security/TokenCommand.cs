@@ -1,13 +1,11 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
-using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
 using Swim.Node.Security.Joining;
 using Swim.Node.Security.Trust;
 
@@ -57,7 +55,8 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
 
     private Command Making(Command command, string prefix, string usualLife, Func<ParseResult, ClusterToken, ClusterToken> complete)
     {
-        var life = new Option<string>("--for") { Description = "How long it holds.", HelpName = "TIME", DefaultValueFactory = _ => usualLife };
+        var life =
+            new Option<string>("--for") { Description = "How long it holds.", HelpName = "TIME", DefaultValueFactory = _ => usualLife };
         command.Add(life);
         LocalKeys.AddOptions(command);
         command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>

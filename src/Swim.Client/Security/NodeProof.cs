@@ -16,7 +16,8 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
 {
     public const string NodeUri = "swim:node:", RootUri = "swim:root:";
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
-    private static readonly NodeProof Foreign = new("", "", "is not signed with a known key: it is of another cluster, or keys were changed");
+    private static readonly NodeProof Foreign =
+        new("", "", "is not signed with a known key: it is of another cluster, or keys were changed");
 
     /// <summary>SHA-256 of a root's public key, in hexadecimal digits. The root's other bytes differ from node to node.</summary>
     public static string PinOf(PublicKey key) => Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));

@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>Envelopes that add to a command who gave it, and to a view who submitted and cancelled. What is inside keeps its bytes.</summary>
+/// <summary>Envelopes that add to a command who gave it, and to a view who submitted and cancelled.</summary>
 internal static class PrincipalCodec
 {
     /// <summary>The type of both envelopes.</summary>

@@ -19,7 +19,8 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
 
     public override Task Connect(
         IAsyncStreamReader<V1.WorkerMessage> requestStream, IServerStreamWriter<V1.NodeMessage> responseStream, ServerCallContext context) =>
-        ServeAsync(requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, ApiCall.Of(context), context.CancellationToken);
+        ServeAsync(
+            requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, ApiCall.Of(context), context.CancellationToken);
 
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {

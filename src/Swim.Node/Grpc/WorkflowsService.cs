@@ -106,7 +106,8 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         Check("task_id", request.TaskId);
         if (request.TaskId.Length == 0) throw ApiErrors.Invalid("task_id is missing: name the task whose log you want.");
         if (request.Attempt < 0 || request.From < 0) throw ApiErrors.Invalid("attempt and from must not be negative.");
-        var command = new LogsCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt, request.From);
+        var command = new LogsCommand(
+            NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt, request.From);
         return LogMapping.ToProto(await AskAsync<LogsShown>(command, Patience, context).ConfigureAwait(false), request.From);
     }
 

@@ -19,6 +19,13 @@ internal static class WebHosting
         return builder;
     }
 
+    /// <summary>Of a node's server that has started.</summary>
+    public static (int Grpc, int Http) PortsOf(WebApplication web)
+    {
+        var ports = web.Urls.Select(static url => new Uri(url).Port).ToList();
+        return (ports[0], ports[1]);
+    }
+
     // The usual one takes SIGINT, SIGTERM and SIGQUIT for itself, so that they no longer end the process.
     private sealed class NoLifetime : IHostLifetime
     {

@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Http;
 using Swim.Node.Hosting;
+using Swim.Node.Http;
 
 namespace Swim.Node.Observability;
 
@@ -17,6 +19,12 @@ internal sealed class MetricsPage : IDisposable
         _scrape = new PrometheusScrape(metrics.Meter);
         metrics.BeginAtZero();
     }
+
+    public HttpRoute Route => new(HttpMethods.Get, "/metrics", "GetMetrics", "Returns the metrics in the Prometheus text format.")
+    {
+        ContentType = PrometheusScrape.ContentType,
+        Handle = ScrapeAsync,
+    };
 
     /// <summary>The page as it is now. One at a time: a second would take away what the first has looked up.</summary>
     public async Task<string> WriteAsync(CancellationToken cancellation)
@@ -38,5 +46,11 @@ internal sealed class MetricsPage : IDisposable
     {
         _scrape.Dispose();
         _turn.Dispose();
+    }
+
+    private async Task ScrapeAsync(HttpContext context)
+    {
+        var page = await WriteAsync(context.RequestAborted).ConfigureAwait(false);
+        await ProtoJson.WriteAsync(context, PrometheusScrape.ContentType, page).ConfigureAwait(false);
     }
 }

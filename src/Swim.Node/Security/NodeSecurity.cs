@@ -1,11 +1,9 @@
-using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
-using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
 using Swim.Node.Security.Joining;
@@ -42,7 +40,8 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
     public ulong OwnTokenId { get; } = ClusterToken.NewId();
 
     /// <summary>Tell the processes of a pool where their token is; the token itself stays out of the environment.</summary>
-    public Dictionary<string, string> PoolVariables => new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.Roots };
+    public Dictionary<string, string> PoolVariables =>
+        new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.Roots };
 
     public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.Join, options.Clock.GetUtcNow() + JoinTokenLife));
 

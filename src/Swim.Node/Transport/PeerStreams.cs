@@ -51,7 +51,9 @@ internal sealed class PeerStreams(
         if (!_streams.TryGetValue((to, address, message.Lane), out var stream))
             _streams[(to, address, message.Lane)] = stream = new PeerStream(
                 () => new Peer.PeerClient(channels.To(address)), identity, counters, () => onClosed(to))
-            { Replaced = () => channels.Replaced };
+            {
+                Replaced = () => channels.Replaced,
+            };
         metrics.FrameSent(message, frame.Length);
         stream.Send(frame);
     }

@@ -139,7 +139,8 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
                 ? await ShellTool.RunAsync(WithAttempt(fields, task), mask, onWritten, OnLines, cancellation).ConfigureAwait(false)
                 : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
-        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost) return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), cancellation).ConfigureAwait(false);
+        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
+            return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), cancellation).ConfigureAwait(false);
         var outcome = BuiltinTools.Run(task.Tool, fields);
         await WaitAsync(outcome.Delay, cancellation).ConfigureAwait(false);
         return outcome;

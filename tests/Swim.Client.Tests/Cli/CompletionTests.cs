@@ -27,7 +27,8 @@ public sealed class CompletionTests
     [InlineData("swim completion ", "bash fish zsh")]
     [InlineData("swim comple", "completion")]
     [InlineData("swim no-such ", "")]
-    [InlineData("swim", "cancel completion context drain explain get health keys leave list log logs mcp members merges monitor new node reach remove ring rtt run status submit validate watch workers")]
+    [InlineData("swim", "ca cancel completion context drain explain get health keys leave list log login logs mcp "
+        + "members merges monitor new node reach remove ring rtt run status submit token ui validate watch workers")]
     public async Task What_may_come_next_is_found(string line, string expected)
     {
         var run = await CliRun.OfAsync(["complete", line]);

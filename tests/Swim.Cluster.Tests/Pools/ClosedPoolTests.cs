@@ -14,7 +14,8 @@ public sealed class ClosedPoolTests : IDisposable
         await File.WriteAllTextAsync(_servers, $"mcpServers: {{ s: {{ {PoolCluster.Command("mcp")} }} }}");
         await using var app = await TestApp.NodeAsync(
             static _ => { }, null, "Swim:Node:Tls=on", $"Swim:Node:Pools={_pools}", $"Swim:Node:McpServers={_servers}");
-        await TestCluster.UntilAsync("both serve", async () => (await app.Client.WorkersAsync()).Groups.Count(static one => one.Slots > 0) == 2);
+        await TestCluster.UntilAsync(
+            "both serve", async () => (await app.Client.WorkersAsync()).Groups.Count(static one => one.Slots > 0) == 2);
 
         Assert.Equal("on", (await app.Client.StatusAsync()).Tls);
         Assert.Equal(V1.TaskState.Succeeded, (await app.RunAsync("p:id")).State);

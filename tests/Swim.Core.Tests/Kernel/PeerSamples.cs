@@ -147,7 +147,7 @@ internal static class PeerSamples
         yield return new ForwardAnswer(1, new Shown(View() with { SubmittedBy = "ada", CancelledBy = "ops" }));
         yield return new Forward(1, new RevokeTokenCommand(7));
         yield return new ForwardAnswer(1, new TokenRevoked(AckLevel.K));
-        yield return new Dispatch(Attempt, 1, 2, 3, "http:get", json, TimeSpan.Zero) { HasPrivateHttp = true, Preemptible = Priority.Low };
+        yield return new Dispatch(Attempt, 1, 2, 3, "http:get", json, new(9)) { HasPrivateHttp = true, Preemptible = Priority.Low };
         yield return new Forward(1, new LogsCommand("default", Workflow, "t", 1, 5));
         yield return new Forward(1, new SubmitCommand(Workflow, "default", "", json, json, AckLevel.K) { Trace = "trace" });
         yield return new ForwardAnswer(1, new LogsShown(View().Tasks[0] with { Progress = progress }, 1, notes.Entries, 4));

@@ -1,16 +1,10 @@
-using System.Net;
-using System.Text.Json.Nodes;
-using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client;
-using Swim.Client.Security;
 using Swim.Node.Configuration;
 using Swim.Node.Security;
 using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -59,7 +53,8 @@ public sealed class AuditTests
     public async Task No_key_and_no_token_is_shown_or_left_readable()
     {
         await using var cluster = new ClosedCluster();
-        await File.WriteAllTextAsync(cluster.Folder["pools.yaml"], "pools: { p: { command: sh, args: [-c, 'env | grep SWIM; echo end'] } }");
+        await File.WriteAllTextAsync(
+            cluster.Folder["pools.yaml"], "pools: { p: { command: sh, args: [-c, 'env | grep SWIM; echo end'] } }");
         await cluster.StartNodeAsync(0, options => options with { PoolsFile = cluster.Folder["pools.yaml"], LogLevel = default });
         var join = cluster[0].Parts.Security!.NewJoinToken();
         await cluster.StartNodeAsync(1, options => options with { KeysFile = null, Join = join, LogLevel = default });
@@ -76,7 +71,8 @@ public sealed class AuditTests
 
         Assert.DoesNotMatch($@"swim[ju]_\w|{SealSamples.Line(1)[..20]}", string.Join('\n', shown));
         await Task.WhenAll(cluster.StopNodeAsync(0), cluster.StopNodeAsync(1));
-        var files = Directory.GetDirectories(cluster.Folder.Path).SelectMany(Directory.GetFiles).Where(static file => new FileInfo(file).Length > 0);
+        var files = Directory.GetDirectories(cluster.Folder.Path).SelectMany(Directory.GetFiles)
+            .Where(static file => new FileInfo(file).Length > 0);
         Assert.All(files, static file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file)));
     }
 }

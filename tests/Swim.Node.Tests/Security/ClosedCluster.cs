@@ -1,14 +1,10 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Text.Json.Nodes;
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
-using Swim.Node.Security.Access;
 using Swim.Node.Security.Trust;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Tests.Transport.Sealing;
@@ -45,7 +41,8 @@ internal sealed class ClosedCluster : IAsyncDisposable, ILoggerProvider, ILogger
 
     public static string Token(string grants = "admin") => First.Sign(Unsigned(grants));
 
-    public static async Task UntilAsync(Func<bool> holds, [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(holds))] string what = "")
+    public static async Task UntilAsync(
+        Func<bool> holds, [System.Runtime.CompilerServices.CallerArgumentExpression(nameof(holds))] string what = "")
     {
         for (var end = Environment.TickCount64 + AtMost.TotalMilliseconds; !holds(); await Task.Delay(20))
             Assert.True(Environment.TickCount64 < end, $"not in time: {what}");

@@ -1,23 +1,14 @@
 using System.Net;
 using System.Security.Claims;
-using System.Text.Json.Nodes;
-using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Client;
-using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
-using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
 using Swim.Node.Tests.Workers.Http;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -47,7 +38,8 @@ public sealed class GrantTests
         for (var round = 1; round <= 6; round++)
         {
             Assert.Equal(V1.WorkflowState.Succeeded, (await granted.RunAsync(new() { Document = fetch, Namespace = "a" })).State);
-            Assert.Contains("grant http:private", (await plain.RunAsync(new() { Document = fetch, Namespace = "b" })).Tasks[1].Error.Message);
+            Assert.Contains(
+                "grant http:private", (await plain.RunAsync(new() { Document = fetch, Namespace = "b" })).Tasks[1].Error.Message);
             Assert.Equal(round, inner.Requests);
         }
     }
@@ -91,10 +83,12 @@ public sealed class GrantTests
         });
         app.MapSwim().AllowAnonymous();
         await app.StartAsync();
-        var (client, node) = (app.Services.GetRequiredService<SwimClient>(), await app.Services.GetRequiredService<Embedding.EmbeddedNode>().Parts);
+        var (client, node) =
+            (app.Services.GetRequiredService<SwimClient>(), await app.Services.GetRequiredService<Embedding.EmbeddedNode>().Parts);
         await UntilAsync(() => node.State.PlansAmong == 2);
 
-        using var posted = await cluster.Http().PostAsync($"{app.Urls.First()}/swim/v1/workflows", new StringContent(OfWorker, null, "application/yaml"));
+        using var posted =
+            await cluster.Http().PostAsync($"{app.Urls.First()}/swim/v1/workflows", new StringContent(OfWorker, null, "application/yaml"));
         var run = await client.WaitAsync(Path.GetFileName($"{posted.Headers.Location}")).WaitAsync(AtMost);
         Assert.Equal(("1", "clerk"), (run.OutputJson, run.SubmittedBy));
         Assert.Equal("application", (await client.RunAsync(new() { Document = Echo })).SubmittedBy);
@@ -102,6 +96,16 @@ public sealed class GrantTests
         Assert.Contains("\"name\":\"clerk\"", await File.ReadAllTextAsync(cluster.Folder["app/audit.jsonl"]));
         await app.StopAsync();
     }
+
+    [Theory]
+    [InlineData("mounted/", true)]
+    [InlineData("swim-data", true)]
+    [InlineData("env:SWIM_", true)]
+    [InlineData("mounted/app", false)]
+    [InlineData("env:SWIM_SECRET_", false)]
+    public void The_secrets_of_workflows_cannot_include_those_of_the_cluster(string secrets, bool isRefused) => Assert.Equal(
+        isRefused, new NodeOptions { Tls = TlsMode.On, KeysFile = "mounted/keys", Secrets = secrets }.Validate()
+            .Any(static fault => fault.Contains("workflows", StringComparison.Ordinal)));
 
     [Theory]
     [InlineData("", "is not a role")]

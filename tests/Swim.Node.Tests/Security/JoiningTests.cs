@@ -1,19 +1,9 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
-using System.Text.Json.Nodes;
-using Grpc.Core;
-using Swim.Client;
 using Swim.Client.Security;
-using Swim.Core.Primitives;
 using Swim.Node.Configuration;
 using Swim.Node.Security;
-using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -110,7 +100,8 @@ public sealed class JoiningTests
     {
         await using var cluster = await StartAsync(2);
         await Task.WhenAll(cluster.StopNodeAsync(0), cluster.StopNodeAsync(1));
-        var lost = await Assert.ThrowsAsync<IOException>(() => cluster.StartNodeAsync(0, static options => options with { KeysFile = null }));
+        var lost =
+            await Assert.ThrowsAsync<IOException>(() => cluster.StartNodeAsync(0, static options => options with { KeysFile = null }));
         Assert.Contains("would found another", lost.Message);
         await cluster.StartNodeAsync(1, After(365));
         await cluster.StartNodeAsync(0, After(365));

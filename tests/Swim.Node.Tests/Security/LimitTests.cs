@@ -1,16 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json.Nodes;
 using Grpc.Core;
 using Swim.Client;
-using Swim.Client.Security;
-using Swim.Node.Configuration;
-using Swim.Node.Security;
 using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -23,7 +15,8 @@ public sealed class LimitTests
     {
         await using var cluster = await StartAsync(1, static options => options with { CallsPerSecond = 1 });
         var (client, http) = (cluster.Client(Token()), cluster.Http(Token()));
-        var refusal = await Assert.ThrowsAsync<SwimException>(() => Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.MembersAsync())));
+        var refusal =
+            await Assert.ThrowsAsync<SwimException>(() => Task.WhenAll(Enumerable.Range(0, 40).Select(_ => client.MembersAsync())));
         Assert.Equal((StatusCode.ResourceExhausted, "RATE_LIMITED", 1), (refusal.Status, refusal.Code, refusal.RetryAfter.TotalSeconds));
         var answers = new List<HttpResponseMessage>();
         for (var call = 0; call < 40; call++) answers.Add(await http.GetAsync("/v1/cluster/members"));
@@ -53,7 +46,8 @@ public sealed class LimitTests
         using var hanging = new TcpListener(IPAddress.Loopback, 0);
         hanging.Start();
         var token = First.Sign(Unsigned("read") with { Addresses = $"{hanging.LocalEndpoint},{cluster.Address()}" });
-        using var client = new SwimClient(new() { Token = token, ServerTimeout = TimeSpan.FromSeconds(1), RoundsMax = 6, CallTimeout = AtMost });
+        using var client =
+            new SwimClient(new() { Token = token, ServerTimeout = TimeSpan.FromSeconds(1), RoundsMax = 6, CallTimeout = AtMost });
         Assert.Equal("n0", (await client.StatusAsync()).Name);
         Assert.True(hanging.Pending());
     }

@@ -1,17 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
-using System.Text.Json.Nodes;
-using Grpc.Core;
 using Swim.Cli;
-using Swim.Client;
 using Swim.Client.Security;
-using Swim.Node.Configuration;
-using Swim.Node.Security;
-using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -41,7 +31,8 @@ public sealed class LoginTests
         Assert.Contains("namespace 'default'", await SwimAsync(("SWIM_TOKEN", token), 2, "list"));
         Assert.Equal((await File.ReadAllTextAsync(cluster.Folder["n0/ca.pem"])).Trim(), await SwimAsync(user, 0, "ca"));
         Assert.DoesNotContain("swimu_", await SwimAsync(user, 0, "context", "list", "-o", "json"));
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(cluster.Folder[".config/swim/contexts.json"]).UnixFileMode);
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite, new FileInfo(cluster.Folder[".config/swim/contexts.json"]).UnixFileMode);
         await SwimAsync(admin, 0, "token", "revoke", token);
         Assert.Contains("TOKEN_REVOKED", await SwimAsync(user, 2, "members"));
     }

@@ -1,19 +1,8 @@
 using System.Buffers.Text;
-using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
-using Grpc.Core;
-using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
-using Swim.Node.Configuration;
-using Swim.Node.Security;
-using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 

@@ -2,18 +2,9 @@ using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
-using Grpc.Core;
 using Microsoft.AspNetCore.Routing;
-using Swim.Client;
-using Swim.Client.Security;
 using Swim.Core.Primitives;
-using Swim.Node.Configuration;
-using Swim.Node.Security;
 using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -28,10 +19,12 @@ public sealed partial class RoleTests
     [
         ("none", "GetLive GetReady GetStarted Health"),
         ("read", "GetWorkflow WatchWorkflow ListWorkflows ListMerges ExplainWorkflow ValidateWorkflow GetLogs GetMembers WatchMembers "
-            + "GetStatus GetRing GetReach GetRtt GetMetrics GetDescription ServerReflectionInfo ListKeys ListWorkers Unknown"),
-        ("submit", "SubmitWorkflow CancelWorkflow SignalWorkflow"),
-        ("operate", "Drain Leave RemoveMember"),
-        ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect"),
+            + "GetStatus GetRing GetReach GetRtt GetMetrics GetDescription ServerReflectionInfo ListKeys ListWorkers GetHistory Unknown "
+            + "GetSchedule ListSchedules ListNamespaces"),
+        ("submit", "SubmitWorkflow CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
+            + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule"),
+        ("operate", "Drain Leave RemoveMember DeleteWorkflow"),
+        ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace"),
     ];
 
     [Fact]
@@ -65,13 +58,18 @@ public sealed partial class RoleTests
         foreach (var (method, space) in methods.SelectMany(static method => new[] { (method, "b"), (method, "ab"), (method, "") }))
         {
             var request = method.InputType.Parser.ParseJson($$"""{ "namespace": "{{space}}" }""");
-            var task = method.InputType.FindFieldByName("task_id");
-            task?.Accessor.SetValue(request, "a");
+            var needed = method.InputType.FindFieldByName(method.Name == "SignalWorkflow" ? "name" : "task_id");
+            needed?.Accessor.SetValue(request, "a");
             var route = Routes(cluster).Single(one => one.DisplayName == method.Name);
             var byGrpc = await GrpcAsync(cluster, http, $"/swim.v1.Workflows/{method.Name}", request);
-            var byHttp = await HttpAsync(http, route, $"?namespace={space}{(task is null ? "" : "&task_id=a")}");
-            Assert.Equal((method.Name, space != "b", space != "b"), (method.Name, byGrpc == Denials[0], byHttp == Denials[0]));
+            var byHttp = await HttpAsync(http, route, $"?namespace={space}{(needed is null ? "" : $"&{needed.Name}=a")}");
+            // A token with namespaces never has the role operate.
+            var isRefused = space != "b" || method.Name == "DeleteWorkflow";
+            Assert.Equal((method.Name, isRefused, isRefused), (method.Name, byGrpc == Denials[0], byHttp == Denials[0]));
         }
+
+        foreach (var method in V1.Schedules.Descriptor.Methods)
+            Assert.Equal((method.Name, Denials[0]), (method.Name, await GrpcAsync(cluster, http, $"/swim.v1.Schedules/{method.Name}")));
 
         var foreign = (await cluster.Client(Token()).RunAsync(new() { Document = Echo, Namespace = "c" })).WorkflowId;
         Assert.Equal("NOT_FOUND", await RefusalAsync(own.GetAsync(foreign, "a")));
@@ -109,12 +107,14 @@ public sealed partial class RoleTests
         using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{cluster.Address()}{path}")
         {
             Version = HttpVersion.Version20,
-            Content = new ByteArrayContent([0, 0, 0, 0, (byte)bytes.Length, .. bytes]) { Headers = { ContentType = new("application/grpc") } },
+            Content =
+                new ByteArrayContent([0, 0, 0, 0, (byte)bytes.Length, .. bytes]) { Headers = { ContentType = new("application/grpc") } },
         };
         using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         return response.Headers.TryGetValues("swim-error-bin", out var error)
-            ? V1.Error.Parser.ParseFrom(Convert.FromBase64String(error.First().PadRight((error.First().Length + 3) / 4 * 4, '='))).Code : "";
+            ? V1.Error.Parser.ParseFrom(
+                Convert.FromBase64String(error.First().PadRight((error.First().Length + 3) / 4 * 4, '='))).Code : "";
     }
 
     private static async Task<string> HttpAsync(HttpClient http, RouteEndpoint route, string query = "")
@@ -141,7 +141,8 @@ public sealed partial class RoleTests
 
     // The pages for browsers have their own tests.
     private static IEnumerable<RouteEndpoint> Routes(ClosedCluster cluster) =>
-        cluster[0].Endpoints.OfType<RouteEndpoint>().Where(static route => route.RoutePattern.RawText is not ("/" or "/login" or "/logout"));
+        cluster[0].Endpoints.OfType<RouteEndpoint>().Where(
+            static route => route.RoutePattern.RawText is not ("/" or "/login" or "/logout"));
 
     private static string PathOf(RouteEndpoint route) =>
         "/" + Parameter().Replace(route.RoutePattern.RawText!.TrimStart('/'), new string('a', 32));

@@ -1,15 +1,6 @@
-using System.Net;
-using System.Text.Json.Nodes;
 using Google.Protobuf;
-using Grpc.Core;
 using Swim.Client;
-using Swim.Client.Security;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
-using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
 using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;

@@ -5,18 +5,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json.Nodes;
-using Grpc.Core;
-using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
-using Swim.Node.Configuration;
-using Swim.Node.Security;
-using Swim.Node.Security.Access;
-using Swim.Node.Security.Trust;
-using Swim.Node.Tests.Disk;
-using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -36,7 +26,8 @@ public sealed class StrangerFuzzTests
         Assert.True(ProofTests.IsAccepted(token));
         for (var round = 0; round < Rounds; round++)
         {
-            var text = round % 2 == 0 ? ProofTests.WithCheck(Damaged(signed)) : Encoding.Latin1.GetString(Damaged(Encoding.ASCII.GetBytes(token)));
+            var text = round % 2 == 0 ? ProofTests.WithCheck(Damaged(signed))
+                : Encoding.Latin1.GetString(Damaged(Encoding.ASCII.GetBytes(token)));
             var before = GC.GetAllocatedBytesForCurrentThread();
             if (ProofTests.IsAccepted(text)) Assert.Equal(signed, ProofTests.SignedOf(text));
             Grants.Of(ClusterToken.Read(text)?.Grants ?? "");
@@ -53,7 +44,8 @@ public sealed class StrangerFuzzTests
             X509Certificate2? leaf = null;
             if (Record.Exception(() => leaf = X509CertificateLoader.LoadCertificate(Damaged(whole))) is CryptographicException) continue;
             var before = GC.GetAllocatedBytesForCurrentThread();
-            if (NodeProof.Of(leaf, First.Pin.Equals, DateTimeOffset.UtcNow).Fault is null) Assert.Equal(Content(whole), Content(leaf!.RawData));
+            if (NodeProof.Of(leaf, First.Pin.Equals, DateTimeOffset.UtcNow).Fault is null)
+                Assert.Equal(Content(whole), Content(leaf!.RawData));
             // The first ones load the machine's certificate stores.
             if (++judged > 50) Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 4 << 20);
             leaf!.Dispose();
@@ -75,6 +67,12 @@ public sealed class StrangerFuzzTests
             $"GET /?namespace=a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nCookie: a=b; __Host-swim={token}\r\n\r\n",
             $"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer {token}\r\n\r\n",
         ];
+        for (var at = 1; at < 11; at++)
+        {
+            foreach (var unit in new byte[] { 0, 2 })
+                await SendAsync(cluster[0].GrpcPort, [.. hello[..at], unit, .. hello[(at + 1)..]], byTls: false);
+        }
+
         for (var round = 0; round < Rounds / 250; round++)
         {
             await SendAsync(cluster[0].GrpcPort, Damaged(hello), byTls: false);
@@ -89,7 +87,8 @@ public sealed class StrangerFuzzTests
 
         Assert.Equal(V1.WorkflowState.Succeeded, (await cluster.Client(Token()).RunAsync(new() { Document = Echo })).State);
         Assert.True(cluster[0].Parts.Counters["denied_token_invalid"] > 0);
-        Assert.True(cluster.Lines.FirstOrDefault(static line => line.Split(':')[0] is "Error" or "Critical") is var error && error is null, error);
+        Assert.True(
+            cluster.Lines.FirstOrDefault(static line => line.Split(':')[0] is "Error" or "Critical") is var error && error is null, error);
     }
 
     private static async Task SendAsync(int port, byte[] bytes, bool byTls)
@@ -127,5 +126,6 @@ public sealed class StrangerFuzzTests
         };
     }
 
-    private static int Setting(string name, int usual) => int.TryParse(Environment.GetEnvironmentVariable(name), out var value) ? value : usual;
+    private static int Setting(string name, int usual) =>
+        int.TryParse(Environment.GetEnvironmentVariable(name), out var value) ? value : usual;
 }

@@ -8,7 +8,7 @@ expect() {
   local said
   said="$(curl --silent --show-error --noproxy '*' --cacert "$ROOT_FILE" --write-out ' %{http_code}' "${@:3}" 2>&1)" || true
   [[ $said =~ $2 ]] || { echo "FAILED curl $1: $said" >&2; exit 1; }
-  echo "ok curl $1"
+  echo "ok: curl: $1"
 }
 
 for host in localhost 127.0.0.1; do expect "by TLS at $host" 'swim_open 0.* 200$' -H "$BEARER" "https://$host:$PORT/metrics"; done

@@ -13,7 +13,7 @@ async function expect(name, host, credentials, options, words) {
   const said = await unary(client, 'GetStatus', {}, options).then((status) => `tls ${status.tls}`, (refusal) => refusal.message);
   client.close();
   check(said.includes(words), `FAILED grpc-js ${name}: ${said}`);
-  console.log(`ok grpc-js ${name}`);
+  console.log(`ok: grpc-js: ${name}`);
 }
 
 for (const host of ['localhost', '127.0.0.1']) await expect(`by TLS at ${host}`, host, root, { metadata }, 'tls on');

@@ -24,10 +24,11 @@ def expect(case, channel, words):
         said = f"{refusal.code().name} {refusal.details()}"
     if not said.startswith(words):
         sys.exit(f"FAILED grpcio {case}: {said}")
-    print(f"ok grpcio {case}")
+    print(f"ok: grpcio: {case}")
 
 
 for host in ("localhost", "127.0.0.1"):
-    expect(f"by TLS at {host}", grpc.secure_channel(f"{host}:{port}", grpc.composite_channel_credentials(root, token), DIRECT), "by foreign")
+    closed = grpc.secure_channel(f"{host}:{port}", grpc.composite_channel_credentials(root, token), DIRECT)
+    expect(f"by TLS at {host}", closed, "by foreign")
 expect("without a token", grpc.secure_channel(f"127.0.0.1:{port}", root, DIRECT), "UNAUTHENTICATED This needs a token")
 expect("in the clear", grpc.insecure_channel(f"127.0.0.1:{port}", DIRECT), "UNAUTHENTICATED This node takes only TLS. Get a token")

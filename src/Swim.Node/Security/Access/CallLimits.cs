@@ -36,7 +36,9 @@ internal sealed class CallLimits : IDisposable
         var limit = call.Doubt is null
             ? $"A token may make {_perSecond} calls a second on this node, and have {CallsMax} calls and {WatchesMax} watches open."
             : $"Without a valid token an address may make {StrangerPerSecond} calls a second, and have {StrangerCallsMax} open.";
-        return new(StatusCode.ResourceExhausted, "RATE_LIMITED", $"{limit} Try again in a second.") { RetryAfter = TimeSpan.FromSeconds(1) };
+        return new(
+            StatusCode.ResourceExhausted, "RATE_LIMITED", $"{limit} Try again in a second.")
+        { RetryAfter = TimeSpan.FromSeconds(1) };
     }
 
     public void Dispose() => _owned.ForEach(static limiter => limiter.Dispose());

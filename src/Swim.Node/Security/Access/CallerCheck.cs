@@ -34,7 +34,8 @@ internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
     }
 
     /// <summary>True if what the caller has proved holds no longer.</summary>
-    public bool HasLapsed(ApiCall call) => (call.Token is { } token ? WhyNot(token) : call.Peer is { } peer ? WhyNot(peer) : null) is not null;
+    public bool HasLapsed(ApiCall call) =>
+        (call.Token is { } token ? WhyNot(token) : call.Peer is { } peer ? WhyNot(peer) : null) is not null;
 
     /// <summary>Null if the caller may call the method.</summary>
     public static Denial? Judge(ApiCall call) => call.Rule.Audience switch
@@ -62,7 +63,8 @@ internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
         { Cluster: not "" } when token.Cluster != parts.Options.Cluster => Invalid($"is for another cluster, '{token.Cluster}'."),
         _ when token.Expires <= parts.Options.Clock.GetUtcNow() =>
             Denial.Unproven("TOKEN_EXPIRED", $"The token expired at {token.Expires:u}. Ask for a new one."),
-        _ when parts.State.RevokedTokens.Contains(token.Id) => Denial.Unproven("TOKEN_REVOKED", "The token was revoked. Ask for a new one."),
+        _ when parts.State.RevokedTokens.Contains(token.Id) =>
+            Denial.Unproven("TOKEN_REVOKED", "The token was revoked. Ask for a new one."),
         _ => null,
     };
 

@@ -54,7 +54,8 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
 
     private static Task GoHomeAsync(HttpContext http, string cookie, TimeSpan life)
     {
-        http.Response.Cookies.Append(Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Strict, MaxAge = life });
+        http.Response.Cookies.Append(
+            Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Strict, MaxAge = life });
         (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, "/");
         return Task.CompletedTask;
     }

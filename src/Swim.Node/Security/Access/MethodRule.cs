@@ -1,3 +1,4 @@
+using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Swim.Core.Primitives;
@@ -34,7 +35,7 @@ internal sealed record MethodRule(string Name, Audience Audience, Role Role = Ro
         null => "Unknown",
         var path when path.Contains("{unimplemented", StringComparison.Ordinal) => "Unknown",
         var path when path.StartsWith("/grpc.health.v1.Health/", StringComparison.Ordinal) => "Health",
-        var path when endpoint.Metadata.GetMetadata<global::Grpc.AspNetCore.Server.GrpcMethodMetadata>() is not null => Path.GetFileName(path),
+        var path when endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is not null => Path.GetFileName(path),
         _ => endpoint.DisplayName ?? "",
     });
 

@@ -27,7 +27,8 @@ internal sealed record Contact(string Cluster, string Addresses, string Bind)
     public static string Fitting(IEnumerable<string> addresses)
     {
         var room = ClusterToken.TextBytesMax + 1;
-        return string.Join(',', addresses.Distinct().Take(AddressesMax).TakeWhile(one => (room -= Encoding.UTF8.GetByteCount(one) + 1) >= 0));
+        return string.Join(
+            ',', addresses.Distinct().Take(AddressesMax).TakeWhile(one => (room -= Encoding.UTF8.GetByteCount(one) + 1) >= 0));
     }
 
     /// <summary>Null if there is no such file.</summary>

@@ -65,7 +65,8 @@ internal static class Enrolment
 
     private static async Task<byte[]> JoinAsync(NodeOptions options, SecurityFiles files, CancellationToken cancel)
     {
-        var (key, contact) = await new JoinClient(ClusterToken.Clean(options.Join!)).FetchAsync(options.Seeds, cancel).ConfigureAwait(false);
+        var (key, contact) =
+            await new JoinClient(ClusterToken.Clean(options.Join!)).FetchAsync(options.Seeds, cancel).ConfigureAwait(false);
         if (options.Cluster != Defaults.Cluster && options.Cluster != contact.Cluster)
             throw new IOException($"--join leads to the cluster '{contact.Cluster}', not to '{options.Cluster}': leave out --cluster.");
         PrivateFile.Replace(files.Joined, contact.ToJson());

@@ -41,7 +41,8 @@ internal sealed class Authority
     public X509Certificate2 Root { get; }
 
     /// <summary>The roots as a file for other TLS clients.</summary>
-    public static string PemOf(IEnumerable<Authority> all) => string.Concat(all.Select(static one => one.Root.ExportCertificatePem() + "\n"));
+    public static string PemOf(IEnumerable<Authority> all) =>
+        string.Concat(all.Select(static one => one.Root.ExportCertificatePem() + "\n"));
 
     public string Sign(ClusterToken token) => (token with { Key = Key.Fingerprint, Pin = Pin }).Sign(KeyFor(token));
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
@@ -55,7 +54,8 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         }
         catch (HandshakeException failure)
         {
-            if (failure.HasCertificate || options.Tls == TlsMode.On) log.NoTrust($"{new HostPort(target.Host, target.Port)}", failure.Message);
+            if (failure.HasCertificate || options.Tls == TlsMode.On)
+                log.NoTrust($"{new HostPort(target.Host, target.Port)}", failure.Message);
             if (options.Tls == TlsMode.On) throw;
             return await TlsDial.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
         }

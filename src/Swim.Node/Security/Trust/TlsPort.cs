@@ -47,7 +47,15 @@ internal sealed class TlsPort(Func<NodeSecurity> security, Counters counters)
     {
         using var turn = security().Limits.EnterHandshake(ApiCall.TextOf((connection.RemoteEndPoint as IPEndPoint)?.Address));
         connection.Features.Set(turn);
-        if (turn.IsAcquired) await handshake(connection).ConfigureAwait(false);
-        else counters.Add("handshakes_refused");
+        try
+        {
+            if (turn.IsAcquired) await handshake(connection).ConfigureAwait(false);
+            else counters.Add("handshakes_refused");
+        }
+        catch (NotSupportedException) when (connection.Features.Get<TlsLink>() is null)
+        {
+            // For a record that is no hello the framework asks for no certificate, then misses one. Anybody could fill the log with that.
+            counters.Add("handshakes_malformed");
+        }
     }
 }

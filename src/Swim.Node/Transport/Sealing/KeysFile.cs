@@ -1,4 +1,3 @@
-using System.Text;
 using Swim.Core.Storage;
 using Swim.Node.Disk;
 
