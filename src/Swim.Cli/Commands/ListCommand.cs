@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Swim.Cli.Output;
-using Swim.Core.Workflows.Documents;
 using Swim.V1;
 
 namespace Swim.Cli.Commands;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Swim.Cli.Output;
 using Swim.Client;
 using Swim.V1;
 

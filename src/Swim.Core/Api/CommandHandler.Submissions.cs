@@ -1,5 +1,4 @@
 using Swim.Core.Api.Schedules;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;

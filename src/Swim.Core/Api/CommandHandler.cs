@@ -7,7 +7,6 @@ using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Runs;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api;
 

@@ -4,7 +4,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;

@@ -1,5 +1,3 @@
-using Swim.Core.Primitives;
-
 namespace Swim.Core.Cells;
 
 /// <summary>

@@ -170,9 +170,9 @@ public static class CanonicalWorkflow
         CanonicalJson.Write(buffer, value);
     }
 
-    private static void WriteList(CanonicalBuffer buffer, string name, IReadOnlyList<string> texts)
+    private static void WriteList(CanonicalBuffer buffer, string name, string[] texts)
     {
-        if (texts.Count == 0) return;
+        if (texts.Length == 0) return;
         buffer.Name(name);
         buffer.Open('[');
         foreach (var text in texts)

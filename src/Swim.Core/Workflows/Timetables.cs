@@ -1,4 +1,3 @@
-using System.Globalization;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
@@ -30,6 +29,5 @@ public static class Timetables
     internal static string KeyOf(string schedule, string tick) => $"{KeyPrefix}{schedule}/{tick}";
 
     /// <summary>The tick in such a key; null for another key.</summary>
-    internal static string? TickOf(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal) && key.Split('/')[^1] is [.. var time, 'Z']
-        && DateTime.TryParseExact(time, "s", CultureInfo.InvariantCulture, DateTimeStyles.None, out _) ? time + "Z" : null;
+    internal static long? TickOf(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal) ? MomentText.Read(key.Split('/')[^1]) : null;
 }

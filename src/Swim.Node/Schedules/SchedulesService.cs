@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Swim.Core.Contract;
-using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;

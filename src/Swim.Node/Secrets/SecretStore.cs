@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;

@@ -4,7 +4,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
-using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Secrets;
 

@@ -1,9 +1,7 @@
 using System.Text;
 using Swim.Core.Cells;
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Xunit;
 

@@ -1,11 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Xunit;
 
 namespace Swim.Core.Tests.Control;

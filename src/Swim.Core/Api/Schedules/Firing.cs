@@ -2,7 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Schedules;
 
@@ -47,7 +47,7 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
 
     private void Submit()
     {
-        if (schedule.Submission(WaitTerms.TextOf(due.TickMs)) is not { } submit) done("Its document has not arrived on this node yet.");
+        if (schedule.Submission(MomentText.Of(due.TickMs)) is not { } submit) done("Its document has not arrived on this node yet.");
         else ask(submit, OnSubmitted);
         if (InjectedBugs.Is(Mutant.TickNotedFirst)) Write(schedule.After(due, _last));
     }

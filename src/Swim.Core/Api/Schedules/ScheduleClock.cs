@@ -1,4 +1,3 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;

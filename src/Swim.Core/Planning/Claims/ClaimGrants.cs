@@ -11,7 +11,6 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Claims;
 

@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
-using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;

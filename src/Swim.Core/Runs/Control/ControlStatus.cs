@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;

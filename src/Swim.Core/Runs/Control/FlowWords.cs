@@ -62,5 +62,5 @@ internal static class FlowWords
 
     private static string OfWait(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
         "waits" + (Events.NameOf(cells, task, status) is { } name ? $" for the event '{name}'" : "")
-        + (status.DeadlineMs == 0 ? "" : $" until {WaitTerms.TextOf(status.DeadlineMs)}");
+        + (status.DeadlineMs == 0 ? "" : $" until {MomentText.Of(status.DeadlineMs)}");
 }

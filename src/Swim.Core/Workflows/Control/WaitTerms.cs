@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
@@ -13,9 +12,6 @@ public static class WaitTerms
     /// <summary>What may name an event, to end a message with.</summary>
     public const string NameRule = "1 to 256 characters in one line";
 
-    private static readonly string[] TimeForms =
-        ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", "yyyy-MM-dd'T'HH:mmzzz", "yyyy-MM-dd HH:mm:ss.FFFFFFFzzz", "yyyy-MM-dd HH:mmzzz"];
-
     /// <summary>True for what may name an event.</summary>
     public static bool IsName(string name) => name.Length is > 0 and <= 256 && !name.Any(char.IsControl);
 
@@ -26,7 +22,7 @@ public static class WaitTerms
         var advice = name switch
         {
             "event" => value?.GetValueKind() is JsonValueKind.String or JsonValueKind.Number && IsName(text) ? null : $"use {NameRule}",
-            "time" => TimeOf(text) is null ? "write date, time and offset, such as 2027-01-01T08:00:00+01:00 or 2027-01-01 07:00Z" : null,
+            "time" => MomentText.Read(text) is null ? "write date, time and offset, such as 2027-01-01T08:00:00+01:00 or 2027-01-01 07:00Z" : null,
             _ => LengthOf(text) is null ? $"{DurationText.Forms}, up to {DurationText.Of(WorkflowLimits.WaitMax)}" : null,
         };
         return advice is null ? null : $"'{name}' cannot be '{DocumentPath.Shorten(text)}': {advice}.";
@@ -35,23 +31,11 @@ public static class WaitTerms
     /// <summary>When a wait with sound arguments ends at the latest; 0 for never.</summary>
     internal static long DeadlineMs(JsonObject arguments, long nowMs)
     {
-        if (arguments["time"] is { } time) return Math.Max(1, TimeOf(ValueTemplate.TextOf(time))!.Value.ToUnixTimeMilliseconds());
+        if (arguments["time"] is { } time) return Math.Max(1, MomentText.Read(ValueTemplate.TextOf(time))!.Value);
         var length = LengthOf(ValueTemplate.TextOf(arguments["delay"] ?? arguments["timeout"]));
         return nowMs + (long?)length?.TotalMilliseconds ?? 0;
     }
 
-    /// <summary>A moment as RFC 3339 writes it, in UTC.</summary>
-    internal static string TextOf(long unixMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
-
     internal static TimeSpan? LengthOf(string text) =>
         DurationText.TryParse(text.Trim(), out var length) && length <= WorkflowLimits.WaitMax ? length : null;
-
-    private static DateTimeOffset? TimeOf(string text)
-    {
-        text = text.ToUpperInvariant().Replace("UTC", "Z", StringComparison.Ordinal).Replace("Z", "+00:00", StringComparison.Ordinal);
-        return DateTimeOffset.TryParseExact(text, TimeForms, CultureInfo.InvariantCulture, DateTimeStyles.AllowWhiteSpaces, out var time)
-            ? time
-            : null;
-    }
 }

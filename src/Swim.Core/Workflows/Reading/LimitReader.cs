@@ -1,4 +1,3 @@
-using System.Globalization;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Reading;

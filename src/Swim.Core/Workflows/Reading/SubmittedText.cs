@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Expressions;
 using Swim.Core.Workflows.Tools;
 

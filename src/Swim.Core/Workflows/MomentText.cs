@@ -1,0 +1,37 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>
+/// A moment as RFC 3339 writes it, and as milliseconds since 1970. Uses no type that knows a clock or the machine's zone.
+/// </summary>
+internal static partial class MomentText
+{
+    private static readonly DateOnly Epoch = new(1970, 1, 1);
+
+    /// <summary>In UTC.</summary>
+    public static string Of(long unixMs)
+    {
+        var (days, ms) = Math.DivRem(Math.Max(0, unixMs), TimeSpan.MillisecondsPerDay);
+        var date = DateOnly.FromDayNumber((int)Math.Min(Epoch.DayNumber + days, DateOnly.MaxValue.DayNumber));
+        return string.Create(CultureInfo.InvariantCulture, $"{date:O}T{new TimeOnly(ms * TimeSpan.TicksPerMillisecond):HH:mm:ss.FFF}Z");
+    }
+
+    /// <summary>Null unless it has a date, a time and an offset.</summary>
+    public static long? Read(string text)
+    {
+        var (parts, plain) = (Form().Match(text.Trim()).Groups, CultureInfo.InvariantCulture);
+        if (!DateOnly.TryParse(parts["date"].Value, plain, out var date) || !TimeOnly.TryParse(parts["time"].Value, plain, out var time))
+            return null;
+        var offset = new TimeSpan(int.Parse($"0{parts["hours"]}", plain), int.Parse($"0{parts["minutes"]}", plain), 0);
+        var sinceEpoch = TimeSpan.FromDays(date.DayNumber - Epoch.DayNumber) + time.ToTimeSpan();
+        return (long)(parts["sign"].Value == "-" ? sinceEpoch + offset : sinceEpoch - offset).TotalMilliseconds;
+    }
+
+    [GeneratedRegex(
+        "^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})[T ](?<time>[0-9]{1,2}:[0-9:.]{2,15}) ?"
+            + "(Z|UTC|(?<sign>[+-])(?<hours>[01][0-9])(:?(?<minutes>[0-5][0-9]))?)$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Form();
+}
