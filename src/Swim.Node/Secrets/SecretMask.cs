@@ -18,7 +18,8 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
     public static readonly SecretMask None = new([]);
 
     public static readonly TaskFailure InOutput = new(
-        "SECRET_IN_OUTPUT", "The output or checkpoint contains a secret, so it was not stored. Keep the task from returning it.", false);
+        "SECRET_IN_OUTPUT", "The output or checkpoint contains a secret, so it was not stored. Keep the task from returning it. "
+        + "A very short secret may be there by chance.", false);
 
     private readonly byte[][] _forms =
         [.. secrets.SelectMany(FormsOf).Distinct().OrderByDescending(static form => form.Length).Select(Encoding.UTF8.GetBytes)];

@@ -70,6 +70,10 @@ internal sealed class SecretStore(string? source)
 
     private static bool IsPlain(string name) => WorkerTool.IsName(name) && name[0] != '.';
 
+    // Blank lines at the end are no part of a secret. Spaces in its last line may be.
+    private static string? WithoutEnd(string text) => string.IsNullOrWhiteSpace(text) ? null
+        : text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
+
     // Editors end a file with a line end, and some write UTF-16.
     private static string? Read(string file, out string why)
     {
@@ -79,7 +83,7 @@ internal sealed class SecretStore(string? source)
             var bytes = new byte[BytesMax + 1];
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             why = $"its file must have 1 to {BytesMax} bytes of Unicode text";
-            return length <= BytesMax && TextDecoding.Decode(bytes.AsSpan(0, length), out _)?.TrimEnd('\r', '\n') is [_, ..] text ? text : null;
+            return length <= BytesMax ? WithoutEnd(TextDecoding.Decode(bytes.AsSpan(0, length), out _) ?? "") : null;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {

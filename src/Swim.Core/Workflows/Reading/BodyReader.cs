@@ -16,8 +16,7 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
         var settings = new GroupSettings(context, fields, outer ?? []);
         var group = kind is null ? null : settings.Read(kind.Value);
         var most = (int?)fields.Integer("max_concurrency", 1, WorkflowLimits.TasksMax) ?? settings.UsualConcurrency;
-        var timeout = fields.Duration("timeout");
-        if (timeout == TimeSpan.Zero) fields.Refuse(["timeout"], "must be at least 1ms: remove it for no limit.");
+        var timeout = fields.Timeout();
         context.Need(timeout is not null ? TaskFlow.Level : most > 0 ? Scheduling.Level : 0);
         var known = context.Known;
         if (!context.Options.IsStored)

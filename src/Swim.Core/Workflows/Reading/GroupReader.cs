@@ -30,7 +30,7 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     {
         if (context.Depth < WorkflowLimits.NestingMax) return true;
         context.Report(DocumentErrorCode.ResourceExhausted, place,
-            $"Loops, groups and 'run' may nest {WorkflowLimits.NestingMax} deep: flatten them. A document cannot run itself.");
+            $"Loops, groups and 'run' may nest {WorkflowLimits.NestingMax} deep: flatten them.");
         return false;
     }
 

@@ -87,6 +87,14 @@ internal sealed class ObjectFields
         return WaitTerms.LengthOf(field.Node.Value) is { } time ? TimeSpan.FromMilliseconds((long)time.TotalMilliseconds) : null;
     }
 
+    /// <summary>The limit of a workflow or a child; null when left out.</summary>
+    public TimeSpan? Timeout()
+    {
+        var timeout = Duration("timeout");
+        if (timeout == TimeSpan.Zero) Refuse(["timeout"], "must be at least 1ms: remove it for no limit.");
+        return timeout;
+    }
+
     /// <summary>A string; null when left out or wrong.</summary>
     public string? Text(string name)
     {

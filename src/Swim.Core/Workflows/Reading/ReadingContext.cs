@@ -22,6 +22,12 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// <summary>The document's path from the submitted one; empty for that itself.</summary>
     public string File { get; init; } = "";
 
+    /// <summary>The reading of the document that runs this one; null for the submitted one.</summary>
+    public ReadingContext? Caller { get; init; }
+
+    /// <summary>True where that file is being read, here or by a caller.</summary>
+    public bool IsInside(string file) => Caller is not null && (File == file || Caller.IsInside(file));
+
     /// <summary>The consistency of the submitted document, which its children share.</summary>
     public WorkflowConsistency Consistency { get; set; }
 

@@ -87,7 +87,11 @@ internal static class ReferenceScan
     {
         if (context.Known is not { } known) return;
         if (known.IsJsonOfTool(reference)) context.Need(TaskFlow.Level);
-        if (reference.IsInput && context.Options.Input is { IsGiven: false }) context.Invalid(place, $"{reference.ToShown()} needs an input, but the submission has none. Add one (--input).");
+        var advice = context.Caller is null
+            ? ", but the submission has none. Add one (--input)."
+            : ". Add 'input' to the task that runs it.";
+        if (reference.IsInput && context.Options.Input is { IsGiven: false })
+            context.Invalid(place, $"{reference.ToShown()} needs an input{advice}");
         else if (known.Follow(reference) is { IsThere: false } end) context.Invalid(place, PathFault.Describe(place.Node.Value, template, reference, end));
     }
 }

@@ -12,7 +12,7 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var (place, arguments) = (fields.PlaceOf("run"), new JsonObject());
         if (fields.TryGet("input", out var input))
             arguments["input"] = context.With(Scope.Expressions, () => ReferenceScan.Read(context, input, waits));
-        var timeout = fields.Duration("timeout");
+        var timeout = fields.Timeout();
         if (!GroupReader.MayNest(context, place) || ReadBody(place, fields.Has("input")) is not { } body) return task;
         if (body.Consistency > context.Consistency)
             context.Invalid(place, "A child has its parent's consistency, and this one needs 'majority': set that in the outermost document.");
@@ -24,6 +24,7 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var isFile = place.Kind == DocumentKind.Text;
         var inner = new ReadingContext(context.Options with { Input = hasInput ? null : new RunInput(false, null) })
         {
+            Caller = context,
             Depth = context.Depth + 1,
             File = isFile ? IncludedPath.Of(context.File, place.Node.Value) : context.File,
             Consistency = context.Consistency,
@@ -39,6 +40,12 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
 
     private PlacedNode? Load(PlacedNode place, ReadingContext inner)
     {
+        if (inner.File.Length > 0 && context.IsInside(inner.File))
+        {
+            context.Invalid(place, $"This leads back to '{DocumentPath.Shorten(inner.File)}'. A document cannot run itself: use 'until'.");
+            return null;
+        }
+
         if (context.Options.Documents(inner.File) is not { } reading)
         {
             context.Invalid(place, $"'run' names another workflow document, and there is no '{DocumentPath.Shorten(inner.File)}': check the "
