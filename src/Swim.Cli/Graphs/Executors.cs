@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using Swim.Client;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+using Swim.V1;
+
+namespace Swim.Cli.Graphs;
+
+/// <summary>Who could run a task now. <paramref name="Fault"/> says why that is not known; null where it is.</summary>
+internal sealed record Executors(IReadOnlyList<Member> Nodes, IReadOnlyList<WorkerGroup> Groups, string? Fault = null)
+{
+    private const int NamedMax = 16;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    public static async Task<Executors> AskAsync(SwimClient client, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(Patience);
+        try
+        {
+            var members = await client.MembersAsync(limit.Token).ConfigureAwait(false);
+            var workers = await client.WorkersAsync("", limit.Token).ConfigureAwait(false);
+            var nodes = members.Members.Where(static node => node is { State: MemberState.Alive, Draining: false, Leaving: false });
+            var ids = nodes.Select(static node => node.NodeId).ToHashSet(StringComparer.Ordinal);
+            return new Executors([.. nodes], [.. workers.Groups.Where(group => group.Slots > 0 && ids.Contains(group.NodeId))]);
+        }
+        catch (Exception fault) when (fault is SwimException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            return new Executors([], [], fault is SwimException ? fault.Message : $"No answer in {Patience.TotalSeconds} s.");
+        }
+    }
+
+    /// <summary>The first names of nodes and workers, and the counts of all.</summary>
+    public JsonObject Of(TaskNeed need)
+    {
+        var needs = ToolCatalog.CapabilitiesFor(need);
+        var groups = Groups.Where(group => Serves(group, need) && needs.All(group.Capabilities.Contains)).ToList();
+        var nodes = Nodes.Where(node => need.IsForWorker
+            ? groups.Exists(group => group.NodeId == node.NodeId)
+            : node.Slots > 0 && needs.All(node.Capabilities.Contains)).ToList();
+        return new JsonObject
+        {
+            ["nodes"] = Names(nodes.Select(static node => node.Name)),
+            ["node_count"] = nodes.Count,
+            ["workers"] = Names(groups.Where(static group => !group.InProcess).SelectMany(static group => group.WorkerIds)),
+            ["slots"] = need.IsForWorker ? groups.Sum(static group => (long)group.Slots) : nodes.Sum(static node => (long)node.Slots),
+            ["missing"] = nodes.Count > 0 ? "" : Missing(need, needs),
+        };
+    }
+
+    private static bool Serves(WorkerGroup group, TaskNeed need) =>
+        group.Pool == need.Pool && group.Tasks.Contains(need.Tool[(need.Pool.Length + 1)..]);
+
+    private static string Missing(TaskNeed need, string[] needs) =>
+        (need.IsForWorker ? $"a worker for {need.Tool}" : "a node that takes tasks") + (needs.Length == 0 ? "" : ", with ")
+        + string.Join(" and ", needs.Select(word => !need.IsForWorker && word == ToolCatalog.ShellCapability ? "--allow-shell" : word));
+
+    private static JsonArray Names(IEnumerable<string> names) =>
+        [.. names.Order(StringComparer.Ordinal).Take(NamedMax).Select(static name => (JsonNode)name)];
+}

@@ -1,0 +1,55 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Swim.Cli.Commands;
+using Swim.Cli.Output;
+using Swim.Core.Workflows;
+using Swim.Node.Documents;
+
+namespace Swim.Cli.Graphs;
+
+/// <summary><c>swim plan</c>: what a document becomes, and who would run its tasks.</summary>
+internal static class PlanCommand
+{
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("plan", "Shows what a workflow document becomes, and which nodes could run each task. Runs nothing.");
+        var document = new DocumentFile(command);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            if (await ReadAsync(run, document, parsed, limit).ConfigureAwait(false) is not { } definition) return ExitCode.BadInput;
+            var executors = await run.AskAsync(Executors.AskAsync(run.Client, limit)).ConfigureAwait(false);
+            Print(run, new Plan(executors).Of(definition), executors.Fault);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+
+    /// <summary>
+    /// Reads the document without a cluster, so all that some cluster could allow is allowed. Null after its errors were printed.
+    /// </summary>
+    public static async Task<WorkflowDefinition?> ReadAsync(
+        CommandRun run, DocumentFile file, ParseResult parsed, CancellationToken cancel)
+    {
+        var text = await file.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
+        var included = await file.IncludedAsync(parsed, text, cancel).ConfigureAwait(false);
+        var options = new ReaderOptions { AllowShell = true, RetentionAbove = TimeSpan.Zero, IsServed = static _ => true };
+        var reading = WorkflowDocument.Read(text, file.Format(parsed), options, included);
+        var errors = reading.Errors.Select(error =>
+            Printable.Line($"{file.Name(parsed)}{(error.Line == 0 ? "" : $":{error.Line}:{error.Column}")}: {error.Message}")).ToList();
+        if (run.IsJson && errors.Count > 0) throw new BadInputException(string.Join('\n', errors));
+        errors.ForEach(run.Terminal.Error.WriteLine);
+        return reading.Definition;
+    }
+
+    private static void Print(CommandRun run, JsonObject plan, string? fault)
+    {
+        if (run.IsJson)
+        {
+            run.Terminal.Out.WriteLine(Plan.TextOf(new JsonObject { ["workflow"] = plan, ["cluster_error"] = fault ?? "" }));
+            return;
+        }
+
+        PlanText.Write(run.Terminal.Out, plan);
+        if (fault is not null) run.Terminal.Error.WriteLine(Printable.Line($"swim: The plan does not say who would run it. {fault}"));
+    }
+}

@@ -1,0 +1,66 @@
+using System.Text.Json.Nodes;
+using Swim.Cli.Output;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Cli.Graphs;
+
+/// <summary>A <see cref="Plan"/> for people: a line for each task and each of its settings, with children indented.</summary>
+internal static class PlanText
+{
+    private const int LineMax = 160;
+    private const int NamedMax = 8;
+
+    public static void Write(TextWriter writer, JsonObject plan)
+    {
+        writer.WriteLine(Printable.Line($"{plan["name"]}"));
+        WriteBody(writer, plan, "");
+    }
+
+    /// <summary>The settings of a task or a body. The arguments of a control task count as settings.</summary>
+    public static IEnumerable<(string Name, string Text)> Settings(JsonObject plan) =>
+        from outer in plan
+        from field in outer.Key == "arguments" && ControlTools.Has($"{plan["tool"]}") ? outer.Value!.AsObject().ToArray() : [outer]
+        where field.Key is not ("id" or "tool" or "child" or "kind" or "name") && !Plan.Sections.Contains(field.Key)
+        let text = TextOf(field.Key, field.Value)
+        where (field.Key, text) is not (("depends_on", "") or ("run_if", "all_succeeded"))
+        select (field.Key, $"{field.Key}: {text}");
+
+    private static void WriteBody(TextWriter writer, JsonObject body, string indent)
+    {
+        WriteSettings(writer, body, indent);
+        foreach (var section in Plan.Sections.Where(body.ContainsKey))
+        {
+            writer.WriteLine($"{indent}{section}:");
+            foreach (var task in Plan.TasksOf(body, section)) WriteTask(writer, task, indent + "  ");
+        }
+    }
+
+    private static void WriteTask(TextWriter writer, JsonObject task, string indent)
+    {
+        var child = task["child"] as JsonObject;
+        writer.WriteLine(indent + Printable.Line($"{task["id"]}  {task["tool"]}  {child?["name"]}").TrimEnd());
+        WriteSettings(writer, task, indent + "  ");
+        if (child is not null) WriteBody(writer, child, indent + "  ");
+    }
+
+    private static void WriteSettings(TextWriter writer, JsonObject plan, string indent)
+    {
+        foreach (var (_, text) in Settings(plan)) writer.WriteLine(indent + Printable.Line(text, LineMax));
+    }
+
+    private static string TextOf(string name, JsonNode? value) => name switch
+    {
+        "depends_on" or "after_end_of" => Box.Some(Plan.Texts(value), NamedMax),
+        "runs_on" => Executors(value!),
+        "matrix" => string.Join(" x ", value!.AsArray().Select(static axis => $"{axis![0]} {Plan.TextOf(axis[1])}")),
+        _ => value is JsonValue ? value.ToString() : Plan.TextOf(value),
+    };
+
+    private static string Executors(JsonNode found)
+    {
+        var (count, workers) = ((int)found["node_count"]!, Plan.Texts(found["workers"]));
+        if (count == 0) return $"nobody now; it needs {found["missing"]}";
+        var nodes = count > NamedMax ? $"{count} nodes" : string.Join(", ", Plan.Texts(found["nodes"]));
+        return $"{nodes} (slots: {found["slots"]}){(workers.Count == 0 ? "" : "; workers ")}{string.Join(", ", workers)}";
+    }
+}

@@ -1,0 +1,97 @@
+using Grpc.Core;
+using Swim.Cli.Live;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Cli.Graphs;
+
+/// <summary>
+/// A run and its children as boxes. A loop shows <paramref name="elements"/> of its elements, and one box for the others.
+/// </summary>
+internal sealed class TraceBoxes(CommandRun run, string space, int elements)
+{
+    private const int ChildrenMax = 1_000;
+
+    private readonly NodeNames _names = new(run.Client);
+    private long _startMs, _nowMs;
+    private int _children;
+
+    public async Task<Box> ReadAsync(string id, CancellationToken cancel)
+    {
+        var workflow = await run.Client.GetAsync(id, space, cancel: cancel).ConfigureAwait(false);
+        await _names.LearnAsync(cancel).ConfigureAwait(false);
+        (_startMs, _nowMs) = (workflow.CreatedUnixMs, run.Terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds());
+        var time = TimeOf(_startMs, workflow.FinishedUnixMs);
+        return new Box(workflow.Name, [id, Elapsed.Text(time.ToMs)])
+        {
+            State = StateWord.Of(workflow.State),
+            Time = time,
+            Inner = await InnerOfAsync(workflow, cancel).ConfigureAwait(false),
+        };
+    }
+
+    private async Task<List<Box>> InnerOfAsync(Workflow workflow, CancellationToken cancel)
+    {
+        var (folded, boxes) = (Folded(workflow.Tasks), new List<Box>());
+        var shown = workflow.Tasks.ExceptBy(folded.Select(static task => task.Id), static task => task.Id).ToList();
+        if ((_children += shown.Count(static task => task.ChildId.Length > 0)) > ChildrenMax)
+            throw new BadInputException($"A graph shows at most {ChildrenMax} children. Lower --elements, or give the ID of one child.");
+        foreach (var task in shown) boxes.Add(await WithChildAsync(OfTask(task), task.ChildId, cancel).ConfigureAwait(false));
+        var counts = folded.CountBy(static task => task.State).Select(static state => $"{state.Value} {StateWord.Of(state.Key)}");
+        return folded.Count == 0 ? boxes : [.. boxes, new Box($"({folded.Count} more)", [.. counts])];
+    }
+
+    private async Task<Box> WithChildAsync(Box box, string id, CancellationToken cancel)
+    {
+        if (id.Length == 0) return box;
+        try
+        {
+            var child = await run.Client.GetAsync(id, space, cancel: cancel).ConfigureAwait(false);
+            return box with { Inner = await InnerOfAsync(child, cancel).ConfigureAwait(false) };
+        }
+        catch (SwimException failure) when (failure.Status == StatusCode.NotFound)
+        {
+            return box with { Facts = [.. box.Facts, "its child was not found"] };
+        }
+    }
+
+    // The tasks of a loop end in .0, .1 and so on. Folding a single element would save nothing.
+    private List<V1.Task> Folded(IEnumerable<V1.Task> tasks)
+    {
+        var all = tasks.GroupBy(static task => Path.GetExtension(task.Id)).ToList();
+        if (all.Count - 1 <= elements || all.Index().Any(static element => element.Item.Key != $".{element.Index}")) return [];
+        return [.. all.OrderBy(static element => element.Min(Rank)).Skip(elements).SelectMany(static element => element)];
+    }
+
+    private static int Rank(V1.Task task) => task.State switch
+    {
+        TaskState.Failed => 0,
+        TaskState.Running or TaskState.Claimed or TaskState.RetryWait => 1,
+        TaskState.Succeeded => 2,
+        _ => 3,
+    };
+
+    private Box OfTask(V1.Task task)
+    {
+        var hasTime = task.StartedUnixMs > 0 && (task.FinishedUnixMs > 0 || task.State is TaskState.Running or TaskState.Claimed);
+        var time = TimeOf(task.StartedUnixMs, task.FinishedUnixMs);
+        string[] facts =
+        [
+            task.Executor.Length > 0 ? $"{task.Tool} on {_names.Of(task.Executor)}" : task.Tool,
+            hasTime ? $"at {Elapsed.Text(time.FromMs)} for {Elapsed.Text(time.ToMs - time.FromMs)}" : "",
+            task.Generation > 0 ? $"round {task.Generation + 1}" : "",
+            task.Attempt > 1 ? $"attempt {task.Attempt}" : "",
+            task.Error is { Code.Length: > 0 } error ? $"{error.Code}: {error.Message}" : "",
+        ];
+        return new Box(task.Id, Array.FindAll(facts, static fact => fact.Length > 0))
+        {
+            After = task.DependsOn,
+            State = StateWord.Of(task.State),
+            Time = hasTime ? time : null,
+        };
+    }
+
+    private (long FromMs, long ToMs) TimeOf(long startedMs, long finishedMs) =>
+        (startedMs - _startMs, (finishedMs > 0 ? finishedMs : _nowMs) - _startMs);
+}

@@ -1,0 +1,33 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Swim.Cli.Graphs;
+
+namespace Swim.Cli.Schema;
+
+/// <summary><c>swim schema</c>: the JSON Schema of workflow documents, for editors.</summary>
+internal static class SchemaCommand
+{
+    private const int OneLineMax = 100;
+
+    public static Command Create(CommandRunner runner, Terminal terminal)
+    {
+        var command = new Command("schema", "Prints the JSON Schema of workflow documents, with which editors complete and check them.");
+        command.SetAction((parsed, _) => runner.RunHereAsync(parsed, isJson =>
+        {
+            terminal.Out.WriteLine(isJson ? Plan.TextOf(WorkflowSchema.Create()) : Indented(WorkflowSchema.Create(), "\n"));
+            return ExitCode.Ok;
+        }));
+        return command;
+    }
+
+    // What is short stays in one line.
+    private static string Indented(JsonNode? value, string newLine)
+    {
+        var (line, inner) = (Plan.TextOf(value), newLine + "  ");
+        if (value is JsonValue || line.Length <= OneLineMax) return line;
+        var parts = value is JsonArray items
+            ? items.Select(item => Indented(item, inner))
+            : value!.AsObject().Select(member => $"{Plan.TextOf(member.Key)}: {Indented(member.Value, inner)}");
+        return $"{line[0]}{inner}{string.Join("," + inner, parts)}{newLine}{line[^1]}";
+    }
+}

@@ -1,0 +1,81 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Workflows;
+using static Swim.Cli.Schema.Shapes;
+
+namespace Swim.Cli.Schema;
+
+/// <summary>The fields that say how the attempts of a tool run.</summary>
+internal static class SettingsSchema
+{
+    private const int KeyLengthMax = 256, LimitsMax = 8, CapabilitiesMax = 32;
+
+    /// <summary>What a workflow can set for all its tasks.</summary>
+    public static (string, JsonObject, string)[] Shared =>
+    [
+        ("priority", Words<Priority>(), "Who gets a slot first. Default: normal."),
+        ("preemptible", Of("boolean"), "An attempt may be stopped for a more urgent task. It then runs again."),
+        ("fairness", Ref("fairness"), "A key, such as $INPUT.tenant. Different keys take turns at the slots."),
+        ("placement", Ref("placement"), "Where a task runs."),
+    ];
+
+    public static (string Name, JsonObject, string)[] OfTask =>
+    [
+        ("retry", Ref("retry"), "What happens after an attempt fails or times out."),
+        ("timeout_ms", Milliseconds(1, WorkflowLimits.TimeoutMax), "How long one attempt may run. Default: the handler's, or 30s."),
+        ("at_most_once", Of("boolean"), "An attempt that is lost with its node fails the task instead of running again."),
+        ("strict_fencing", Of("boolean"), "Rejects the success of an attempt that a newer one has replaced."),
+        ("capabilities", Capabilities, "What the worker or node must have, such as [gpu]."),
+        ("concurrency", OneOrMore("concurrency"), "Limits how many tasks with a key run at once, over all workflows."),
+        ("rate", OneOrMore("rate"), "Limits how often tasks with a key start, such as 100/min."),
+        .. Shared,
+    ];
+
+    public static (string, JsonObject)[] Definitions =>
+    [
+        ("retry", Fields(
+            ("max_attempts", Whole(1, WorkflowLimits.AttemptsMax), "Attempts with the first one. Default: the handler's, or 1."),
+            Backoff,
+            ("max_backoff_ms", Milliseconds(0, WorkflowLimits.BackoffMax), "The longest wait. Default: 30s."))),
+        ("fairness", Key.Or(Fields(
+            ("key", Key, "Tasks with the same key share their turns."),
+            ("weight", Whole(1, Fairness.WeightMax), "Its share, relative to other keys. Default: 1.")).Rules(Has("key")))),
+        ("concurrency", Text("[^0-9]").Length(KeyLengthMax).Or(Fields(
+            LimitKey,
+            ("max", Whole(1, Limit.CountMax), "How many may run at once. Default: 1."),
+            ("on_limit", Words<OnLimit>(), "What happens at the limit. Default: queue.")))),
+        ("rate", Rate.Or(Fields(
+            LimitKey,
+            ("max", Rate, "Starts in a time, such as 100/min or 5/10s."),
+            ("on_limit", Words("queue", "cancel_new"), "What happens at the limit. Default: queue.")).Rules(Has("max")))),
+        ("placement", Fields(
+            ("affinity", Key, "Tasks with the same key have the same home node."),
+            ("locality", Words<Locality>(), "How far from home a task may run. Default: any."),
+            ("strategy", Words<Strategy>(), "Which of equally good slots it gets. Default: ring."),
+            ("prefer", Capabilities, "A free slot with more of these capabilities goes first."),
+            ("fallback", Words<Fallback>(), "What happens without a slot after wait_ms. Default: queue."),
+            ("wait_ms", Milliseconds(1, WorkflowLimits.TimeoutMax), "When the fallback applies. Default: 1s."))),
+    ];
+
+    public static JsonObject ErrorHandling => Fields(
+        ("max_retries", Whole(0, WorkflowLimits.AttemptsMax - 1), "Attempts after the first one. Default: 0."),
+        Backoff,
+        ("circuit_breaker", new JsonObject { ["enum"] = new JsonArray(false, "false", null) }, "Not supported by this version."));
+
+    private static (string, JsonObject, string) Backoff =>
+        ("backoff_ms", Milliseconds(0, WorkflowLimits.BackoffMax), "The wait before the first retry; it then doubles. Default: 200.");
+
+    private static (string, JsonObject, string) LimitKey => ("key", Key, "Tasks with the same key share the limit. Default: the tool.");
+
+    private static JsonObject Key => Of("string", "number").Length(KeyLengthMax);
+
+    private static JsonObject Rate => Text(@"^\s*[0-9]+\s*(/| per )\s*\S");
+
+    private static JsonObject Capability => Text($"^{ToolSchema.Word}$");
+
+    private static JsonObject Capabilities => List(Capability).With("maxItems", CapabilitiesMax).Or(Capability);
+
+    private static JsonObject Milliseconds(long min, TimeSpan max) => Whole(min, (long)max.TotalMilliseconds).Or(WorkflowSchema.Time);
+
+    private static JsonObject OneOrMore(string name) =>
+        AnyOf(Ref(name), List(Ref(name).With("not", Of("null"))).With("maxItems", LimitsMax));
+}

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
+
+namespace Swim.Cli.Schema;
+
+/// <summary>
+/// Parts of a JSON Schema (draft 7) that read as the reader of workflows does: null counts as missing, names may be in camelCase, and
+/// words in any letter case. Other spellings are patterns, so that editors accept them and do not offer them.
+/// </summary>
+internal static class Shapes
+{
+    public const string OneLine = @"^[^\u0000-\u001f\u007f-\u009f]*$";
+
+    /// <summary>A whole string that may stand for a value of another type.</summary>
+    public static JsonObject Reference => Text(@"^\$");
+
+    public static JsonObject Of(params string[] types) => new() { ["type"] = Array(types) };
+
+    public static JsonObject Ref(string name) => new JsonObject().Rules(new JsonObject { ["$ref"] = $"#/definitions/{name}" });
+
+    public static JsonObject Text(string pattern) => Of("string").With("pattern", pattern);
+
+    public static JsonObject Whole(long min, long max) => Of("integer").With("minimum", min).With("maximum", max);
+
+    public static JsonObject List(JsonObject items) => Of("array").With("items", items);
+
+    public static JsonObject Exactly(params string[] words) => new() { ["enum"] = Array([.. words, null]) };
+
+    public static JsonObject Words<T>()
+        where T : struct, Enum => Words([.. Enum.GetValues<T>().Select(EnumName.Lower)]);
+
+    public static JsonObject Words(params string[] words) => Of("string").With("anyOf", new JsonArray(
+        new JsonObject { ["enum"] = Array(words) }, new JsonObject { ["pattern"] = $"^({string.Join('|', words.Select(AnyCase))})$" }));
+
+    public static string AnyCase(string word) =>
+        string.Concat(word.Select(static letter => letter == '_' ? "[-_ ]?" : $"[{letter}{char.ToUpperInvariant(letter)}]"));
+
+    /// <summary>An object with these fields and no others.</summary>
+    public static JsonObject Fields(params (string Name, JsonObject Shape, string Description)[] fields)
+    {
+        var (named, others) = (new JsonObject(), new JsonObject());
+        foreach (var (name, shape, description) in fields)
+        {
+            shape["type"]?.AsArray().Add((JsonNode)"null");
+            if (Camel(name) != name) others[$"^{Camel(name)}$"] = shape.DeepClone();
+            shape.Insert(0, "description", description);
+            named[name] = shape;
+        }
+
+        var whole = Of("object").With("properties", named).With("additionalProperties", false);
+        return others.Count == 0 ? whole : whole.With("patternProperties", others);
+    }
+
+    /// <summary>An object has none of these fields.</summary>
+    public static JsonObject Lacks(params string[] names) => new()
+    {
+        ["patternProperties"] = new JsonObject { [$"^({string.Join('|', names.Union(names.Select(Camel)))})$"] = Of("null") },
+    };
+
+    /// <summary>An object has one or more of these fields. Values of other types pass.</summary>
+    public static JsonObject Has(params string[] names) =>
+        AnyOf([.. names.Union(names.Select(Camel)).Select(static name => Has(name, Not(Of("null"))))]);
+
+    public static JsonObject Has(string name, JsonObject shape) => Member(name, shape).With("required", Array([name]));
+
+    public static JsonObject Member(string name, JsonObject shape) => new() { ["properties"] = new JsonObject { [name] = shape } };
+
+    public static JsonObject AtMostOne(params string[] names) => AnyOf([.. names.Select(name => Lacks([.. names.Except([name])]))]);
+
+    public static JsonObject AnyOf(params JsonObject[] shapes) =>
+        shapes is [var only] ? only : new() { ["anyOf"] = new JsonArray(shapes) };
+
+    public static JsonObject Not(JsonObject shape) => new() { ["not"] = shape };
+
+    public static JsonObject If(JsonObject condition, JsonObject then) => new() { ["if"] = condition, ["then"] = then };
+
+    public static JsonObject Rules(this JsonObject shape, params JsonObject[] rules) => shape.With("allOf", new JsonArray(rules));
+
+    public static JsonObject Length(this JsonObject shape, int max) => shape.With("minLength", 1).With("maxLength", max);
+
+    public static JsonObject With(this JsonObject shape, string keyword, JsonNode value)
+    {
+        shape.Add(keyword, value);
+        return shape;
+    }
+
+    /// <summary>
+    /// Joins shapes of different types. Each keyword holds only for its own type; editors explain this better than anyOf.
+    /// </summary>
+    public static JsonObject Or(this JsonObject shape, JsonObject other)
+    {
+        foreach (var type in other["type"]!.AsArray()) shape["type"]!.AsArray().Add(type!.DeepClone());
+        foreach (var (keyword, value) in other.Where(static member => member.Key != "type")) shape.Add(keyword, value!.DeepClone());
+        return shape;
+    }
+
+    public static JsonArray Array(IEnumerable<string?> texts) => [.. texts.Select(static text => (JsonNode?)text)];
+
+    private static string Camel(string name) =>
+        string.Concat(name.Split('_').Select(static (word, at) => at == 0 ? word : char.ToUpperInvariant(word[0]) + word[1..]));
+}
