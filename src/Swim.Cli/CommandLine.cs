@@ -2,9 +2,11 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using Swim.Cli.Commands;
 using Swim.Cli.Dev;
+using Swim.Cli.Graphs;
 using Swim.Cli.Logs;
 using Swim.Cli.Mcp;
 using Swim.Cli.Output;
+using Swim.Cli.Schema;
 using Swim.Cli.Security;
 using Swim.Node.Configuration;
 
@@ -71,6 +73,9 @@ public static class CommandLine
         root.Add(new Schedules.ScheduleCommand(runner).Create());
         root.Add(NamespaceCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));
+        root.Add(PlanCommand.Create(runner));
+        root.Add(new GraphCommand().Create(runner));
+        root.Add(SchemaCommand.Create(runner, terminal));
         root.Add(WorkersCommand.Create(runner));
         root.Add(McpCommand.Create(runner));
         root.Add(NewCommand.Create(runner, terminal));

@@ -42,13 +42,16 @@ internal sealed class WorkflowIdArgument
     /// <exception cref="BadInputException">It is no id.</exception>
     /// <exception cref="AmbiguousIdException">It fits several workflows.</exception>
     /// <exception cref="SwimException">It fits none, or no server answered.</exception>
-    public async Task<string> ResolveAsync(CommandRun run, ParseResult parsed, bool mustBeSure, CancellationToken cancel)
+    public Task<string> ResolveAsync(CommandRun run, ParseResult parsed, bool mustBeSure, CancellationToken cancel) =>
+        ResolveAsync(run, parsed.GetValue(_id) ?? "", Namespace(parsed), mustBeSure, cancel);
+
+    /// <summary>The same for a word that another argument has read.</summary>
+    public static async Task<string> ResolveAsync(CommandRun run, string given, string space, bool mustBeSure, CancellationToken cancel)
     {
-        var given = parsed.GetValue(_id) ?? "";
         var isHex = given.Length <= Digits && given.All(char.IsAsciiHexDigit);
         if (isHex && given.Length is 0 or Digits) return given.ToLowerInvariant();
         if (!isHex && given != Latest) throw new BadInputException($"'{given}' is not a workflow ID: give {Digits} hexadecimal digits, the first few of them, or {Latest}.");
-        var request = new ListWorkflowsRequest { Namespace = Namespace(parsed), IdPrefix = isHex ? given.ToLowerInvariant() : "" };
+        var request = new ListWorkflowsRequest { Namespace = space, IdPrefix = isHex ? given.ToLowerInvariant() : "" };
         var found = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, isHex ? CandidatesMax : 1, cancel)).ConfigureAwait(false);
         if (found.Workflows.Count > 1) throw new AmbiguousIdException(given, found.Workflows, found.NextPageToken.Length > 0);
         if (found.Workflows.Count == 0 || (mustBeSure && found.Incomplete)) throw NotFound(given, found);
