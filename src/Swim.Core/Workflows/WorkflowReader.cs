@@ -55,7 +55,9 @@ public static class WorkflowReader
         if (context.Depth == 0) context.Consistency = consistency;
         var labels = ReadLabels(context, fields);
         var elements = (int?)fields.Integer("$of", 0, WorkflowLimits.TasksMax);
-        var reader = new BodyReader(context, ReadDefaults(context, fields, usual), fields, elements is null ? outer : []);
+        var defaults = ReadDefaults(context, fields, usual);
+        TaskReader.CheckDefaults(context, defaults);
+        var reader = new BodyReader(context, defaults, fields, elements is null ? outer : []);
         if (reader.Read(kind ?? fields.Choice<GroupKind>("$type")) is not { } body) return null;
         body = RunLabels.Put(body, labels);
         body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };

@@ -8,7 +8,7 @@ namespace Swim.Node.Http;
 /// </summary>
 internal sealed class NamespaceRules(string? setting)
 {
-    private const string Key = "swim_namespace";
+    private const string Key = "swimNamespace";
     private const string AffinityHeader = "X-Cascade-Affinity";
 
     private readonly (string Kind, string Value)[] _rules =

@@ -7,7 +7,7 @@ namespace Swim.Client.Tests.Cli;
 public sealed class CompletionTests
 {
     [Theory]
-    [InlineData("swim s", "status submit")]
+    [InlineData("swim s", "schedule schema signal status submit")]
     [InlineData("swim context ", "add current list remove use")]
     [InlineData("swim context re", "remove")]
     [InlineData("swim -o json --plain --timeout 3s canc", "cancel")]
@@ -27,8 +27,9 @@ public sealed class CompletionTests
     [InlineData("swim completion ", "bash fish zsh")]
     [InlineData("swim comple", "completion")]
     [InlineData("swim no-such ", "")]
-    [InlineData("swim", "ca cancel completion context drain explain get health keys leave list log login logs mcp "
-        + "members merges monitor new node reach remove ring rtt run status submit token ui validate watch workers")]
+    [InlineData("swim", "approve bulk ca cancel completion context delete drain explain get graph health history keys leave list log "
+        + "login logs mcp members merges monitor namespace new node pause plan reach remove resume retry ring rtt run "
+        + "schedule schema signal status submit token ui validate watch workers")]
     public async Task What_may_come_next_is_found(string line, string expected)
     {
         var run = await CliRun.OfAsync(["complete", line]);

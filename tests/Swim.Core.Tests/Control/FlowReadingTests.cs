@@ -51,6 +51,7 @@ public sealed class FlowReadingTests
 
     [Theory]
     [InlineData("tasks:[{id:a, echo(1)}], on_failure:rollback", ".on_failure", "'on_failure: rollback' is not supported")]
+    [InlineData("tasks:[{id:a, wait_for:{delay:1s}}], defaults:{retry:3}", ".defaults.retry", "must be an object")]
     [InlineData("tasks:[{id:a, echo(1)}], timeout:30", ".timeout", "such as 30s")]
     [InlineData("tasks:[{id:a, echo(1)}], defaults:{retyr:1}", ".defaults.retyr", "Did you mean 'retry'?")]
     [InlineData("tasks:[{id:a, echo(1)}, {id:b, echo(1)}], defaults:{priority:hihg}", ".defaults.priority", "Did you mean 'high'?")]

@@ -36,6 +36,19 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         return null;
     }
 
+    /// <summary>Reports what is wrong with <c>defaults</c> for any task, whether or not one takes them.</summary>
+    public static void CheckDefaults(ReadingContext context, TaskDefaults defaults)
+    {
+        if (defaults.Fields is not { Place: var place }) return;
+        var trial = new ReadingContext(context.Options) { Known = context.Known };
+        var fields = ObjectFields.Of(trial, place, "defaults", Settings)!;
+        var reader = new TaskReader(trial, defaults);
+        trial.With(Scope.Item | Scope.Error, () => reader.ReadSettings(Control(null, fields, "", []), "", fields, []));
+        // Whether two fields go together shows only in a task.
+        foreach (var error in trial.Errors.Where(error => error.Path != place.Path))
+            context.Report(error);
+    }
+
     /// <summary>A control task without arguments. What is added to <paramref name="waits"/> later counts too.</summary>
     public static TaskDraft Control(string? id, ObjectFields fields, string tool, List<TaskWait> waits) => new(
         id, fields.Place, fields.PlaceOf("id"), new TaskNeed(tool), [], waits, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
@@ -99,12 +112,16 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         var (tool, arguments) = new ToolReader(context).Read(fields, waits);
         if (tool == ControlTools.Fail) return draft with { Need = new TaskNeed(tool), Arguments = arguments };
         fields.Complete(defaults.Fields);
+        return ReadSettings(draft with { Arguments = arguments }, tool, fields, waits);
+    }
+
+    private TaskDraft ReadSettings(TaskDraft draft, string tool, ObjectFields fields, List<TaskWait> waits)
+    {
         var need = new TaskNeed(tool, fields.Capabilities("capabilities") ?? "");
         if (need.Capabilities.Length > 0) context.Need(Scheduling.Level);
         draft = draft with
         {
             Need = need,
-            Arguments = arguments,
             Retry = ReadRetry(fields, need),
             Timeout = fields.Milliseconds("timeout_ms", 1, WorkflowLimits.TimeoutMax) ?? WorkflowDefaults.TimeoutOf(need),
             AtMostOnce = fields.Boolean("at_most_once") ?? false,
