@@ -26,7 +26,7 @@ internal sealed class AttemptRunner(
             using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
             try
             {
-                return new WorkerMessage { OutputJson = await CallAsync(task, outbox, stop).ConfigureAwait(false) };
+                return await CallAsync(task, outbox, stop).ConfigureAwait(false);
             }
             catch (Exception fault)
             {
@@ -54,7 +54,30 @@ internal sealed class AttemptRunner(
         return new WorkerMessage { Failure = failure };
     }
 
-    private async Task<string> CallAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)
+    private WorkerMessage EndOf(Assignment task, ITaskResult result)
+    {
+        var json = result.Content.Type == typeof(void) ? "" : Write(task, result.Content.Value, result.Content.Type);
+        if (DocumentOf(task, result) is not { } document) return new WorkerMessage { OutputJson = json };
+        var child = new ChildWorkflow { Document = document, InputJson = json };
+        // A message that is too large would end the stream of all attempts.
+        return child.CalculateSize() <= OutputBytesMax ? new WorkerMessage { Workflow = child } : throw Permanent(
+            "RESULT_TOO_LARGE", $"The workflow and its input have {child.CalculateSize()} bytes, and {OutputBytesMax} are allowed.");
+    }
+
+    private string? DocumentOf(Assignment task, ITaskResult result)
+    {
+        try
+        {
+            return result.DocumentFor(handlers.Json);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Getters of constants may throw anything. The handler has had its effect, so it must not run again.
+            throw Permanent("INVALID_WORKFLOW", $"The flow that {task.Tool} returned is not valid: {fault.Message}", fault);
+        }
+    }
+
+    private async Task<WorkerMessage> CallAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         var handler = handlers[task.Tool];
@@ -63,7 +86,7 @@ internal sealed class AttemptRunner(
         try
         {
             var output = await handler.CallAsync(input, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
-            return output is null ? "null" : Write(task, output, handler.Output!);
+            return output is ITaskResult result ? EndOf(task, result) : new() { OutputJson = Write(task, output, handler.Output!) };
         }
         finally
         {
@@ -113,8 +136,9 @@ internal sealed class AttemptRunner(
         }
     }
 
-    private string Write(Assignment task, object output, Type type)
+    private string Write(Assignment task, object? output, Type type)
     {
+        if (output is null) return "null";
         byte[] json;
         try
         {

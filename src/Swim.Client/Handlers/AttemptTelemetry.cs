@@ -29,7 +29,7 @@ internal sealed class AttemptTelemetry : IDisposable
         _running.Add(1, tool);
         var end = await run().ConfigureAwait(false);
         _running.Add(-1, tool);
-        var outcome = end.HasOutputJson ? "succeeded" : end.Stopped ? "stopped" : "failed";
+        var outcome = end.HasOutputJson || end.Workflow is not null ? "succeeded" : end.Stopped ? "stopped" : "failed";
         _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", outcome));
         if (end.Failure is { } failure) span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
         return end;

@@ -24,8 +24,10 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     /// <summary>The parameters that the runtime does not fill; at most one is allowed.</summary>
     public IEnumerable<Type> Inputs => _parameters.Where(static type => type != typeof(TaskContext) && type != typeof(CancellationToken));
 
-    /// <summary>What it gives, once awaited; null for nothing.</summary>
-    public Type? Output => IsAwaited ? method.ReturnType.GenericTypeArguments.FirstOrDefault()
+    /// <summary>The output of its task; null for nothing.</summary>
+    public Type? Output => typeof(ITaskResult).IsAssignableFrom(Returned) ? Returned.GenericTypeArguments[0] : Returned;
+
+    private Type? Returned => IsAwaited ? method.ReturnType.GenericTypeArguments.FirstOrDefault()
         : method.ReturnType == typeof(void) ? null : method.ReturnType;
 
     private bool IsAwaited => _asTask is not null || IsOf(method.ReturnType, typeof(Task), typeof(Task<>));

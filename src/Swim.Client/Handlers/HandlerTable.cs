@@ -47,7 +47,8 @@ internal sealed class HandlerTable(
         if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The task handlers cannot start:")));
     }
 
-    private static JsonSerializerOptions JsonOf(JsonSerializerOptions given)
+    /// <summary>The options as handlers use them.</summary>
+    public static JsonSerializerOptions JsonOf(JsonSerializerOptions given)
     {
         var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
         var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetNullablesBeMissing);

@@ -14,11 +14,12 @@ namespace Swim.Node.Grpc;
 /// <summary>Checks the workflows that the handlers of one worker return, as a submission is checked.</summary>
 internal sealed class ReturnedWorkflows(NodeParts parts)
 {
+    private readonly PoolCheck _pools = new(parts);
     private bool _hasLevel;
 
     public async Task<ResultInput> ReadAsync(string token, V1.ChildWorkflow child, CancellationToken cancel)
     {
-        var (output, fault) = Encode(child);
+        var (output, fault) = await EncodeAsync(child, cancel).ConfigureAwait(false);
         var failure = fault is null
             ? await RaiseLevelAsync(cancel).ConfigureAwait(false)
             : ToolOutcome.Failed(ReturnedWorkflow.Invalid, $"The workflow that the handler returned is not valid: {fault}").Failure;
@@ -27,20 +28,31 @@ internal sealed class ReturnedWorkflows(NodeParts parts)
             : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
     }
 
-    private (byte[] Output, string? Fault) Encode(V1.ChildWorkflow child)
+    private async Task<(byte[] Output, string? Fault)> EncodeAsync(V1.ChildWorkflow child, CancellationToken cancel)
     {
+        const int BytesMax = WorkflowLimits.ResultBytesMax;
         var input = child.InputJson.Length == 0 ? null : JsonDocumentReader.Read(Encoding.UTF8.GetBytes(child.InputJson));
         if (input?.Error is { } error) return ([], $"input_json: {error}");
-        var options = new ReaderOptions
-        {
-            Input = new RunInput(input is not null, input?.Root!.ToJsonNode()),
-            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
-            IsServed = new PoolCheck(parts).IsServed,
-        };
-        var reading = WorkflowDocument.Read(child.Document, "", options);
+        var reading = await CheckAsync(child.Document, new(input is not null, input?.Root!.ToJsonNode()), cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) return ([], string.Join(' ', reading.Errors));
         var output = ReturnedWorkflow.Encode(CanonicalWorkflow.Write(definition), input is null ? [] : CanonicalJson.Write(input.Root!));
-        return (output, output.Length > WorkflowLimits.ResultBytesMax ? $"With its input it exceeds {WorkflowLimits.ResultBytesMax} bytes." : null);
+        return (output, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
+    }
+
+    private async Task<WorkflowReading> CheckAsync(string document, RunInput input, CancellationToken cancel)
+    {
+        var options = new ReaderOptions
+        {
+            Input = input,
+            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
+            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
+            IsServed = _pools.IsServed,
+            SchemaFaults = _pools.NewArgumentCheck().FaultsIn,
+        };
+        var reading = WorkflowDocument.Read(document, "", options);
+        if (!reading.TryGet(out var definition)) return reading;
+        var unknown = await _pools.UnknownAsync(definition, cancel).ConfigureAwait(false);
+        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, "", options with { UnknownTools = unknown });
     }
 
     // The parent may be of a lower level.
@@ -48,6 +60,7 @@ internal sealed class ReturnedWorkflows(NodeParts parts)
     {
         var reply = _hasLevel ? null : await parts.State.AskAsync(new RaiseLevelCommand(TaskFlow.Level), cancel).ConfigureAwait(false);
         _hasLevel |= reply is LevelAccepted;
-        return _hasLevel ? null : new TaskFailure((reply as Refused)?.Code ?? "BUSY", (reply as Refused)?.Message ?? "The node is busy.", true);
+        var refusal = reply as Refused;
+        return _hasLevel ? null : new TaskFailure(refusal?.Code ?? "BUSY", refusal?.Message ?? "The node is busy.", true);
     }
 }

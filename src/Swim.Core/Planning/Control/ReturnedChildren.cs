@@ -23,8 +23,10 @@ internal sealed class ReturnedChildren(ReplicaState state, ChildStarts starts, T
         var (attempt, (canonical, input)) = (ended.Attempt, ReturnedWorkflow.Decode(ended.Outcome.Output));
         var body = WorkflowReader.FromCanonical(canonical.Span, state.Settings.Level).Definition;
         // One more than any attempt of the handler, so that no late word of those counts.
-        var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1 };
-        var ran = new TaskStatus(attempt.Generation, default, attempt.Attempt, default, default, TaskStatusDetail.Empty with { Executor = executor });
+        var next = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
+        var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = next };
+        var detail = TaskStatusDetail.Empty with { Executor = executor };
+        var ran = new TaskStatus(attempt.Generation, default, attempt.Attempt, default, default, detail);
         state.WritePassed(cells.Id, attempt.Task, ran, "it returned a workflow");
         var failure = WhyNot(root, cells, body) is { } why
             ? new TaskFailure(ReturnedWorkflow.Invalid, $"The workflow that the handler returned {why}.", false)
@@ -37,9 +39,10 @@ internal sealed class ReturnedChildren(ReplicaState state, ChildStarts starts, T
     private static string? WhyNot(WorkflowCells root, WorkflowCells parent, WorkflowDefinition? body)
     {
         if (body is not { Group: null }) return "cannot be read by this version";
-        if (Reopener.DepthOf(parent) >= DepthMax) return $"would lie {DepthMax} children deep: loop with 'until' or 'foreach'";
+        if (Reopener.DepthOf(parent) >= DepthMax) return $"would lie over {DepthMax} children deep: loop with 'until' or 'foreach'";
         if (body.Consistency > root.Definition!.Consistency) return "needs 'consistency: majority': set that in the submitted document";
-        if (body.Secrets.Except(root.Definition.Secrets).FirstOrDefault() is { } secret) return $"names {secret}, which the submitted one does not";
+        if (body.Secrets.Except(root.Definition.Secrets).FirstOrDefault() is { } secret)
+            return $"names {secret}, which the submitted one does not";
         return GuardedTools.Of(body).FirstOrDefault(tool => root.Submitter?.Grants.MayUse(tool) == false) is { } missing
             ? $"uses {missing}, for which the submitter had no grant"
             : null;

@@ -79,6 +79,15 @@ internal sealed class ChildEnd(WorkflowCells child)
     }
 
     private string FirstError() => child.Run!.FirstFailed() is { } task && child.StatusOf(task)!.Detail.Failure is var failure
-        ? $" {_definition.Tasks[task].Id}: {failure.Code}: {failure.Message}"
+        ? $" {_definition.Tasks[task].Id}: {failure.Code}: {CauseIn(failure)}"
         : "";
+
+    // Each level of children adds to the front, and a long message is cut at its end, where the cause is. So levels are left out.
+    private static string CauseIn(TaskFailure failure)
+    {
+        const int LengthMax = 400;
+        const string Level = $"{FlowCodes.ChildFailed}: ";
+        var last = failure.Code == FlowCodes.ChildFailed ? failure.Message.LastIndexOf(Level, StringComparison.Ordinal) : -1;
+        return last < LengthMax ? failure.Message : $"... {failure.Message[(last + Level.Length)..]}";
+    }
 }

@@ -1,0 +1,66 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Swim.Client.Flows.Compiling;
+
+/// <summary>Takes values of a type apart and puts them together, under the names that its properties have in JSON.</summary>
+internal sealed class Contract(Type type, JsonSerializerOptions json)
+{
+    private readonly JsonTypeInfo _info = json.GetTypeInfo(type);
+
+    private IEnumerable<JsonPropertyInfo> Written => _info.Properties.Where(static property => property.Get is not null);
+
+    private IEnumerable<JsonPropertyInfo> Carried => Written.Where(one => one.Set is not null || one.AssociatedParameter is not null
+        || (one.ObjectCreationHandling ?? _info.PreferredPropertyObjectCreationHandling ?? json.PreferredObjectCreationHandling)
+            == JsonObjectCreationHandling.Populate);
+
+    public static JsonNode? DefaultOf(Type type, JsonSerializerOptions json) => type.IsValueType && type != typeof(JsonElement)
+        ? JsonSerializer.SerializeToNode(Activator.CreateInstance(type), json.GetTypeInfo(type))
+        : null;
+
+    public Wire Pick(Wire whole, string member) => Pick(whole, Find(member));
+
+    public Wire Build(params (string Member, Wire Value)[] parts)
+    {
+        var members = new Dictionary<string, Wire>(StringComparer.Ordinal);
+        foreach (var (member, value) in parts) members[Find(member).Name] = value;
+        return Carried.FirstOrDefault(property => !members.ContainsKey(property.Name)) is { } unset
+            ? throw new InvalidOperationException($"A flow that builds a {type.Name} must set '{unset.Name}' too: no initializer runs.")
+            : new Wire.Members(members);
+    }
+
+    /// <summary>A document names each argument of a task.</summary>
+    public Wire AsArguments(Wire input, string tool)
+    {
+        if (input is Wire.Members) return input;
+        if (_info is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } || Written.Any(static one => one.IsExtensionData))
+            throw new InvalidOperationException($"The input of {tool}, {type.Name}, has no fixed properties: put it into a record.");
+        return new Wire.Members(Carried.ToDictionary(static property => property.Name, property => Pick(input, property)));
+    }
+
+    // A parameter of a constructor may differ from its property in case.
+    private JsonPropertyInfo Find(string member) => Find(member, StringComparison.Ordinal)
+        ?? Find(member, StringComparison.OrdinalIgnoreCase)
+        ?? throw new InvalidOperationException($"{type.Name}.{member} is no property in JSON, so a flow cannot use it. A step can.");
+
+    private JsonPropertyInfo? Find(string member, StringComparison comparison) =>
+        Written.FirstOrDefault(property => member.Equals((property.AttributeProvider as MemberInfo)?.Name, comparison));
+
+    private Wire Pick(Wire whole, JsonPropertyInfo property) => whole switch
+    {
+        Wire.Computed source => new Wire.Computed(() => OrDefault($"{source.Text()}[{Spelling.Quote(property.Name)}]", property)),
+        Wire.Members known when known.ByName.TryGetValue(property.Name, out var part) => part,
+        Wire.Members when MayBeMissing(property) && Carried.Contains(property) => Wire.Of(DefaultOf(property.PropertyType, json)),
+        _ => throw new InvalidOperationException($"The {type.Name} that the flow builds has no '{property.Name}': compute it in a step."),
+    };
+
+    private string OrDefault(string path, JsonPropertyInfo property) => !MayBeMissing(property) ? path
+        : DefaultOf(property.PropertyType, json) is { } value ? $"default({path}, json({Spelling.Quote(value.ToJsonString())}))"
+        : $"default({path}, null)";
+
+    private bool MayBeMissing(JsonPropertyInfo property) => (property.IsGetNullable && Carried.Contains(property))
+        || property.ShouldSerialize is not null || json.DefaultIgnoreCondition != JsonIgnoreCondition.Never;
+}

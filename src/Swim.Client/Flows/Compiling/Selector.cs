@@ -1,0 +1,81 @@
+using System.Linq.Expressions;
+using System.Text.Json;
+
+namespace Swim.Client.Flows.Compiling;
+
+/// <summary>Gives the value of a lambda for these values of its parameters.</summary>
+internal delegate Wire Shape(Wire[] parameters, JsonSerializerOptions json);
+
+/// <summary>Reads a lambda that only rearranges values. Nodes run no C#, so anything else is refused.</summary>
+internal sealed class Selector(LambdaExpression lambda) : ExpressionVisitor
+{
+    private bool _hasSeenParameter;
+
+    public static Shape Read(LambdaExpression selector)
+    {
+        ArgumentNullException.ThrowIfNull(selector);
+        return new Selector(selector).ShapeOf(selector.Body, selector.ReturnType);
+    }
+
+    protected override Expression VisitParameter(ParameterExpression node)
+    {
+        _hasSeenParameter |= lambda.Parameters.Contains(node);
+        return node;
+    }
+
+    private static Shape Constant(Expression part, Type type)
+    {
+        var value = Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: true)();
+        return (_, json) => Wire.Of(JsonSerializer.SerializeToNode(value, json.GetTypeInfo(type)));
+    }
+
+    private static bool KeepsJson(Type from, Type to) =>
+        to.IsAssignableFrom(from) || (from == typeof(int) && (to == typeof(long) || to == typeof(double) || to == typeof(decimal)));
+
+    // A value that is passed on as its base type would lack the mark of its own.
+    private static Shape Upcast(Shape shape, Type from, Type to) => (values, json) => json.GetTypeInfo(to).PolymorphismOptions is null
+        ? shape(values, json)
+        : throw new InvalidOperationException($"A flow cannot make a {to.Name} of a {from.Name}: let a step return a {to.Name}.");
+
+    private Shape ShapeOf(Expression part, Type type) => part switch
+    {
+        _ when !UsesParameter(part) => Constant(part, type),
+        _ when part.Type != type => Upcast(ShapeOf(part, part.Type), part.Type, type),
+        ParameterExpression parameter => (values, _) => values[lambda.Parameters.IndexOf(parameter)],
+        MemberExpression { Expression: { } whole } member => Pick(whole, member.Member.Name),
+        NewExpression made => Build(made, []),
+        MemberInitExpression made when made.Bindings.All(static one => one is MemberAssignment) =>
+            Build(made.NewExpression, made.Bindings),
+        NewArrayExpression { NodeType: ExpressionType.NewArrayInit } array => List(array),
+        UnaryExpression { NodeType: ExpressionType.Convert } cast when KeepsJson(cast.Operand.Type, type) => ShapeOf(cast.Operand, type),
+        _ => throw new ArgumentException($"A flow can pick properties and build records and arrays. Compute '{part}' in a step."),
+    };
+
+    private bool UsesParameter(Expression part)
+    {
+        _hasSeenParameter = false;
+        Visit(part);
+        return _hasSeenParameter;
+    }
+
+    private Shape Pick(Expression whole, string member)
+    {
+        var shape = ShapeOf(whole, whole.Type);
+        return (values, json) => new Contract(whole.Type, json).Pick(shape(values, json), member);
+    }
+
+    private Shape Build(NewExpression made, IEnumerable<MemberBinding> bindings)
+    {
+        var given = made.Arguments.Zip(made.Constructor?.GetParameters() ?? [], (part, to) => (to.Name!, ShapeOf(part, to.ParameterType)));
+        var set = bindings.Cast<MemberAssignment>()
+            .Select(one => (one.Member.Name, ShapeOf(one.Expression, Expression.MakeMemberAccess(made, one.Member).Type)));
+        (string Member, Shape Shape)[] parts = [.. given, .. set];
+        return (values, json) => new Contract(made.Type, json).Build([.. parts.Select(part => (part.Member, part.Shape(values, json)))]);
+    }
+
+    private Shape List(NewArrayExpression array)
+    {
+        var items = array.Expressions.Select(item => ShapeOf(item, array.Type.GetElementType()!)).ToList();
+        return (values, json) => new Wire.Items([.. items.Select(item => item(values, json))]);
+    }
+}
