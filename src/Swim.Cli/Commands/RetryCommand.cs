@@ -53,6 +53,6 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
         var count = answer.TaskCount == 1 ? "1 task" : $"{answer.TaskCount} tasks";
         writer.WriteLine($"{request.WorkflowId}  {(request.DryRun ? "would reopen" : "reopened")} {count}");
         foreach (var task in answer.Tasks) writer.WriteLine($"  {Printable.Line(task)}");
-        if (answer.Tasks.Count < answer.TaskCount) writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
+        if (answer.Tasks.Count > 0 && answer.Tasks.Count < answer.TaskCount) writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
     }
 }
