@@ -1,4 +1,6 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Simulation.Workers;
 
 namespace Swim.Simulation;
@@ -48,6 +50,11 @@ internal interface IObserver
 
     /// <summary>A node puts its log aside, since it was removed, and begins with an empty one.</summary>
     void OnBeganAnew(int node)
+    {
+    }
+
+    /// <summary>A node has decided to write a cell, and does not hold it yet.</summary>
+    void OnWriting(int node, Cell cell, Now now)
     {
     }
 
@@ -111,6 +118,9 @@ internal sealed class Observers : IObserver
 
     /// <inheritdoc/>
     public void OnBeganAnew(int node) => _all.ForEach(observer => observer.OnBeganAnew(node));
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now) => _all.ForEach(observer => observer.OnWriting(node, cell, now));
 
     /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record) => _all.ForEach(observer => observer.OnAppended(node, record));

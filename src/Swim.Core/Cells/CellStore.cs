@@ -43,6 +43,9 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     /// <summary>Told of each workflow before its first cell is put; not of those of the system bucket.</summary>
     public Action<WorkflowCells>? Opened { get; set; }
 
+    /// <summary>Told of each cell of this node's own before it is put.</summary>
+    internal Action<Cell>? Writing { get; set; }
+
     /// <summary>How often a bucket was opened since the start: with the same number the same ones are held, or fewer.</summary>
     public long OpenedCount { get; private set; }
 
@@ -123,6 +126,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
         var bucket = Open(number);
         var cell = make(NextDot(bucket));
         Invariant.Holds(cell.Payload.Length <= Cell.PayloadBytesMax, "an own cell fits its cap");
+        Writing?.Invoke(cell);
         Apply(bucket, cell);
         if (!_record.Own.TryGetValue(number, out var own)) _record.Own[number] = own = new OwnWrites();
         own.Add(cell);

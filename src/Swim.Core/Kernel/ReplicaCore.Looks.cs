@@ -130,6 +130,9 @@ public sealed partial class ReplicaCore
     /// <summary>The cells of a workflow as this replica has them, or null. To look at, by this node's own loop only.</summary>
     public WorkflowCells? Find(WorkflowId workflow) => _state.Store.Find(workflow);
 
+    /// <summary>For checkers: tells of each cell that this node writes, while it still holds what it decided on.</summary>
+    internal void WatchWrites(Action<Cell, Now> watch) => _state.Store.Writing = cell => watch(cell, _state.Now);
+
     /// <summary>True while this replica has the tombstone of a workflow.</summary>
     public bool HasTombstone(WorkflowId workflow) => _state.Store.Find(Buckets.BucketOf(workflow.Place))?.Forgotten.Find(workflow) is not null;
 

@@ -38,16 +38,21 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IWatc
         {
             if (cells.StatusOf(task) is not { } status) continue;
             var key = (node.Index, cells.Id, task);
-            if (_ends.TryGetValue(key, out var before) && ReferenceEquals(before.Life, cells) && Contradiction(definition, before.Status, status) is { } wrong)
+            if (_ends.TryGetValue(key, out var before) && ReferenceEquals(before.Life, cells)
+                && Contradiction(MayReopen(definition, task), before.Status, status) is { } wrong)
                 _violation ??= $"task {task} of {cells.Id} {wrong} on n{node.Index}";
             if (status.State.IsTerminal()) _ends[key] = (cells, status);
         }
     }
 
-    private static string? Contradiction(WorkflowDefinition definition, TaskStatus before, TaskStatus after)
+    // A round is a generation, and so is the correction of a control task.
+    private static bool MayReopen(WorkflowDefinition definition, int task) =>
+        definition.OnWinnerChange != WinnerChangePolicy.Accept || definition.Tasks[task] is { IsControl: true } or { Flow.Until: not null };
+
+    private static string? Contradiction(bool mayReopen, TaskStatus before, TaskStatus after)
     {
         if (after.Generation != before.Generation)
-            return after.Generation > before.Generation && definition.OnWinnerChange != WinnerChangePolicy.Accept ? null : $"went from generation {before.Generation} to {after.Generation}";
+            return after.Generation > before.Generation && mayReopen ? null : $"went from generation {before.Generation} to {after.Generation}";
         var isUp = (IsSuccess(after), IsSuccess(before)) switch
         {
             (true, false) => true,

@@ -1,3 +1,5 @@
+using Swim.Simulation.Checkers.Flow;
+using Swim.Simulation.Flows;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -46,6 +48,28 @@ internal static class Promises
     /// <summary>Those that hold where results depend on who ran a task, so that no output is the right one; no executor may crash.</summary>
     public static IReadOnlyList<IChecker> OfFlips(Workload work) =>
         [.. All(work).Where(static checker => checker is not OutputsAreRightChecker), new MergesAreToldChecker(work)];
+
+    /// <summary>Those of control flow. They take the place of those among <paramref name="others"/> that know only fixed graphs.</summary>
+    public static IReadOnlyList<IChecker> OfFlow(Workload work, IEnumerable<IChecker> others)
+    {
+        var ledger = new FlowLedger(work);
+        work.Cluster.World.Observers.Add(ledger);
+        return
+        [
+            new WritingEndsChecker(work.Cluster),
+            .. others.Where(static one => one is not (OutputsAreRightChecker or DepsSatisfiedChecker or InputsAreWinnersOrFlaggedChecker)),
+            new NothingStaysQueuedChecker(),
+            new StartRulesHoldChecker(ledger),
+            new ValuesAreRightChecker(ledger),
+            new OneKeyForAnEffectChecker(ledger),
+            new ChildResultsAreRightChecker(ledger),
+            new ChildrenFollowParentsChecker(ledger),
+            new RoundsAreRightChecker(ledger),
+            new WaitsAreRightChecker(ledger),
+            new StopsAreJustChecker(ledger),
+            new FlowLimitsHoldChecker(ledger),
+        ];
+    }
 
     /// <summary>All, and those that hold while nodes stand still and nothing else happens.</summary>
     public static IReadOnlyList<IChecker> WhileSilent(Workload? asked) =>

@@ -61,6 +61,10 @@ internal static class MutantHunt
         ("limits", [Mutant.RateFreedAtEnd]),
     ];
 
+    // In the others there is no control flow.
+    private static readonly Mutant[] OfFlow =
+        [.. Enum.GetValues<Mutant>().Where(static mutant => mutant is >= Mutant.FailuresAlwaysTolerated and <= Mutant.LaterRoundWins)];
+
     // These meet the cores of membership alone, where the faults that they are about happen.
     private static readonly SortedDictionary<Mutant, (FleetScenario Scenario, int Nodes)> OfMembership = new()
     {
@@ -134,6 +138,8 @@ internal static class MutantHunt
             : OfWorkers.Contains(mutant) ? "worker-moves"
             : Array.Find(OfScheduling, of => of.Mutants.Contains(mutant)).Scenario is { } own ? own
             : OfFlips.Contains(mutant) ? "flips"
+            : mutant == Mutant.ChildCollectedAlone ? "flow-forget"
+            : OfFlow.Contains(mutant) ? "flow"
             : OfLevels.Contains(mutant) ? (seed % 2 == 0 ? "upgrade" : "upgrade-split")
             : OfOwnership.Contains(mutant) ? (seed % 2 == 0 ? "leave" : "grow")
             : ScenarioNames[seed % (ulong)ScenarioNames.Length])!;

@@ -18,6 +18,7 @@ internal sealed class SimProcess
         var clock = new NodeClock(world.Timeline, machine, originTicks);
         Membership = new MembershipHost(setup, number, Life, clock, world, disk);
         State = new StateHost(setup, number, Life, clock, world, disk, acceptsDamage);
+        State.Replica.WatchWrites((cell, now) => world.Observers.OnWriting(setup.Index, cell, now));
         Membership.OnMembers = State.OnMembers;
         Membership.OnRoundTrip = State.Replica.OnRoundTrip;
         State.OnRemovals = Membership.OnRemovals;

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Simulation.Flows;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Nodes;
@@ -44,7 +45,7 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
 
     private ToolOutcome Run(StartTask task) =>
         CanonicalJson.TryRead(task.Arguments.Span, out var arguments) && arguments is JsonObject members
-            ? TellingTool.Run(setup.Index, members) ?? BuiltinTools.Run(task.Tool, members)
+            ? TellingTool.Run(setup.Index, members) ?? ProbeTool.Run(setup.Index, members) ?? BuiltinTools.Run(task.Tool, members)
             : ToolOutcome.Failed(ToolFailureCode.InvalidArgument, "The arguments are not a JSON object.");
 
     private void End(Running running, TimeSpan after, ToolOutcome? result) =>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
+using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 
@@ -26,6 +27,14 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
 
     /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message) => Write(from, $"to n{to}: {Describe(message)}");
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now) => Write(node, $"writes {cell.Key.Workflow} " + cell.Key.Kind switch
+    {
+        CellKind.Status => $"{Describe(cell)} generation {cell.Status.Generation} {cell.Status.Detail.Failure.Code}",
+        CellKind.Lineage when CellPayloads.Read(cell, Lineage.Read) is var of => $"child of task {of.Task} of {of.Parent}",
+        var kind => $"{kind} {cell.Key.Subkey.A:x} {cell.Key.Subkey.B:x} {cell.Key.Subkey.C:x}",
+    });
 
     private static string Describe(PeerMessage message) => message switch
     {

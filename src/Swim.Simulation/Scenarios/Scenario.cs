@@ -45,6 +45,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         NoUdpScenario.Scenario,
         QueueScenario.Scenario,
         .. SchedulingScenarios.All,
+        .. FlowScenarios.All,
         WorkersScenario.Mixed,
         WorkersScenario.Moves,
         MixedScenario.Scenario,

@@ -38,6 +38,9 @@ public sealed record ScenarioPlan
     /// <summary>What clients ask; null for nothing.</summary>
     public WorkloadPlan? Work { get; init; }
 
+    /// <summary>Starts more clients, which act on what is submitted. Default none.</summary>
+    public Action<Workload>? Clients { get; init; }
+
     /// <summary>How long workflows are kept; by default longer than any run.</summary>
     public ForgettingOptions Forgetting { get; init; } = new();
 

@@ -26,6 +26,7 @@ public static class ScenarioRunner
         cluster.World.WritersFull = plan.WritersFull;
         cluster.LookEvery = plan.LookEvery;
         var work = plan.Work is null ? null : new Workload(cluster, plan.Work);
+        if (work is not null) plan.Clients?.Invoke(work);
         var checkers = plan.Checkers(work);
         if (plan.LateFrames) cluster.World.Observers.Add(new LateFrames(cluster));
         foreach (var observer in checkers.OfType<IObserver>()) cluster.World.Observers.Add(observer);

@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Workloads;
 
@@ -20,6 +21,9 @@ public sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> 
 
     /// <summary>True when its claims need most home owners.</summary>
     public bool IsMajority { get; } = CanonicalWorkflow.IsMajority(Definition);
+
+    /// <summary>Its document, where the checkers of control flow judge it. Then it has no expected tasks.</summary>
+    internal FlowBody? Flow { get; init; }
 
     /// <summary>The definition as the nodes read it.</summary>
     public WorkflowDefinition Read => field ??= WorkflowReader.FromCanonical(Definition).Definition!;

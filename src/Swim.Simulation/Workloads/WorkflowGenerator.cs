@@ -33,8 +33,8 @@ internal sealed class WorkflowGenerator(Prng prng, int delayMsMax = 700, int atM
     public static byte[] Canonical(JsonObject document)
     {
         JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document.ToJsonString())).TryGet(out var root, out _);
-        var read = WorkflowReader.Read(root!).TryGet(out var definition);
-        Invariant.Holds(read, "a generated workflow is valid");
+        var reading = WorkflowReader.Read(root!);
+        Invariant.Holds(reading.TryGet(out var definition), $"a generated workflow is valid: {string.Join(' ', reading.Errors)}");
         return CanonicalWorkflow.Write(definition!);
     }
 

@@ -139,6 +139,9 @@ public sealed class Workload
     /// <summary>The expectation of a run; null for one that nobody submitted.</summary>
     public ExpectedRun? Find(WorkflowId id) => _expected.GetValueOrDefault(id);
 
+    /// <summary>From now on a child counts as a run, with the expectation of its parent.</summary>
+    internal void Adopt(WorkflowId child, WorkflowId parent) => _expected[child] = _expected[parent];
+
     /// <summary>Has the end of every acked run read at a random node.</summary>
     public void ReadAll(TimeSpan within)
     {

@@ -41,7 +41,8 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
         var (child, isOpen) = (cells.ChildOf(task.Index), !status.State.IsTerminal());
         if (child?.IsOpen == true) return;
         var isStopped = child is null || (child.Run!.IsCutShort && child.Cause != StopCause.Timeout) || IsDropped(child);
-        if (!isStopped) Compare(cells, task, status, child!);
+        if (!isStopped || (status.State == TaskState.Succeeded && child is not null && HasUndoneSuccess(child)))
+            Compare(cells, task, status, child!);
         else if (!isOpen) return;
         else if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
         else if (child is null && state.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
@@ -52,6 +53,11 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
     // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had.
     private static bool IsDropped(WorkflowCells child) => child.Run!.Rules!.Elements.All.NotNeeded > 0
         && !(child.Definition!.Group!.Completion.EndsEarly && new ChildEnd(child).IsMet);
+
+    // By an earlier rejection, or by 'on_winner_change'.
+    private static bool HasUndoneSuccess(WorkflowCells child) => child.Run!.CountOf(TaskState.Failed) > 0
+        && child.Definition!.Tasks.Any(task => child.Run![task.Index] == TaskState.Failed && child.ResultsOf(task.Index).Any(
+            cell => RunPayloads.Result(cell).Generation < child.StatusOf(task.Index)!.Generation));
 
     // True where the status wins over the one that was written with the child, so that one need not be waited for.
     private static bool IsBeaten(WorkflowCells child, Lineage lineage, TaskStatus? status) => status is not null
@@ -85,8 +91,8 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
         if (memory.Compared == (child.Version, status.Timestamp.Value) || cells.Run![task.Index] != status.State) return;
         state.Store.Budget.Spend(definition.Tasks.Count * CallBudget.OfItem);
         var end = new ChildEnd(child).Judge();
-        // Under 'accept' no success is ever undone: the cells that tell of it are on their way.
-        var isBehind = status.State == TaskState.Succeeded && end.Failure is not null
+        // The rule was met on one side. That stands unless a success was undone; the cells that tell of it may be on their way.
+        var isBehind = status.State == TaskState.Succeeded && end.Failure is not null && !HasUndoneSuccess(child)
             && (definition.OnWinnerChange == WinnerChangePolicy.Accept || definition.Group!.Completion.EndsEarly);
         if (isBehind || controls.Settle(cells, task, status, end))
             memory.Compared = (child.Version, cells.StatusOf(task.Index)!.Timestamp.Value);

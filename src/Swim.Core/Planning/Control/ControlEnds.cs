@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
+using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -43,23 +44,34 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
 
     private bool End(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {
-        var stands = end.Failure is not null
-            ? !status.State.IsTerminal()
-            : rounds.IsLast(cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : Values.Of(end.Json));
+        var stands = end.Failure is not null ? !status.State.IsTerminal() : IsLast(cells, task, status, end);
         if (stands == true) Write(cells, task, status, end, status.Detail.Token);
+        else if ((status.Detail.Failure.Code, end.Failure?.Code) is (FlowCodes.Timeout, FlowCodes.Rejected))
+            Replace(cells, task, status, end, status.Detail.Token);
         return stands is not null;
     }
+
+    private bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end) =>
+        rounds.IsLast(cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : Values.Of(end.Json));
 
     private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {
         if (cells.WinnerOf(task.Index) is not { } cell || InjectedBugs.Is(Mutant.ChildResultsStay)) return true;
+        if (Generations.HasFinalResult(cells, task)) return true;
         var result = RunPayloads.Result(cell);
         if (end.Failure is null && result.Hash == Blob.FingerprintOf(end.Json)) return true;
         // What its writer had seen may still be on its way.
         if (!cells.Home!.Context.Contains(cell.Dot)) return false;
-        state.CopyInputs(cells, task.Index, result, status.Generation + 1, status.Attempt);
-        Write(cells, task, status with { Generation = status.Generation + 1 }, end, result.Token);
-        return true;
+        var stands = end.Failure is null ? IsLast(cells, task, status, end) : true;
+        if (stands == true) Replace(cells, task, status, end, result.Token);
+        return stands is not null;
+    }
+
+    private void Replace(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
+    {
+        var next = new AttemptId(cells.Id, task.Index, status.Generation + 1, status.Attempt, token);
+        state.WriteInputs(next, NodeId.None, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);
+        Write(cells, task, status with { Generation = next.Generation }, end, token);
     }
 
     private void Write(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)

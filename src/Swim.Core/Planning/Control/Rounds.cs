@@ -21,11 +21,13 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
         if (task.Flow.Until is not { } until || InjectedBugs.Is(Mutant.FirstRoundIsLast)) return true;
         if (!cells.Run!.Rules!.HasValues(task)) return null;
         var values = new FlowValues();
-        var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = round.Generation, Attempt = round.Attempt };
+        // The correction of a child's result is a generation, but no round.
+        var generation = task.Flow.Body is null ? round.Generation : round.Round;
+        var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = generation, Attempt = round.Attempt };
         if (values.Holds("until", until, scope) && values.Failure is null) return true;
         if (values.Failure == FlowCodes.NotHereYet) return null;
         var failure = values.Failure ?? ((round.Generation + 1) % task.Flow.MaxRounds == 0 ? TooMany(task) : null);
-        if (failure is null && round.State != TaskState.Cancelled) Next(cells, task, round);
+        if (round.State == TaskState.Succeeded || (failure is null && round.State != TaskState.Cancelled)) Next(cells, task, round);
         else if (failure is not null && !round.State.IsTerminal()) ends.Fail(cells.Id, task.Index, round, failure.Code, failure.Message);
         return false;
     }

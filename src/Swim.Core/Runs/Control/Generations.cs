@@ -28,9 +28,13 @@ internal static class Generations
         return (int)(uint)(last?.Key.Subkey.C ?? 0);
     }
 
+    /// <summary>True where the result that met <c>until</c> is not corrected: another might not meet it.</summary>
+    public static bool HasFinalResult(WorkflowCells cells, TaskDefinition task) =>
+        task.Flow.Until is not null && (task.Flow.Body is null || !MayBeRerun(cells, task));
+
     // Its success may have been replaced on purpose.
     private static bool MayBeRerun(WorkflowCells cells, TaskDefinition task) =>
-        cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.IsControl || task.RecordsInputs);
+        cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.Flow.Body is not null || task.RecordsInputs);
 
     private static Subkey? RetryOf(WorkflowCells cells, int task, int generation) => cells.HasRetries
         && cells.From(CellKind.Reopened, KeyOf(task, generation, 0, 0)).FirstOrDefault()?.Key.Subkey is { } key && key.B == (ulong)generation

@@ -1,0 +1,40 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Simulation.Flows;
+
+namespace Swim.Simulation.Checkers.Flow;
+
+/// <summary>A task that runs a child ends as the completion rule says of the child's winning results.</summary>
+internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "ChildResultsAreRight")
+{
+    protected override string? OfEnd(FlowState state, int task)
+    {
+        var end = state[task];
+        if (state.Run[task].Body is not { } body || end.State is not (TaskState.Succeeded or TaskState.Failed)) return null;
+        var accepts = state.Cells.Definition!.OnWinnerChange == WinnerChangePolicy.Accept;
+        if (end.IsSuccess && accepts && state.Run[task].Until is not null) return null;
+        if (state.Cells.ChildIdOf(task) is not { } id) return end.IsSuccess ? "has succeeded and names no child" : null;
+        if (Ledger.StateOf(state.Cells.Relative(id)) is not { IsOpen: false } child) return $"has ended, and its child {id} has not";
+
+        var due = RoundsAreRightChecker.AfterUntil(Ledger, state, task, new FlowCompletion(child).End);
+        var isUndone = end.IsSuccess && child.Run.Tasks.Any(at => child[at].State == TaskState.Failed && child.Cells.ResultsOf(at).Any());
+        // A rule that one side has met stays met, unless a success is undone.
+        var mayStand = !isUndone && (IsStoppedFromOutside(child) || (due.IsFailure && (accepts || body.EndsEarly)));
+        return end.Seen == due.Seen || mayStand ? null : $"is {end}, and by its child {id} must be {due}";
+    }
+
+    protected override string? OfWrite(FlowWrite write)
+    {
+        if (write is not { Child: { } id, End: { State: TaskState.Failed or TaskState.Succeeded } end }) return null;
+        var round = new FlowCompletion(Ledger.StateOf(write.State.Cells.Relative(id))!).End;
+        var due = RoundsAreRightChecker.AfterUntil(Ledger, write.State, write.Task, round);
+        return $"{due}" == $"{end}" ? null : $"ends as {end}, and by its child {id} must be {due}";
+    }
+
+    private static bool IsStoppedFromOutside(FlowState child) => child is { IsCutShort: true, Cells.Cause: not StopCause.Timeout }
+        || (child.Run.Tasks.Any(task => child[task] == FlowEnd.NotNeeded) && !(child.Run.Body.EndsEarly && new FlowCompletion(child).IsMet));
+}

@@ -1,0 +1,58 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Simulation.Flows;
+
+namespace Swim.Simulation.Checkers.Flow;
+
+/// <summary>
+/// A promise of control flow. Each write is judged by what its node held then. Each tree is judged as it stands after the heal, or when
+/// it is collected. The methods give what contradicts the promise, or null.
+/// </summary>
+internal abstract class FlowChecker(FlowLedger ledger, string name) : IChecker, IObserver
+{
+    private string? _violation;
+
+    public string Name => name;
+
+    // What was broken on the way stays so, and need not be waited for.
+    public bool IsEventual => _violation is null;
+
+    protected FlowLedger Ledger => ledger;
+
+    public virtual string? FindViolation(Simulator cluster) => _violation ?? First(ledger.Work.Acked.Select(submission =>
+        OfTree(ledger.StateOf(Owners.Cells(cluster.Owners.Of(submission.Id).First(), submission.Id)))));
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (ledger.Writing is not { } state) return;
+        if (ledger.Status is { } write) Note(node, Of(state, write.Task, OfWrite(write)));
+        else if (cell.Key.Kind == CellKind.Tombstone && state.Run.Parent is null) Note(node, OfTree(state));
+        else Note(node, OfCell(state, cell, now));
+    }
+
+    public void OnTaskStarted(int node, StartTask task) =>
+        Note(node, ledger.ClaimOf(task.Attempt) is { } claim ? OfStart(task, claim) : $"{task.Attempt} began without a claim");
+
+    protected static string? First(IEnumerable<string?> violations) => violations.FirstOrDefault(static wrong => wrong is not null);
+
+    protected virtual string? OfWrite(FlowWrite write) => null;
+
+    protected virtual string? OfCell(FlowState state, Cell cell, Now now) => null;
+
+    protected virtual string? OfStart(StartTask task, FlowClaim claim) => null;
+
+    protected virtual string? OfRun(FlowState state) => First(state.Run.Tasks.Select(task => Of(state, task, OfEnd(state, task))));
+
+    protected virtual string? OfEnd(FlowState state, int task) => null;
+
+    private static string? Of(FlowState state, int task, string? wrong) => wrong is null ? null : $"{state.NameOf(task)} {wrong}";
+
+    private string? OfTree(FlowState? root) => First(ledger.TreeOf(root).Select(OfRun));
+
+    private void Note(int node, string? wrong)
+    {
+        if (wrong is not null) _violation ??= $"at {ledger.Work.Cluster.Elapsed} on n{node}: {wrong}";
+    }
+}

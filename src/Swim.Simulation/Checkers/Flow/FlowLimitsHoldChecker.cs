@@ -1,0 +1,24 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Simulation.Flows;
+
+namespace Swim.Simulation.Checkers.Flow;
+
+/// <summary>
+/// Nothing starts after a <c>timeout</c>. The elements of a loop start in order, and no more of them than <c>max_concurrency</c>.
+/// </summary>
+internal sealed class FlowLimitsHoldChecker(FlowLedger ledger) : FlowChecker(ledger, "FlowLimitsHold")
+{
+    protected override string? OfWrite(FlowWrite write)
+    {
+        var (state, body) = (write.State, write.State.Run.Body);
+        if (!write.IsClaim || write.Written.Section > 0) return null;
+        var sinceMs = (state.Cells.Entered?.Timestamp ?? state.Cells.Created).PhysicalMs;
+        if (write.WallMs > sinceMs + body.TimeoutMs) return "starts after the timeout";
+        if (!body.IsLoop || body.MaxConcurrency is not { } most || state.HasStarted(write.Task)) return null;
+        var open = new FlowCompletion(state).Elements.Take(write.Task / state.Run.Width).Count(static end => end.IsOpen);
+        return open < most ? null : $"starts while {open} earlier elements are open, with a limit of {most}";
+    }
+}

@@ -1,0 +1,79 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Simulation.Flows;
+
+namespace Swim.Simulation.Checkers.Flow;
+
+/// <summary>
+/// No wait ends before its time. One for an event ends with the earliest that was stamped in time, on whichever side. In another round it
+/// needs a later event.
+/// </summary>
+internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "WaitsAreRight")
+{
+    // By the path of the wait: which event met which round, as which copy of the workflow had it.
+    private readonly Dictionary<string, List<(WorkflowCells Root, string Effect, ulong Stamp)>> _met = [];
+
+    protected override string? OfWrite(FlowWrite write)
+    {
+        var (state, task, status, wallMs) = write;
+        if (write.Written.Action is not (FlowAction.Delay or FlowAction.Time or FlowAction.Event)) return null;
+        if (write.IsClaim) return OfClaim(write);
+        if (Ledger.ClaimOf(state, task) is not { } claim || status.State is TaskState.Cancelled or TaskState.Pending) return null;
+        if (status.Detail.Failure.Code == "WINNER_CHANGED" || IsOfEarlierRound(write)) return null;
+        if (EventFor(state, task, claim) is not var (stamp, _)) return wallMs >= DeadlineOf(claim) ? null : "ends before its time";
+        MetOf(write).Add((state.Cells.Root!, claim.Effect, stamp));
+        return status.State.IsTerminal() ? Compare(write.End, DueOf(state, task, claim)) : null;
+    }
+
+    protected override string? OfEnd(FlowState state, int task)
+    {
+        if (state[task].State is not (TaskState.Succeeded or TaskState.Failed)) return null;
+        if (Ledger.ClaimOf(state, task) is not { Written.Action: FlowAction.Event } claim) return null;
+        // What has met 'until' stands. So does a timeout in the last round, against an event that does not meet it.
+        var due = DueOf(state, task, claim);
+        var isLast = state[task].IsSuccess || (due.IsFailure && claim.Scope.Round % FlowTask.RoundsMax == 0);
+        return claim.Written.Until is not null && isLast ? null : Compare(state[task], due);
+    }
+
+    private static string? Compare(FlowEnd end, FlowEnd due) => $"{end}" == $"{due}" ? null : $"is {end} and must be {due}";
+
+    private static bool IsOfEarlierRound(FlowWrite write) => write.Status.State == TaskState.Succeeded
+        && write.Status.Detail.StartedUnixMs != write.State.Cells.StatusOf(write.Task)!.Detail.StartedUnixMs;
+
+    private static long DeadlineOf(FlowClaim claim) =>
+        claim.Written.Action == FlowAction.Time ? claim.Written.Ms : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
+
+    private static (ulong Stamp, JsonNode Payload)? EventFor(FlowState state, int task, FlowClaim claim) => (
+        from cell in state.Cells.Root!.OfKind(CellKind.Event)
+        let sent = CellPayloads.Read(cell, EventValue.Read)
+        where sent.Name == claim.Written.Value?.Value(claim.Scope)!.ToString()
+        group (cell.Timestamp, sent.Payload) by sent.Id into copies
+        let stamp = copies.Min(static copy => copy.Timestamp)
+        where stamp.Value > state.Cells.StatusOf(task)!.EventsAfter && stamp.PhysicalMs < DeadlineOf(claim)
+        orderby stamp
+        select ((ulong, JsonNode)?)(stamp.Value, JsonNode.Parse(copies.MinBy(static copy => StableHash.Of(copy.Payload)).Payload)!))
+        .FirstOrDefault();
+
+    private string? OfClaim(FlowWrite write)
+    {
+        var (effect, after) = (write.State.Run.EffectOf(write.Task, write.Status.Generation), write.Status.EventsAfter);
+        var others = MetOf(write).FindAll(met => met.Effect != effect);
+        if (others.Exists(met => met.Root == write.State.Cells.Root && met.Stamp > after)) return "counts an event that has met it before";
+        return after > 0 && others.Count == 0 ? "passes over events, and none has met it in another round" : null;
+    }
+
+    private FlowEnd DueOf(FlowState state, int task, FlowClaim claim) =>
+        EventFor(state, task, claim) is not var (_, payload) ? FlowEnd.Failure("TIMEOUT")
+        : claim.Written.Until is null && !payload["approved"]!.GetValue<bool>() ? FlowEnd.Failure("REJECTED")
+        : RoundsAreRightChecker.AfterUntil(Ledger, state, task, FlowEnd.Success(payload));
+
+    private List<(WorkflowCells Root, string Effect, ulong Stamp)> MetOf(FlowWrite write)
+    {
+        var path = write.State.Run.PathOf(write.Task);
+        return _met.GetValueOrDefault(path) ?? (_met[path] = []);
+    }
+}

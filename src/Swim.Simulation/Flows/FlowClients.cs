@@ -1,0 +1,60 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Time;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Flows;
+
+/// <summary>People who send events to a workflow and cancel it, each time through any node.</summary>
+internal sealed class FlowClients(Workload work, Submission submission)
+{
+    private const string Namespace = "default";
+    private const int TicksMax = 200;
+
+    private readonly Prng _prng = work.Cluster.Draw($"clients of {submission.Id}");
+
+    public static void Start(Workload work)
+    {
+        foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) new FlowClients(work, submission).Start();
+    }
+
+    private void Start()
+    {
+        var waits = submission.Expected.Flow!.AllTasks.Where(static task => task.Action == FlowAction.Event).ToList();
+        if (waits.Exists(static wait => wait.Ms == 0)) Within(10, () => Tick(0));
+        // Few IDs, so that some come twice with different payloads.
+        for (var left = waits.Exists(static wait => wait.Ms > 0) ? 2 + _prng.Next(8) : 0; left > 0; left--)
+            Within(20, () => Signal($"go-{Math.Max(0, _prng.Next(5) - 2)}", _prng.Next(4)));
+        if (_prng.Chance(120)) Within(20, Cancel);
+    }
+
+    private void Tick(int number)
+    {
+        if (work.Cluster.UpNodes.Any(node => Owners.State(node, submission.Id)?.Outcome.IsTerminal() == false))
+            Signal(FlowGenerator.Tick, number);
+        if (number < TicksMax) work.Cluster.Post(EventKind.Client, -1, TimeSpan.FromSeconds(3), () => Tick(number + 1));
+    }
+
+    private void Signal(string name, int id)
+    {
+        var payload = Formula.Fields(("n", _prng.Next(3)), ("approved", _prng.Chance(850)), ("by", _prng.Next(1_000)));
+        Ask(new SignalCommand(Namespace, submission.Id, name, $"e{id}", CanonicalJson.Write(payload)));
+    }
+
+    private void Cancel()
+    {
+        foreach (var same in work.Submissions.Where(other => other.Id == submission.Id)) same.CancelAsked = true;
+        Ask(new CancelCommand(Namespace, submission.Id));
+    }
+
+    private void Ask(Command command)
+    {
+        var node = work.Cluster.Nodes[_prng.Next(work.Cluster.Nodes.Count)];
+        if (node.Serves) node.Ask(command, static _ => { });
+    }
+
+    private void Within(int seconds, Action act) =>
+        work.Cluster.Post(EventKind.Client, -1, submission.At + _prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(seconds)), act);
+}

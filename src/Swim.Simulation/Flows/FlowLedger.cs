@@ -1,0 +1,87 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Simulation.Workloads;
+using TaskStatus = Swim.Core.Crdt.TaskStatus;
+
+namespace Swim.Simulation.Flows;
+
+/// <summary>A status that a node is about to write, with the state that it decided on and the time by its clock.</summary>
+internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, long WallMs)
+{
+    public FlowTask Written => State.Run[Task];
+
+    public FlowScope Scope => field ??= State.ScopeOf(Task, Status.Generation);
+
+    /// <summary>True where an attempt, a wait or a child begins with it.</summary>
+    public bool IsClaim => Status.State == (Written.Action == FlowAction.Probe ? TaskState.Claimed : TaskState.Running);
+
+    /// <summary>Of a status that is an end. A result is written before the status that names it.</summary>
+    public FlowEnd End => State.Cells.Find(CellKind.Result, CellPayloads.ResultKey(Task, Status.Detail.Result)) is { } result
+        ? FlowEnd.Success(JsonNode.Parse(State.Cells.BytesOf(RunPayloads.Result(result).Output)!.Value.Span))
+        : new FlowEnd(Status.State, Status.Detail.Failure.Code);
+
+    public WorkflowId? Child => Written.Body is null || !Status.IsControl
+        ? null
+        : new WorkflowId(Lineage.PlaceOf(State.Run.Id, Task, Status.Round), Status.Detail.ExecutorEpoch);
+}
+
+/// <summary>What the oracle made of a claim when it was written.</summary>
+internal sealed record FlowClaim(FlowTask Written, FlowScope Scope, string Given, string Effect, long WallMs);
+
+/// <summary>All children and claims that any node has written, for all checkers of control flow.</summary>
+internal sealed class FlowLedger(Workload work) : IObserver
+{
+    private readonly Dictionary<WorkflowId, FlowRun> _children = [];
+    private readonly Dictionary<(WorkflowId Run, int Task, ulong Token), FlowClaim> _claims = [];
+
+    public Workload Work => work;
+
+    /// <summary>The run in which a cell is being written; null for a workflow that is not all there.</summary>
+    public FlowState? Writing { get; private set; }
+
+    /// <summary>Null unless that cell is a status.</summary>
+    public FlowWrite? Status { get; private set; }
+
+    public FlowState? StateOf(WorkflowCells? cells) =>
+        cells is { IsComplete: true } && RunOf(cells.Id) is { } run ? new FlowState(run, cells) : null;
+
+    /// <summary>A run, the children that it follows, and theirs.</summary>
+    public IEnumerable<FlowState> TreeOf(FlowState? state) =>
+        state?.Run.Tasks.SelectMany(task => TreeOf(StateOf(state.Cells.ChildOf(task)))).Prepend(state) ?? [];
+
+    public FlowClaim? ClaimOf(AttemptId attempt) => _claims.GetValueOrDefault((attempt.Workflow, attempt.Task, attempt.Token));
+
+    /// <summary>The claim that a task's status comes from; null for none.</summary>
+    public FlowClaim? ClaimOf(FlowState state, int task)
+    {
+        var token = state.Cells.WinnerOf(task) is { } cell ? RunPayloads.Result(cell).Token : state.Cells.StatusOf(task)?.Detail.Token;
+        return _claims.GetValueOrDefault((state.Run.Id, task, token ?? 0));
+    }
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
+        Status = Writing is null || cell.Key.Kind != CellKind.Status ? null : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
+        if (Status is { IsClaim: true }) Note(Status);
+    }
+
+    private FlowRun? RunOf(WorkflowId id) =>
+        _children.GetValueOrDefault(id) ?? (work.Find(id)?.Flow is { } body ? new FlowRun(id, body, [null], new FlowScope()) : null);
+
+    private void Note(FlowWrite write)
+    {
+        var (run, task, status) = (write.State.Run, write.Task, write.Status);
+        var effect = run.EffectOf(task, write.Child is null ? status.Generation : status.Round);
+        _claims[(run.Id, task, status.Timestamp.Value)] = new(write.Written, write.Scope, write.State.GivenTo(task), effect, write.WallMs);
+        if (write is not { Child: { } id, Written.Body: { } body }) return;
+
+        var value = write.Written.Value?.Value(write.Scope);
+        var around = body.Kind == "run" ? write.Scope with { Input = value } : write.Scope;
+        _children.TryAdd(id, new FlowRun(id, body, body.ItemsOf(value), around) { Parent = run, Task = task, Effect = effect });
+        work.Adopt(id, run.Id);
+    }
+}

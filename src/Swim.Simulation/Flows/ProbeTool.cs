@@ -1,0 +1,30 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Simulation.Flows;
+
+/// <summary>
+/// A tool of the simulation alone: <c>builtin:delay</c> with a value that has a <c>mood</c>. It gives a number from 0 to 2 and a short
+/// list.
+/// </summary>
+internal static class ProbeTool
+{
+    /// <summary>What the answer depends on: the value alone, or the node too. A broken one always fails.</summary>
+    public const string Steady = "steady", Moody = "moody", Broken = "broken";
+
+    public const string Code = "PROBE_FAILED";
+
+    /// <summary>The answer; null where the arguments are not for it.</summary>
+    public static ToolOutcome? Run(int node, JsonObject arguments)
+    {
+        if (arguments["value"] is not JsonObject value || value["mood"]?.ToString() is not { } mood) return null;
+        var prng = new Prng(StableHash.Of(CanonicalJson.Write(value), mood == Moody ? (ulong)node + 1 : 0));
+        var takes = TimeSpan.FromMilliseconds(prng.Next(arguments["ms"]!.GetValue<int>()));
+        if (mood == Broken || prng.Chance(mood == Moody ? 150 : 30))
+            return ToolOutcome.Failed(Code, "As its mood will have it.", retryable: true);
+        var list = Enumerable.Range(0, prng.Next(4)).Select(JsonNode (_) => $"{"abc"[prng.Next(3)]}");
+        return ToolOutcome.Succeeded(new JsonObject { ["list"] = new JsonArray([.. list]), ["n"] = prng.Next(3) }, takes);
+    }
+}

@@ -1,0 +1,54 @@
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Flows;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Scenarios;
+
+/// <summary>Workflows with all of control flow, whose results depend on who runs them, with events and cancels.</summary>
+internal static class FlowScenarios
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    public static IReadOnlyList<Scenario> All { get; } =
+    [
+        new("flow", "conditions, loops, children and waits on two or three sides of a partition", Split),
+        new("flow-mixed", "the same through every fault", Mixed),
+        new("flow-forget", "the same with short retention, and nodes cut off or down for longer", Forget),
+    ];
+
+    private static ScenarioPlan Split(Prng prng, int nodes)
+    {
+        var (order, faults, length) = (prng.Order(nodes), new FaultPlan(), prng.Between(6 * Second, 22 * Second));
+        if (nodes > 1) faults.Split(10 * Second, length, order[..(nodes / 2)], order[(nodes / 2)..]);
+        if (nodes > 2 && prng.Chance(400)) faults.Split(10 * Second, prng.Between(6 * Second, 22 * Second), order[..^1], order[^1..]);
+        return new ScenarioPlan
+        {
+            Faults = faults,
+            Work = WorkOf(20, 7 * Second, 11 * Second) with { AgainAfter = 5 * Second },
+            Clients = FlowClients.Start,
+            HealAt = 33 * Second,
+            Checkers = static work => Promises.OfFlow(work!, Promises.OfFlips(work!)),
+        };
+    }
+
+    private static ScenarioPlan Mixed(Prng prng, int nodes) => new()
+    {
+        Faults = FaultMix.Draw(prng, nodes, 4 * Second, 34 * Second),
+        Work = WorkOf(20, 3 * Second, 25 * Second),
+        Clients = FlowClients.Start,
+        HealAt = 34 * Second,
+        Checkers = static work => Promises.OfFlow(work!, Promises.All(work)),
+    };
+
+    private static ScenarioPlan Forget(Prng prng, int nodes) => ForgetScenario.Scenario.Plan(prng, nodes) with
+    {
+        Work = WorkOf(40, 5 * Second, 300 * Second) with { Buckets = 4 },
+        Clients = FlowClients.Start,
+        Checkers = static work => Promises.OfFlow(work!, Promises.WhileForgetting(work!)),
+    };
+
+    private static WorkloadPlan WorkOf(int workflows, TimeSpan from, TimeSpan until) =>
+        new(workflows, from, until, 1) { MajorityPerMille = 150, Rewrite = FlowGenerator.Draw };
+}
