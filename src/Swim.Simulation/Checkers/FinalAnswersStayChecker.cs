@@ -25,6 +25,8 @@ internal sealed class FinalAnswersStayChecker(Workload work, bool mayChange) : I
         var stands = new SortedDictionary<WorkflowId, WorkflowView>();
         foreach (var submission in work.Acked)
         {
+            // Who retries by hand asks for other ends.
+            if (Owners.Cells(_owners.Of(submission.Id).First(), submission.Id)?.HasRetries == true) continue;
             if (_owners.Of(submission.Id).First().Replica?.Peek(submission.Id) is { } view && view.State.IsTerminal()) stands[submission.Id] = view;
         }
 

@@ -39,7 +39,8 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IWatc
             if (cells.StatusOf(task) is not { } status) continue;
             var key = (node.Index, cells.Id, task);
             if (_ends.TryGetValue(key, out var before) && ReferenceEquals(before.Life, cells)
-                && Contradiction(MayReopen(definition, task), before.Status, status) is { } wrong)
+                && Contradiction(MayReopen(definition, task) || cells.OfTask(CellKind.Reopened, task).Any(), before.Status, status)
+                    is { } wrong)
                 _violation ??= $"task {task} of {cells.Id} {wrong} on n{node.Index}";
             if (status.State.IsTerminal()) _ends[key] = (cells, status);
         }

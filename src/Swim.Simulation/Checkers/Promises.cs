@@ -68,6 +68,8 @@ internal static class Promises
             new WaitsAreRightChecker(ledger),
             new StopsAreJustChecker(ledger),
             new FlowLimitsHoldChecker(ledger),
+            new RetriesAreRightChecker(ledger),
+            new PausesHoldChecker(ledger),
         ];
     }
 

@@ -8,7 +8,7 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Flows;
 
 /// <summary>People who send events to a workflow and cancel it, each time through any node.</summary>
-internal sealed class FlowClients(Workload work, Submission submission)
+internal sealed partial class FlowClients(Workload work, Submission submission)
 {
     private const string Namespace = "default";
     private const int TicksMax = 200;

@@ -18,6 +18,18 @@ internal sealed class FlowGenerator(Prng prng)
     public static ExpectedRun Draw(ExpectedRun other, Prng prng) =>
         RunOf(new FlowGenerator(prng).DrawDocument(new FlowPlace(prng, [])), other.IsMajority, prng);
 
+    /// <summary>Draws one without any control flow, in which many tasks fail.</summary>
+    public static ExpectedRun DrawPlain(ExpectedRun other, Prng prng)
+    {
+        var tasks = Enumerable.Range(0, 2 + prng.Next(4)).Select(at => new FlowTask($"t{at}", FlowAction.Probe)
+        {
+            Ms = 5_000,
+            Mood = ProbeTool.Flaky,
+            Value = at > 0 && prng.Chance(600) ? Formula.Output($"t{prng.Next(at)}") : Formula.Of(prng.Next(1_000)),
+        });
+        return RunOf(new FlowBody("run", [.. tasks]), other.IsMajority, prng);
+    }
+
     private static ExpectedRun RunOf(FlowBody body, bool isMajority, Prng prng)
     {
         var document = FlowDocument.Of(body);

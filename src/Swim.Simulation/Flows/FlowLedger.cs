@@ -14,10 +14,15 @@ internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, l
 {
     public FlowTask Written => State.Run[Task];
 
-    public FlowScope Scope => field ??= State.ScopeOf(Task, Status.Generation);
+    public FlowScope Scope => field ??= State.ScopeOf(Task, Round);
+
+    public int Round => Child is null ? Status.Generation : Status.Round;
+
+    /// <summary>True where a retry by hand has the task follow its child again.</summary>
+    public bool KeepsChild => Status.State == TaskState.Running && State.Cells.StatusOf(Task) is { Rank: > 0 };
 
     /// <summary>True where an attempt, a wait or a child begins with it.</summary>
-    public bool IsClaim => Status.State == (Written.Action == FlowAction.Probe ? TaskState.Claimed : TaskState.Running);
+    public bool IsClaim => !KeepsChild && Status.State == (Written.Action == FlowAction.Probe ? TaskState.Claimed : TaskState.Running);
 
     /// <summary>Of a status that is an end. A result is written before the status that names it.</summary>
     public FlowEnd End => State.Cells.Find(CellKind.Result, CellPayloads.ResultKey(Task, Status.Detail.Result)) is { } result
@@ -30,7 +35,7 @@ internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, l
 }
 
 /// <summary>What the oracle made of a claim when it was written.</summary>
-internal sealed record FlowClaim(FlowTask Written, FlowScope Scope, string Given, string Effect, long WallMs);
+internal sealed record FlowClaim(FlowTask Written, FlowScope Scope, string Given, string Effect, int Generation, long WallMs);
 
 /// <summary>All children and claims that any node has written, for all checkers of control flow.</summary>
 internal sealed class FlowLedger(Workload work) : IObserver
@@ -49,11 +54,15 @@ internal sealed class FlowLedger(Workload work) : IObserver
     public FlowState? StateOf(WorkflowCells? cells) =>
         cells is { IsComplete: true } && RunOf(cells.Id) is { } run ? new FlowState(run, cells) : null;
 
+    public bool MayBeDeleted(FlowState state) => work.Submissions.Any(one => one.Id == state.Run.Root && one.DeleteAsked);
+
     /// <summary>A run, the children that it follows, and theirs.</summary>
     public IEnumerable<FlowState> TreeOf(FlowState? state) =>
         state?.Run.Tasks.SelectMany(task => TreeOf(StateOf(state.Cells.ChildOf(task)))).Prepend(state) ?? [];
 
     public FlowClaim? ClaimOf(AttemptId attempt) => _claims.GetValueOrDefault((attempt.Workflow, attempt.Task, attempt.Token));
+
+    public FlowClaim? ClaimOf(FlowState state, int task, ResultValue result) => _claims.GetValueOrDefault((state.Run.Id, task, result.Token));
 
     /// <summary>The claim that a task's status comes from; null for none.</summary>
     public FlowClaim? ClaimOf(FlowState state, int task)
@@ -67,6 +76,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
         Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
         Status = Writing is null || cell.Key.Kind != CellKind.Status ? null : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
         if (Status is { IsClaim: true }) Note(Status);
+        else if (Status is { KeepsChild: true } && ClaimOf(Status.State, Status.Task) is { } claim)
+            _claims[(cell.Key.Workflow, Status.Task, cell.Timestamp.Value)] = claim;
     }
 
     private FlowRun? RunOf(WorkflowId id) =>
@@ -75,13 +86,15 @@ internal sealed class FlowLedger(Workload work) : IObserver
     private void Note(FlowWrite write)
     {
         var (run, task, status) = (write.State.Run, write.Task, write.Status);
-        var effect = run.EffectOf(task, write.Child is null ? status.Generation : status.Round);
-        _claims[(run.Id, task, status.Timestamp.Value)] = new(write.Written, write.Scope, write.State.GivenTo(task), effect, write.WallMs);
+        var effect = write.State.EffectOf(task, write.Round);
+        _claims[(run.Id, task, status.Timestamp.Value)] =
+            new(write.Written, write.Scope, write.State.GivenTo(task), effect, status.Generation, write.WallMs);
         if (write is not { Child: { } id, Written.Body: { } body }) return;
 
         var value = write.Written.Value?.Value(write.Scope);
         var around = body.Kind == "run" ? write.Scope with { Input = value } : write.Scope;
-        _children.TryAdd(id, new FlowRun(id, body, body.ItemsOf(value), around) { Parent = run, Task = task, Effect = effect });
+        var child = new FlowRun(id, body, body.ItemsOf(value), around);
+        _children.TryAdd(id, child with { Parent = run, Task = task, Effect = effect, Rounds = $"{run.Rounds}/{write.Round}" });
         work.Adopt(id, run.Id);
     }
 }

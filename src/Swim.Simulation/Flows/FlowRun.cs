@@ -16,6 +16,9 @@ internal sealed record FlowRun(WorkflowId Id, FlowBody Body, IReadOnlyList<JsonN
     /// <summary>The effect of that task.</summary>
     public string Effect { get; init; } = $"{Id}";
 
+    /// <summary>The generations in which it and the children around it were started.</summary>
+    public string Rounds { get; init; } = "";
+
     public WorkflowId Root => Parent?.Root ?? Id;
 
     public int Width => Body.Tasks.Count;

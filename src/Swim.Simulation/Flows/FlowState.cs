@@ -25,6 +25,9 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
 
     public IEnumerable<int> Main => run.Tasks.Where(task => run[task].Section == 0);
 
+    /// <summary>Of a run that is not stopped: when its timeout passes. A retry after its end starts it anew.</summary>
+    public long? DeadlineMs => (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + run.Body.TimeoutMs;
+
     public FlowState? Parent => run.Parent is { } parent && cells.Relative(parent.Id) is { } held ? new FlowState(parent, held) : null;
 
     public WorkflowState Outcome => IsCutShort ? (cells.Cause == StopCause.Timeout ? WorkflowState.Failed : WorkflowState.Cancelled)
@@ -37,6 +40,14 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
     public bool Stops(int task) => cells.Cause != StopCause.None && run[task].Section == 0;
 
     public bool HasStarted(int task) => cells.StatusOf(task) is { State: not TaskState.Pending };
+
+    /// <summary>Names the effect of a generation. After a retry by hand it may be that of an earlier one.</summary>
+    public string EffectOf(int task, int generation) => run.EffectOf(task, RetriesOf(task)
+        .Where(retry => retry.B == (ulong)generation).Select(static retry => (int)(retry.C >> 32)).Append(generation).Min());
+
+    /// <summary>Its results, but for those that somebody has set aside with a retry.</summary>
+    public IEnumerable<ResultValue> WantedResults(int task) =>
+        cells.ResultsOf(task).Select(RunPayloads.Result).Where(result => RetriesOf(task).All(retry => (uint)retry.C <= result.Generation));
 
     /// <summary>Why its rule does not let the task start: it waits, or is skipped. Null where it does.</summary>
     public FlowEnd? Hindrance(int task) =>
@@ -56,6 +67,8 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
         (scope, task) => scope.With(run[task].Id, this[task]));
 
     public string NameOf(int task) => $"{run[task].Id} (task {task} of {run.Id})";
+
+    private IEnumerable<Subkey> RetriesOf(int task) => cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey);
 
     private string FirstFailed() => Main.Where(task => this[task].State is TaskState.Failed or TaskState.Cancelled)
         .OrderBy(task => cells.StatusOf(task)!.Timestamp).Select(task => run[task].Id).FirstOrDefault("");

@@ -11,8 +11,8 @@ namespace Swim.Simulation.Flows;
 /// </summary>
 internal static class ProbeTool
 {
-    /// <summary>What the answer depends on: the value alone, or the node too. A broken one always fails.</summary>
-    public const string Steady = "steady", Moody = "moody", Broken = "broken";
+    /// <summary>What the answer depends on: the value alone, or the node too. A flaky one fails often, a broken one always.</summary>
+    public const string Steady = "steady", Moody = "moody", Flaky = "flaky", Broken = "broken";
 
     public const string Code = "PROBE_FAILED";
 
@@ -20,9 +20,9 @@ internal static class ProbeTool
     public static ToolOutcome? Run(int node, JsonObject arguments)
     {
         if (arguments["value"] is not JsonObject value || value["mood"]?.ToString() is not { } mood) return null;
-        var prng = new Prng(StableHash.Of(CanonicalJson.Write(value), mood == Moody ? (ulong)node + 1 : 0));
+        var prng = new Prng(StableHash.Of(CanonicalJson.Write(value), mood == Steady ? 0 : (ulong)node + 1));
         var takes = TimeSpan.FromMilliseconds(prng.Next(arguments["ms"]!.GetValue<int>()));
-        if (mood == Broken || prng.Chance(mood == Moody ? 150 : 30))
+        if (prng.Chance(mood switch { Steady => 30, Moody => 150, Flaky => 400, _ => 1_000 }))
             return ToolOutcome.Failed(Code, "As its mood will have it.", retryable: true);
         var list = Enumerable.Range(0, prng.Next(4)).Select(JsonNode (_) => $"{"abc"[prng.Next(3)]}");
         return ToolOutcome.Succeeded(new JsonObject { ["list"] = new JsonArray([.. list]), ["n"] = prng.Next(3) }, takes);

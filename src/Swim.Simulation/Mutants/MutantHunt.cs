@@ -139,6 +139,7 @@ internal static class MutantHunt
             : Array.Find(OfScheduling, of => of.Mutants.Contains(mutant)).Scenario is { } own ? own
             : OfFlips.Contains(mutant) ? "flips"
             : mutant == Mutant.ChildCollectedAlone ? "flow-forget"
+            : mutant is >= Mutant.RetryTakesNewKey and <= Mutant.ChildrenIgnorePause ? "retry"
             : OfFlow.Contains(mutant) ? "flow"
             : OfLevels.Contains(mutant) ? (seed % 2 == 0 ? "upgrade" : "upgrade-split")
             : OfOwnership.Contains(mutant) ? (seed % 2 == 0 ? "leave" : "grow")

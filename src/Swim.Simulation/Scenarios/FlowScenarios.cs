@@ -16,6 +16,8 @@ internal static class FlowScenarios
         new("flow", "conditions, loops, children and waits on two or three sides of a partition", Split),
         new("flow-mixed", "the same through every fault", Mixed),
         new("flow-forget", "the same with short retention, and nodes cut off or down for longer", Forget),
+        new("retry", "retries, pauses and deletions by hand during a partition", static (prng, nodes) => ByHand(Split(prng, nodes))),
+        new("retry-mixed", "the same through every fault", static (prng, nodes) => ByHand(Mixed(prng, nodes))),
     ];
 
     private static ScenarioPlan Split(Prng prng, int nodes)
@@ -29,6 +31,7 @@ internal static class FlowScenarios
             Work = WorkOf(20, 7 * Second, 11 * Second) with { AgainAfter = 5 * Second },
             Clients = FlowClients.Start,
             HealAt = 33 * Second,
+            Within = 90 * Second,
             Checkers = static work => Promises.OfFlow(work!, Promises.OfFlips(work!)),
         };
     }
@@ -39,6 +42,7 @@ internal static class FlowScenarios
         Work = WorkOf(20, 3 * Second, 25 * Second),
         Clients = FlowClients.Start,
         HealAt = 34 * Second,
+        Within = 120 * Second,
         Checkers = static work => Promises.OfFlow(work!, Promises.All(work)),
     };
 
@@ -47,6 +51,19 @@ internal static class FlowScenarios
         Work = WorkOf(40, 5 * Second, 300 * Second) with { Buckets = 4 },
         Clients = FlowClients.Start,
         Checkers = static work => Promises.OfFlow(work!, Promises.WhileForgetting(work!)),
+    };
+
+    private static ScenarioPlan ByHand(ScenarioPlan plan) => plan with
+    {
+        Work = plan.Work! with
+        {
+            Rewrite = static (other, prng) => prng.Chance(400) ? FlowGenerator.DrawPlain(other, prng) : FlowGenerator.Draw(other, prng),
+        },
+        Clients = FlowClients.StartWithOperators,
+
+        // Longer than the run, and so short that the collector comes round to the children of what was deleted.
+        Forgetting = new() { Retention = 500 * Second, Grace = 200 * Second, HintTtl = 180 * Second },
+        Checkers = static work => Promises.OfFlow(work!, [.. Promises.All(work), new NoResurrectionChecker()]),
     };
 
     private static WorkloadPlan WorkOf(int workflows, TimeSpan from, TimeSpan until) =>

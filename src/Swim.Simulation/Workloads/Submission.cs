@@ -48,6 +48,9 @@ public sealed class Submission
     /// <summary>True when somebody asked for its end.</summary>
     public bool CancelAsked { get; internal set; }
 
+    /// <summary>True when somebody asked to delete it: it need not be there.</summary>
+    public bool DeleteAsked { get; internal set; }
+
     /// <summary>True when somebody submitted another document under the same key: one of the two may be cancelled for it.</summary>
     public bool HasRival { get; internal set; }
 

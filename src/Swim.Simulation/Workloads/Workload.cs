@@ -105,8 +105,9 @@ public sealed class Workload
     /// <summary>All wishes, in the order in which they were drawn.</summary>
     public IReadOnlyList<Submission> Submissions => _submissions;
 
-    /// <summary>Those that were acked and must be there: all but those that <see cref="DiskLosses"/> excuses.</summary>
-    public IEnumerable<Submission> Acked => _submissions.Where(submission => submission.Acked is not null && !_losses.Excuse(submission.Id));
+    /// <summary>Those that were acked and must be there: all but the deleted and those that <see cref="DiskLosses"/> excuses.</summary>
+    public IEnumerable<Submission> Acked =>
+        _submissions.Where(submission => submission is { Acked: not null, DeleteAsked: false } && !_losses.Excuse(submission.Id));
 
     /// <summary>
     /// True when two machines have the submission, or that which answers has never met another member; one that lost its disk so lately that others may not

@@ -33,5 +33,7 @@ internal sealed class ChildrenFollowParentsChecker(FlowLedger ledger) : FlowChec
     }
 
     protected override string? OfCell(FlowState state, Cell cell, Now now) =>
-        cell.Key.Kind == CellKind.Tombstone && state.Parent is not null ? $"{state.Run.Id} is collected before its parent" : null;
+        cell.Key.Kind == CellKind.Tombstone && state.Parent is not null && !Ledger.MayBeDeleted(state)
+            ? $"{state.Run.Id} is collected before its parent"
+            : null;
 }

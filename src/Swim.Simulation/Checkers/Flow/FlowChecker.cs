@@ -28,7 +28,7 @@ internal abstract class FlowChecker(FlowLedger ledger, string name) : IChecker, 
     {
         if (ledger.Writing is not { } state) return;
         if (ledger.Status is { } write) Note(node, Of(state, write.Task, OfWrite(write)));
-        else if (cell.Key.Kind == CellKind.Tombstone && state.Run.Parent is null) Note(node, OfTree(state));
+        else if (cell.Key.Kind == CellKind.Tombstone && state.Run.Parent is null && !ledger.MayBeDeleted(state)) Note(node, OfTree(state));
         else Note(node, OfCell(state, cell, now));
     }
 

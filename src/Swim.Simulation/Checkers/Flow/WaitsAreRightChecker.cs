@@ -15,7 +15,7 @@ namespace Swim.Simulation.Checkers.Flow;
 internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "WaitsAreRight")
 {
     // By the path of the wait: which event met which round, as which copy of the workflow had it.
-    private readonly Dictionary<string, List<(WorkflowCells Root, string Effect, ulong Stamp)>> _met = [];
+    private readonly Dictionary<string, List<(WorkflowCells Root, string Round, ulong Stamp)>> _met = [];
 
     protected override string? OfWrite(FlowWrite write)
     {
@@ -25,7 +25,7 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         if (Ledger.ClaimOf(state, task) is not { } claim || status.State is TaskState.Cancelled or TaskState.Pending) return null;
         if (status.Detail.Failure.Code == "WINNER_CHANGED" || IsOfEarlierRound(write)) return null;
         if (EventFor(state, task, claim) is not var (stamp, _)) return wallMs >= DeadlineOf(claim) ? null : "ends before its time";
-        MetOf(write).Add((state.Cells.Root!, claim.Effect, stamp));
+        MetOf(write).Add((state.Cells.Root!, RoundOf(state, state.Cells.StatusOf(task)!.Generation), stamp));
         return status.State.IsTerminal() ? Compare(write.End, DueOf(state, task, claim)) : null;
     }
 
@@ -47,6 +47,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
     private static long DeadlineOf(FlowClaim claim) =>
         claim.Written.Action == FlowAction.Time ? claim.Written.Ms : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
 
+    private static string RoundOf(FlowState state, int generation) => $"{state.Run.Rounds}/{generation}";
+
     private static (ulong Stamp, JsonNode Payload)? EventFor(FlowState state, int task, FlowClaim claim) => (
         from cell in state.Cells.Root!.OfKind(CellKind.Event)
         let sent = CellPayloads.Read(cell, EventValue.Read)
@@ -60,8 +62,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
 
     private string? OfClaim(FlowWrite write)
     {
-        var (effect, after) = (write.State.Run.EffectOf(write.Task, write.Status.Generation), write.Status.EventsAfter);
-        var others = MetOf(write).FindAll(met => met.Effect != effect);
+        var (round, after) = (RoundOf(write.State, write.Status.Generation), write.Status.EventsAfter);
+        var others = MetOf(write).FindAll(met => met.Round != round);
         if (others.Exists(met => met.Root == write.State.Cells.Root && met.Stamp > after)) return "counts an event that has met it before";
         return after > 0 && others.Count == 0 ? "passes over events, and none has met it in another round" : null;
     }
@@ -71,7 +73,7 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         : claim.Written.Until is null && !payload["approved"]!.GetValue<bool>() ? FlowEnd.Failure("REJECTED")
         : RoundsAreRightChecker.AfterUntil(Ledger, state, task, FlowEnd.Success(payload));
 
-    private List<(WorkflowCells Root, string Effect, ulong Stamp)> MetOf(FlowWrite write)
+    private List<(WorkflowCells Root, string Round, ulong Stamp)> MetOf(FlowWrite write)
     {
         var path = write.State.Run.PathOf(write.Task);
         return _met.GetValueOrDefault(path) ?? (_met[path] = []);
