@@ -85,6 +85,8 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     public void Rest()
     {
         if (Summary is null || Report is null) return;
+        // It was reopened meanwhile, or holds children back: only its memory knows whom to wake.
+        if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0)) return;
         _state = null;
         cells.Rest();
     }

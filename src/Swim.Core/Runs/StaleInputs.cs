@@ -30,9 +30,10 @@ internal static class StaleInputs
         cells.WinnerOf(task) is { } cell ? new(task, cell.Dot, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
 
     /// <summary>What the attempt was given that the task's status names; null when nothing was, or nothing is known of it.</summary>
-    public static InputsValue? OfStatus(WorkflowCells cells, TaskDefinition task)
+    public static InputsValue? OfStatus(WorkflowCells cells, TaskDefinition task, bool evenCancelled = false)
     {
-        if (!task.RecordsInputs || cells.StatusOf(task.Index) is not { } status || TokenOf(cells, task.Index, status) is not { } token) return null;
+        if (!task.RecordsInputs || cells.StatusOf(task.Index) is not { } status) return null;
+        if ((TokenOf(cells, task.Index, status) ?? (evenCancelled ? status.Detail.Token : null)) is not { } token) return null;
         var key = RunPayloads.InputsKey(task.Index, status.Generation, status.Attempt, token, status.Detail.Executor);
         return cells.Find(CellKind.Inputs, key) is { } cell ? RunPayloads.Inputs(cell) : null;
     }

@@ -5,7 +5,7 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// When a node drops a bucket, every home owner in its view has each cell of it, or a greater one in its place, in its log. Kept by
+/// When a node drops a bucket, every home owner in its view has each cell of it, a greater one or the tombstone, in its log. Kept by
 /// following the logs of all nodes. An owner that gave the bucket away itself meanwhile is not asked.
 /// </summary>
 internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, IObserver
@@ -74,6 +74,7 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
             var log = _logs.GetValueOrDefault((owner, bucket));
             foreach (var (key, cell) in cells)
             {
+                if (log?.ContainsKey(new CellKey(key.Workflow, CellKind.Tombstone, default)) == true) continue;
                 if (log?.GetValueOrDefault(key) is not { } held || held.CompareTo(cell) < 0)
                     _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
             }

@@ -11,10 +11,11 @@ namespace Swim.Simulation.Checkers;
 /// Where an end of a task takes the place of another on a node, within a generation and a life, it succeeded and the other did not, or it was
 /// committed earlier; one that gave the workflow away meanwhile begins anew. A generation ends only where the workflow asked for that. Looked at in steps.
 /// </summary>
-internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IWatcher
+internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IObserver, IWatcher
 {
     private readonly SortedDictionary<(int Node, WorkflowId Run, int Task), (WorkflowCells Life, TaskStatus Status)> _ends = [];
     private readonly ChangedRuns _changed = new(work);
+    private readonly HashSet<(WorkflowId Run, int Task)> _retried = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -25,6 +26,12 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IWatc
 
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Reopened) _retried.Add((cell.Key.Workflow, (int)cell.Key.Subkey.A));
+    }
 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
@@ -39,7 +46,7 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IWatc
             if (cells.StatusOf(task) is not { } status) continue;
             var key = (node.Index, cells.Id, task);
             if (_ends.TryGetValue(key, out var before) && ReferenceEquals(before.Life, cells)
-                && Contradiction(MayReopen(definition, task) || cells.OfTask(CellKind.Reopened, task).Any(), before.Status, status)
+                && Contradiction(MayReopen(definition, task) || _retried.Contains((cells.Id, task)), before.Status, status)
                     is { } wrong)
                 _violation ??= $"task {task} of {cells.Id} {wrong} on n{node.Index}";
             if (status.State.IsTerminal()) _ends[key] = (cells, status);

@@ -42,8 +42,10 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
     public bool HasStarted(int task) => cells.StatusOf(task) is { State: not TaskState.Pending };
 
     /// <summary>Names the effect of a generation. After a retry by hand it may be that of an earlier one.</summary>
-    public string EffectOf(int task, int generation) => run.EffectOf(task, RetriesOf(task)
-        .Where(retry => retry.B == (ulong)generation).Select(static retry => (int)(retry.C >> 32)).Append(generation).Min());
+    public string EffectOf(int task, int generation) =>
+        RetriesOf(task).Where(retry => retry.B == (ulong)generation).Min(static retry => (int?)(retry.C >> 32)) is { } key && key < generation
+            ? EffectOf(task, key)
+            : run.EffectOf(task, generation);
 
     /// <summary>Its results, but for those that somebody has set aside with a retry.</summary>
     public IEnumerable<ResultValue> WantedResults(int task) =>

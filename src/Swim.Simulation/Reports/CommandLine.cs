@@ -23,7 +23,7 @@ public sealed record CommandLine
           --shrink    makes a failing run smaller and prints the command of the smallest
           --trace     every event and notice of one run on standard error
           --mutants   plants each bug of a list and runs seeds until a checker sees it (default 1-2000)
-          --mutant    the same with one of them, and what was broken
+          --mutant    the same with one of them, and what was broken; may be repeated
         what a smaller run is told by:
           --keep-faults     the numbers of the faults that are kept: 3,7 or none
           --keep-workflows  the numbers of the submissions that are kept
@@ -109,7 +109,7 @@ public sealed record CommandLine
         "--scenario" => Scenario.Find(value) is { } scenario ? this with { Scenario = scenario } : null,
         "--nodes" => TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes } : null,
         "--mutants" => this with { Mutants = MutantHunt.All },
-        "--mutant" => MutantHunt.Find(value) is { } mutant ? this with { Mutants = [mutant] } : null,
+        "--mutant" => MutantHunt.Find(value) is { } mutant ? this with { Mutants = [.. Mutants, mutant] } : null,
         "--seed" => TryNumber(value, out var seed) ? this with { First = seed, Last = seed, HasSeeds = true } : null,
         "--seeds" => WithSeeds(value.Split('-')),
         _ => null,

@@ -100,6 +100,35 @@ public sealed class FlowPartitionTests
         Loose.Equal("true", cluster.Heal().End().Tasks[0].Output);
     }
 
+    [Theory]
+    [InlineData("wait_for:{event:e}, until:$OUTPUT[w].approved", "succeeded", "{approved:true}")]
+    [InlineData("foreach:[1], wait_for:{event:e}", "CHILD_FAILED", "")]
+    [InlineData("foreach:[1,2], max_concurrency:1, complete:first, wait_for:{event:e}", "CHILD_FAILED", "")]
+    public void An_earlier_rejection_fails_a_loop_and_does_not_replace_what_met_until(string wait, string state, string output)
+    {
+        var cluster = RejectedElsewhere(wait);
+        cluster.Signal("e", "{approved:true}");
+        Assert.Equal(WorkflowState.Succeeded, cluster.End().State);
+        var end = cluster.Heal().End();
+        Assert.Equal($"succeeded {state}", FlowCluster.StatesOf(end));
+        Loose.Equal(output, end.Tasks[1].Output);
+    }
+
+    [Fact]
+    public void A_rejection_in_time_wins_over_the_timeout_of_the_other_side()
+    {
+        var cluster = RejectedElsewhere("wait_for:{event:e, timeout:9s}");
+        Assert.Equal("succeeded TIMEOUT", FlowCluster.StatesOf(cluster.End()));
+        Assert.Equal("succeeded REJECTED", FlowCluster.StatesOf(cluster.Heal().End()));
+    }
+
+    private static FlowCluster RejectedElsewhere(string wait)
+    {
+        var cluster = Split(null, "1", $"{{id:a, echo(ask), retry:{{max_attempts:2, backoff_ms:1h}}}}, {{id:w, depends_on:[a], {wait}}}");
+        Assert.IsType<Submitted>(cluster.Signal("e", "{approved:false}", door: 1));
+        return cluster.Pass(100);
+    }
+
     private static FlowCluster Split(string? first, string? second, string tasks, string policy = "accept") =>
         new FlowCluster { Ask = node => node == 1 ? first : second }
             .SubmitToBothSides($"{{on_winner_change:{policy}, tasks:[{tasks}]}}").Pass(1_000);

@@ -14,6 +14,18 @@ public sealed class ScenarioTests
     [InlineData(2)]
     public void Thirty_nodes_form_a_full_view(ulong seed) => Holds("join", 30, seed);
 
+    [Theory]
+    [InlineData("flow", 5, 13)]
+    [InlineData("flow", 5, 69)]
+    [InlineData("flow-mixed", 6, 1)]
+    [InlineData("flow-forget", 5, 3)]
+    [InlineData("retry", 5, 20)]
+    [InlineData("retry", 5, 50)]
+    [InlineData("retry", 5, 65)]
+    [InlineData("retry", 5, 69)]
+    [InlineData("retry-mixed", 6, 17)]
+    public void Control_flow_and_retries_by_hand_end_as_the_oracle_says(string name, int nodes, ulong seed) => Holds(name, nodes, seed);
+
     public static TheoryData<int, ulong> ColdStarts
     {
         get

@@ -90,7 +90,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         var terms = new TaskTerms(cells, task, state.Now);
         var turn = _turn?.Task == terms.Ref ? _turn : null;
         if (turn is not null) EndTurn();
-        if (terms.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
+        if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
         else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, attemptNumber)) waiting.Queue.Leave(terms.Ref);
         else if (turn is null) waiting.Queue.Enter(terms);
         else if (terms.Failure is null && turn.Wish is { } wish)

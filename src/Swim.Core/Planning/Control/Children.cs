@@ -50,9 +50,9 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
         else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1);
     }
 
-    // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had.
+    // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had. A retry may fail.
     private static bool IsDropped(WorkflowCells child) => child.Run!.Rules!.Elements.All.NotNeeded > 0
-        && !(child.Definition!.Group!.Completion.EndsEarly && new ChildEnd(child).IsMet);
+        && !(child.Definition!.Group!.Completion.EndsEarly && (child.HasRetries || new ChildEnd(child).IsMet));
 
     // By an earlier rejection, or by 'on_winner_change'.
     private static bool HasUndoneSuccess(WorkflowCells child) => child.Run!.CountOf(TaskState.Failed) > 0
@@ -74,6 +74,7 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
     private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt)
     {
         if (task.Flow.Body is null) AskHandlerAgain(cells, task, status);
+        else if (cells.IsPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         else if (cells.Run!.IsReady(task))
             starts.Begin(new ValueScope(cells, task.Index) { Generation = status.Generation, Attempt = attempt }, task, status.Round);
     }

@@ -30,7 +30,7 @@ internal sealed class Reopener(ReplicaState state)
     private void Reopen(Reopening one)
     {
         var (cells, task) = (one.Cells, one.Cells.Definition!.Tasks[one.Task]);
-        var (status, given) = (cells.StatusOf(one.Task)!, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);
+        var (status, given) = (cells.StatusOf(one.Task)!, StaleInputs.OfStatus(cells, task, evenCancelled: true)?.Inputs ?? []);
         WriteKey(one, task, status);
         var stamp = state.Clock.Tick(state.Now);
         var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, state.Self, TaskStatusDetail.Empty);

@@ -36,6 +36,8 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
     public void KeepSuccess(WorkflowCells cells, TaskDefinition task)
     {
         if (cells.StatusOf(task.Index) is not { State: not TaskState.Succeeded } status || InjectedBugs.Is(Mutant.LaterRoundWins)) return;
+        // A result does not say which child gave it. Where it must follow one, a new child runs with the same keys.
+        if (task.Flow.Body is not null && !Generations.HasFinalResult(cells, task)) return;
         if (cells.ResultsOf(task.Index).Min(RunOrder.OfResults) is not { } cell || RunPayloads.Result(cell) is not { } result) return;
         if (result.Generation >= status.Generation || result.Generation < Generations.Since(cells, task, status.Generation)) return;
         if (cells.BytesOf(result.Output) is not { } json) return;

@@ -38,7 +38,11 @@ internal static class Events
     }
 
     public static Subkey UseOf(WorkflowCells cells, int task, int generation, HlcTimestamp stamp) =>
-        new(TaskKeys.PathOf(cells, task), ~stamp.Value, StableHash.Of(cells.Lineage?.Key ?? 0, (ulong)generation));
+        new(TaskKeys.PathOf(cells, task), ~stamp.Value, RoundOf(cells, generation));
+
+    // Not by the idempotency key: a retry by hand keeps that, and needs a new event all the same.
+    private static ulong RoundOf(WorkflowCells? cells, int generation) =>
+        StableHash.Of(cells?.Lineage is { } lineage ? RoundOf(cells.Parent, lineage.Round) : 0, (ulong)generation);
 
     private static bool Counts(HlcTimestamp stamp, TaskStatus wait) =>
         stamp.Value > wait.EventsAfter && (wait.DeadlineMs == 0 || stamp.PhysicalMs < wait.DeadlineMs);

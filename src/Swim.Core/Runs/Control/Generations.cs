@@ -14,9 +14,19 @@ internal static class Generations
     /// </summary>
     public static Subkey KeyOf(int task, int generation, int key, int since) => new((ulong)task, (ulong)generation, (ulong)key << 32 | (uint)since);
 
-    /// <summary>The generation that its idempotency key is made from.</summary>
-    public static int OfKey(WorkflowCells cells, int task, int generation) =>
-        RetryOf(cells, task, generation) is { } retry && !InjectedBugs.Is(Mutant.RetryTakesNewKey) ? (int)(retry.C >> 32) : generation;
+    /// <summary>
+    /// The generation that its idempotency key is made from. The other side may have given the one that it names an older key.
+    /// </summary>
+    public static int OfKey(WorkflowCells cells, int task, int generation)
+    {
+        while (RetryOf(cells, task, generation)?.C >> 32 is { } key && key < (ulong)generation && !InjectedBugs.Is(Mutant.RetryTakesNewKey))
+            generation = (int)key;
+        return generation;
+    }
+
+    /// <summary>True where only a retry can have made the generation, and its cell is still on its way from another writer.</summary>
+    public static bool LacksKey(WorkflowCells cells, TaskDefinition task, int generation) =>
+        generation > 0 && task.Flow.Until is null && !MayBeRerun(cells, task) && RetryOf(cells, task.Index, generation) is null;
 
     /// <summary>The first generation whose success, however late, ends the task.</summary>
     public static int Since(WorkflowCells cells, TaskDefinition task, int generation)

@@ -9,8 +9,10 @@ using Swim.Simulation.Flows;
 namespace Swim.Simulation.Checkers.Flow;
 
 /// <summary>A task that runs a child ends as the completion rule says of the child's winning results.</summary>
-internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "ChildResultsAreRight")
+internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
+    public override string Name => "ChildResultsAreRight";
+
     protected override string? OfEnd(FlowState state, int task)
     {
         var end = state[task];

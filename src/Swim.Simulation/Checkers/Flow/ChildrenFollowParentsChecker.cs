@@ -11,9 +11,11 @@ namespace Swim.Simulation.Checkers.Flow;
 /// A child has one set of values. It starts no work once its parent stops or follows another. None is left open, and each is collected
 /// after its parent.
 /// </summary>
-internal sealed class ChildrenFollowParentsChecker(FlowLedger ledger) : FlowChecker(ledger, "ChildrenFollowParents")
+internal sealed class ChildrenFollowParentsChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
     private readonly Dictionary<WorkflowId, string> _given = [];
+
+    public override string Name => "ChildrenFollowParents";
 
     public override string? FindViolation(Simulator cluster) => base.FindViolation(cluster) ?? First(
         from node in cluster.UpNodes

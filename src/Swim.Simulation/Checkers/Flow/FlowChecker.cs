@@ -10,11 +10,11 @@ namespace Swim.Simulation.Checkers.Flow;
 /// A promise of control flow. Each write is judged by what its node held then. Each tree is judged as it stands after the heal, or when
 /// it is collected. The methods give what contradicts the promise, or null.
 /// </summary>
-internal abstract class FlowChecker(FlowLedger ledger, string name) : IChecker, IObserver
+internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
 {
     private string? _violation;
 
-    public string Name => name;
+    public abstract string Name { get; }
 
     // What was broken on the way stays so, and need not be waited for.
     public bool IsEventual => _violation is null;

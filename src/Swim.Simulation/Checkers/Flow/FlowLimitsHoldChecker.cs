@@ -9,8 +9,10 @@ namespace Swim.Simulation.Checkers.Flow;
 /// <summary>
 /// Nothing starts after a <c>timeout</c>. The elements of a loop start in order, and no more of them than <c>max_concurrency</c>.
 /// </summary>
-internal sealed class FlowLimitsHoldChecker(FlowLedger ledger) : FlowChecker(ledger, "FlowLimitsHold")
+internal sealed class FlowLimitsHoldChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
+    public override string Name => "FlowLimitsHold";
+
     protected override string? OfWrite(FlowWrite write)
     {
         var (state, body) = (write.State, write.State.Run.Body);

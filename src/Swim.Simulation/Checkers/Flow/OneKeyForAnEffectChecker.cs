@@ -7,10 +7,12 @@ using Swim.Simulation.Flows;
 namespace Swim.Simulation.Checkers.Flow;
 
 /// <summary>The same task, element and round has one idempotency key, in whichever child it runs. No other has that key.</summary>
-internal sealed class OneKeyForAnEffectChecker(FlowLedger ledger) : FlowChecker(ledger, "OneKeyForAnEffect")
+internal sealed class OneKeyForAnEffectChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
     private readonly Dictionary<string, ulong> _keys = [];
     private readonly Dictionary<ulong, string> _effects = [];
+
+    public override string Name => "OneKeyForAnEffect";
 
     protected override string? OfStart(StartTask task, FlowClaim claim)
     {

@@ -6,9 +6,11 @@ using Swim.Simulation.Flows;
 namespace Swim.Simulation.Checkers.Flow;
 
 /// <summary>Nothing starts in the tree of a paused workflow, unless it is stopped. Only a retry after its end undoes a stop.</summary>
-internal sealed class PausesHoldChecker(FlowLedger ledger) : FlowChecker(ledger, "PausesHold")
+internal sealed class PausesHoldChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
     private bool _isRetry;
+
+    public override string Name => "PausesHold";
 
     protected override string? OfWrite(FlowWrite write) =>
         write is { IsClaim: true, State.Cells.Root: { Cause: StopCause.None } root }

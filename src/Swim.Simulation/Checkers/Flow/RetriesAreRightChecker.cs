@@ -10,12 +10,14 @@ namespace Swim.Simulation.Checkers.Flow;
 /// A retry by hand is carried out once, reaches every failed tool, and ends a cancel. It keeps the key unless a new one is wanted. A
 /// success from before it ends the task if the key is the same, and only then.
 /// </summary>
-internal sealed class RetriesAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "RetriesAreRight")
+internal sealed class RetriesAreRightChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
     private readonly List<string> _toReopen = [];
 
     // A request is written first, and its retries in the same call.
     private string _request = "";
+
+    public override string Name => "RetriesAreRight";
 
     public override string? FindViolation(Simulator cluster) =>
         _toReopen is [var task, ..] ? $"{task} had failed, and a retry left it out" : base.FindViolation(cluster);
@@ -49,12 +51,15 @@ internal sealed class RetriesAreRightChecker(FlowLedger ledger) : FlowChecker(le
         if (state.Stops(task)) return $"{state.NameOf(task)} is retried and stays stopped";
         if (state.Run[task].Action != FlowAction.Probe) return null;
         var (generation, effect) = ((int)retry.B, state.Run.EffectOf(task, (int)(retry.C >> 32)));
-        var isNew = Asks(FlowClients.NewKey) || (state.Run[task].Section > 0 && state[task].IsSuccess && !Asks(state.Run[task].Id + " "));
+        var isNew = Asks(FlowClients.NewKey) || (state.Run[task].Section > 0 && state[task].IsSuccess && !NamesHandlerOf(state.Run.Body));
         var due = isNew ? state.Run.EffectOf(task, generation) : state.EffectOf(task, generation - 1);
         return effect == due ? null : $"{state.NameOf(task)} is retried with '{_request}' as {effect} in place of {due}";
     }
 
     private bool Asks(string word) => _request.Contains(word, StringComparison.Ordinal);
+
+    private bool NamesHandlerOf(FlowBody body) => (body with { Tasks = [.. body.Tasks.Where(static task => task.Section > 0)] })
+        .AllTasks.Any(task => task.Id == _request.Split(' ', '.')[0]);
 
     // A handler that runs a child begins with a new one.
     private IEnumerable<string> FailedIn(FlowState? state) => state?.Run.Tasks

@@ -11,8 +11,10 @@ namespace Swim.Simulation.Checkers.Flow;
 /// A task with <c>until</c> succeeds only with an output that meets it, and gives up only after its rounds. Its success is not
 /// lost to a later round of the other side.
 /// </summary>
-internal sealed class RoundsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "RoundsAreRight")
+internal sealed class RoundsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
+    public override string Name => "RoundsAreRight";
+
     /// <summary>How a task stands whose last round ended so.</summary>
     public static FlowEnd AfterUntil(FlowLedger ledger, FlowState state, int task, FlowEnd round)
     {

@@ -12,8 +12,10 @@ namespace Swim.Simulation.Checkers.Flow;
 /// A task starts only when its rule, its place and its condition let it, and is skipped only when they say so. Owners show what the
 /// oracle derives. So <c>finally</c> runs after all else, and always.
 /// </summary>
-internal sealed class StartRulesHoldChecker(FlowLedger ledger) : FlowChecker(ledger, "StartRulesHold")
+internal sealed class StartRulesHoldChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
+    public override string Name => "StartRulesHold";
+
     protected override string? OfWrite(FlowWrite write)
     {
         var (state, task, status, _) = write;

@@ -8,8 +8,10 @@ using Swim.Simulation.Flows;
 namespace Swim.Simulation.Checkers.Flow;
 
 /// <summary>A workflow is stopped only for a cause that holds, and a task only with its workflow. Nothing stops <c>finally</c>.</summary>
-internal sealed class StopsAreJustChecker(FlowLedger ledger) : FlowChecker(ledger, "StopsAreJust")
+internal sealed class StopsAreJustChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
+    public override string Name => "StopsAreJust";
+
     protected override string? OfWrite(FlowWrite write)
     {
         if (write.State.Stops(write.Task)) return write.IsClaim ? "starts after its workflow was stopped" : null;

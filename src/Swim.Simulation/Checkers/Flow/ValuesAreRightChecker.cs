@@ -13,8 +13,10 @@ namespace Swim.Simulation.Checkers.Flow;
 /// An attempt gets the values that stood at its claim, and a mark for each secret. An end that comes from values which no longer stand is
 /// flagged, and is left only as <c>on_winner_change</c> allows.
 /// </summary>
-internal sealed class ValuesAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "ValuesAreRight")
+internal sealed class ValuesAreRightChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
+    public override string Name => "ValuesAreRight";
+
     protected override string? OfStart(StartTask task, FlowClaim claim)
     {
         var value = JsonNode.Parse(task.Arguments.Span)!["value"]!;

@@ -12,10 +12,12 @@ namespace Swim.Simulation.Checkers.Flow;
 /// No wait ends before its time. One for an event ends with the earliest that was stamped in time, on whichever side. In another round it
 /// needs a later event.
 /// </summary>
-internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger, "WaitsAreRight")
+internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledger)
 {
     // By the path of the wait: which event met which round, as which copy of the workflow had it.
     private readonly Dictionary<string, List<(WorkflowCells Root, string Round, ulong Stamp)>> _met = [];
+
+    public override string Name => "WaitsAreRight";
 
     protected override string? OfWrite(FlowWrite write)
     {
@@ -33,6 +35,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
     {
         if (state[task].State is not (TaskState.Succeeded or TaskState.Failed)) return null;
         if (Ledger.ClaimOf(state, task) is not { Written.Action: FlowAction.Event } claim) return null;
+        // A success from before a retry was judged when it was first written.
+        if (!state.Cells.StatusOf(task)!.IsControl) return null;
         // What has met 'until' stands. So does a timeout in the last round, against an event that does not meet it.
         var due = DueOf(state, task, claim);
         var isLast = state[task].IsSuccess || (due.IsFailure && claim.Scope.Round % FlowTask.RoundsMax == 0);
