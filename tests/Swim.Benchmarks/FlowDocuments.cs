@@ -25,7 +25,8 @@ internal static class FlowDocuments
         : $"{{'id':'t{at}','when':'$OUTPUT[t{at - 1}] >= 0',{Echo($"'${{{{ $OUTPUT[t{at - 1}] + {at} }}}}'")}}}";
 
     private static Case Each(int size, string action) => Of(
-        size, Sum, $"{{'id':'list',{Echo($"[{Join(size, static at => $"{at}")}]")}}}", $"{{'id':'all','foreach':'$OUTPUT[list]',{action}}}");
+        size, Sum, $"{{'id':'list',{Echo($"[{Join(size, static at => $"{at}")}]")}}}",
+        $"{{'id':'all','foreach':'$OUTPUT[list]',{action}}}");
 
     private static string Echo(string value) => $"'tool':'builtin:echo','arguments':{{'value':{value}}}";
 

@@ -55,12 +55,13 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IObse
 
     // A round is a generation, and so is the correction of a control task.
     private static bool MayReopen(WorkflowDefinition definition, int task) =>
-        definition.OnWinnerChange != WinnerChangePolicy.Accept || definition.Tasks[task] is { IsControl: true } or { Flow.Until: not null };
+        definition.OnWinnerChange != WinnerChangePolicy.Accept
+        || definition.Tasks[task] is { IsControl: true } or { Flow.Until: not null };
 
     private static string? Contradiction(bool mayReopen, TaskStatus before, TaskStatus after)
     {
         if (after.Generation != before.Generation)
-            return after.Generation > before.Generation && mayReopen ? null : $"went from generation {before.Generation} to {after.Generation}";
+            return after.Generation > before.Generation && mayReopen ? null : $"left generation {before.Generation}";
         var isUp = (IsSuccess(after), IsSuccess(before)) switch
         {
             (true, false) => true,

@@ -115,8 +115,8 @@ internal sealed class FlowGenerator(Prng prng)
     private FlowTask DrawChild(FlowPlace place)
     {
         var (task, kind) = (New(FlowAction.Child), place.Pick("foreach", "foreach", "matrix", "replicas", "tasks", "run"));
-        if (kind == "run")
-            return task with { Value = place.DrawValue(), Body = DrawDocument(place with { Seen = [], HasItem = false, HasInput = true }) };
+        var apart = place with { Seen = [], HasItem = false, HasInput = true };
+        if (kind == "run") return task with { Value = place.DrawValue(), Body = DrawDocument(apart) };
 
         var hasList = kind is "foreach" or "matrix";
         var inside = place with { HasItem = place.HasItem || hasList };

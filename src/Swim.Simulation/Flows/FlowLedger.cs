@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Workloads;
@@ -62,7 +61,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
     public FlowClaim? ClaimOf(AttemptId attempt) => _claims.GetValueOrDefault((attempt.Workflow, attempt.Task, attempt.Token));
 
-    public FlowClaim? ClaimOf(FlowState state, int task, ResultValue result) => _claims.GetValueOrDefault((state.Run.Id, task, result.Token));
+    public FlowClaim? ClaimOf(FlowState state, int task, ResultValue result) =>
+        _claims.GetValueOrDefault((state.Run.Id, task, result.Token));
 
     /// <summary>The claim that a task's status comes from; null for none.</summary>
     public FlowClaim? ClaimOf(FlowState state, int task)
@@ -74,7 +74,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
     public void OnWriting(int node, Cell cell, Now now)
     {
         Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
-        Status = Writing is null || cell.Key.Kind != CellKind.Status ? null : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
+        Status = Writing is null || cell.Key.Kind != CellKind.Status ? null
+            : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
         if (Status is { IsClaim: true }) Note(Status);
         else if (Status is { KeepsChild: true } && ClaimOf(Status.State, Status.Task) is { } claim)
             _claims[(cell.Key.Workflow, Status.Task, cell.Timestamp.Value)] = claim;

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Flows;

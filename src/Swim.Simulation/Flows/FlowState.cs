@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Flows;
@@ -43,7 +41,8 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
 
     /// <summary>Names the effect of a generation. After a retry by hand it may be that of an earlier one.</summary>
     public string EffectOf(int task, int generation) =>
-        RetriesOf(task).Where(retry => retry.B == (ulong)generation).Min(static retry => (int?)(retry.C >> 32)) is { } key && key < generation
+        RetriesOf(task).Where(retry => retry.B == (ulong)generation).Min(static retry => (int?)(retry.C >> 32)) is { } key
+        && key < generation
             ? EffectOf(task, key)
             : run.EffectOf(task, generation);
 

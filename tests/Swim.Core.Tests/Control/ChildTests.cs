@@ -143,7 +143,8 @@ public sealed class ChildTests
     [Fact]
     public void A_child_is_collected_after_its_parent_and_not_before()
     {
-        var cluster = new FlowCluster(new() { Grace = TimeSpan.FromSeconds(5), Retention = TimeSpan.FromSeconds(15) })
+        var grace = TimeSpan.FromSeconds(5);
+        var cluster = new FlowCluster(new() { Grace = grace, HintTtl = grace / 2, Retention = 3 * grace })
             .Submit("{tasks:[{id:t, foreach:[1], echo(1)}, {id:w, wait_for:{delay:400s}}]}").Pass(395_000);
         var child = cluster.Child("t").Id;
         cluster.Pass(400_000);

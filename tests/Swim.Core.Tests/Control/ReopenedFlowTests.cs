@@ -44,6 +44,14 @@ public sealed class ReopenedFlowTests
         Assert.Equal(["t.0", "t.0"], cluster.Started);
     }
 
+    [Fact]
+    public void A_handler_gets_a_new_key_also_in_a_retry_from_a_skipped_task()
+    {
+        var cluster = new FlowCluster().Submit("{tasks:[{id:t, when:false, echo(1)}], finally:[{id:f, echo($OUTPUT[t])}]}").Pass(500);
+        cluster.Retry("t", from: true);
+        Assert.Equal(2, cluster.Pass(500).KeysOf("f"));
+    }
+
     [Theory]
     [InlineData(700)]
     [InlineData(1_200)]

@@ -73,7 +73,7 @@ internal sealed partial class FlowValues
 
     private DocumentNode RunOf(ValueScope scope) => scope.Cells.Root is not { } root ? Fail(FlowCodes.NotHereYet) : Values.Map(
         ("id", Values.Of(root.Id.ToString())), ("namespace", Values.Of(root.Submission!.Namespace)), ("attempt", Values.Of(scope.Attempt)),
-        ("round", Values.Of(scope.Round)), 
+        ("round", Values.Of(scope.Round)),
         ("scheduled_time", Values.Of(MomentText.Of(Timetables.TickOf(root.Submission.Key) ?? root.Created.PhysicalMs))));
 
     private DocumentNode ErrorOf(WorkflowCells cells)

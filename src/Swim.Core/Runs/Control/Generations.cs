@@ -19,7 +19,8 @@ internal static class Generations
     /// </summary>
     public static int OfKey(WorkflowCells cells, int task, int generation)
     {
-        while (RetryOf(cells, task, generation)?.C >> 32 is { } key && key < (ulong)generation && !InjectedBugs.Is(Mutant.RetryTakesNewKey))
+        while (RetryOf(cells, task, generation)?.C >> 32 is { } key && key < (ulong)generation
+            && !InjectedBugs.Is(Mutant.RetryTakesNewKey))
             generation = (int)key;
         return generation;
     }

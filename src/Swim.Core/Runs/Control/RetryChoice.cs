@@ -71,7 +71,9 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         foreach (var task in definition.TopologicalOrder.Select(index => definition.Tasks[index]))
         {
             var follows = task.DependsOn.Any(after.Contains) || (definition.Group?.IsSequential == true && task.Index > first);
-            if (follows && after.Add(task.Index)) Add(cells, task.Index, command.NewKey);
+            if (!follows || !after.Add(task.Index)) continue;
+            if (task.Flow.Section != Section.Tasks && definition.Tasks[first].Flow.Section == Section.Tasks) AddHandlers(cells);
+            else Add(cells, task.Index, command.NewKey);
         }
 
         if (cells.Parent is { } parent) AddDependents(parent, cells.Lineage!.Task);
@@ -84,7 +86,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (cells.SupersededBy is { } other) Refuse("SUPERSEDED", $"Workflow {other} has taken its place: retry that one.");
         if (status.State.IsTerminal()) _chosen[(cells.Id, task)] = new Reopening(cells, task, newKey, keepsChild);
         else if (!keepsChild) Refuse("TASK_RUNNING", $"'{cells.PathOf(task)}' has not ended: wait for it, or cancel the workflow.");
-        if (cells.Definition!.Tasks[task].Flow.Section == Section.Tasks && _withHandlers.Add(cells.Id)) AddHandlers(cells);
+        if (cells.Definition!.Tasks[task].Flow.Section == Section.Tasks) AddHandlers(cells);
         if (cells.Lineage is not { } lineage) return;
         if (cells.Parent?.ChildIdOf(lineage.Task) == cells.Id) Add(cells.Parent, lineage.Task, newKey: false, keepsChild: true);
         else Refuse("SUPERSEDED", "Its parent does not follow this child any more: retry the parent.");
@@ -93,6 +95,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     // They have another end to answer. One that succeeded has had its effect, and is to have another.
     private void AddHandlers(WorkflowCells cells)
     {
+        if (!_withHandlers.Add(cells.Id)) return;
         foreach (var task in cells.Definition!.Tasks.Where(static task => task.Flow.Section != Section.Tasks))
             Add(cells, task.Index, command.NewKey || cells.Run![task.Index] == TaskState.Succeeded);
     }

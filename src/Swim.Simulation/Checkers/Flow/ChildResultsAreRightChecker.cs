@@ -1,6 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
@@ -38,5 +36,6 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
     }
 
     private static bool IsStoppedFromOutside(FlowState child) => child is { IsCutShort: true, Cells.Cause: not StopCause.Timeout }
-        || (child.Run.Tasks.Any(task => child[task] == FlowEnd.NotNeeded) && !(child.Run.Body.EndsEarly && new FlowCompletion(child).IsMet));
+        || (child.Run.Tasks.Any(task => child[task] == FlowEnd.NotNeeded)
+            && !(child.Run.Body.EndsEarly && new FlowCompletion(child).IsMet));
 }

@@ -1,6 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Flows;
@@ -30,7 +28,8 @@ internal sealed class ChildrenFollowParentsChecker(FlowLedger ledger) : FlowChec
         var (run, given) = (write.State.Run, write.State.GivenTo(write.Task));
         if (write.Child is { } id && !_given.TryAdd(id, given) && _given[id] != given) return $"starts {id} with other values than before";
         if (run.Parent is null || write.Written.Section > 0) return null;
-        if (write.State.Parent is not { } parent || parent.Cells.ChildIdOf(run.Task) != run.Id) return "starts in a child that nothing follows";
+        if (write.State.Parent is not { } parent || parent.Cells.ChildIdOf(run.Task) != run.Id)
+            return "starts in a child that nothing follows";
         return parent.Stops(run.Task) ? "starts while its parent stops" : null;
     }
 

@@ -1,7 +1,3 @@
-using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Primitives;
 using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Checkers.Flow;

@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Flows;
@@ -35,8 +34,8 @@ internal sealed class RetriesAreRightChecker(FlowLedger ledger) : FlowChecker(le
     {
         if (state.Run[task] is not { Action: FlowAction.Probe, Until: null } || state.Cells.StatusOf(task) is not { } status) return null;
         var effect = state.EffectOf(task, status.Generation);
-        if (!state[task].IsSuccess)
-            return state.WantedResults(task).Any(result => Ledger.ClaimOf(state, task, result)?.Effect == effect) ? "has lost a success" : null;
+        var achieved = state.WantedResults(task).Select(result => Ledger.ClaimOf(state, task, result)?.Effect);
+        if (!state[task].IsSuccess) return achieved.Contains(effect) ? "has lost a success" : null;
 
         // A claim of this generation counts, whichever key its side gave it.
         var claim = Ledger.ClaimOf(state, task)!;

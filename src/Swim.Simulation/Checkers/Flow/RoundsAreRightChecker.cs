@@ -1,7 +1,3 @@
-using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
-using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Simulation.Flows;
 

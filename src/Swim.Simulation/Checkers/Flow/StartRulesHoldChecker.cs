@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Simulation.Flows;
@@ -27,7 +25,7 @@ internal sealed class StartRulesHoldChecker(FlowLedger ledger) : FlowChecker(led
     }
 
     protected override string? OfRun(FlowState state) => base.OfRun(state)
-        ?? (state.Cells.Run!.Outcome == state.Outcome ? null : $"{state.Run.Id} is {state.Cells.Run!.Outcome} and must be {state.Outcome}");
+        ?? (state.Cells.Run!.Outcome == state.Outcome ? null : $"{state.Run.Id} is {state.Cells.Run!.Outcome}, not {state.Outcome}");
 
     protected override string? OfEnd(FlowState state, int task)
     {

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
@@ -33,7 +31,8 @@ internal sealed class ValuesAreRightChecker(FlowLedger ledger) : FlowChecker(led
         var (cells, now) = (state.Cells, state.GivenTo(task));
         var isFlagged = StaleInputs.OfTask(cells, cells.Run!, cells.Definition!.Tasks[task])
             .Any(input => state.Run.NamedBy(task).Contains(input.Task));
-        if (isFlagged == (claim.Given == now)) return $"is {(isFlagged ? "" : "not ")}flagged: it was given {claim.Given}, and {now} stands";
+        if (isFlagged == (claim.Given == now))
+            return $"is {(isFlagged ? "" : "not ")}flagged: it was given {claim.Given}, and {now} stands";
 
         var policy = Ledger.Work.Find(state.Run.Root)!.Read.OnWinnerChange;
         var mayStay = policy == WinnerChangePolicy.Accept || (policy == WinnerChangePolicy.Fail && state[task].IsFailure);

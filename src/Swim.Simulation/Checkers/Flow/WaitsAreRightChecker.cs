@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Flows;
@@ -49,7 +47,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         && write.Status.Detail.StartedUnixMs != write.State.Cells.StatusOf(write.Task)!.Detail.StartedUnixMs;
 
     private static long DeadlineOf(FlowClaim claim) =>
-        claim.Written.Action == FlowAction.Time ? claim.Written.Ms : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
+        claim.Written.Action == FlowAction.Time ? claim.Written.Ms
+        : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
 
     private static string RoundOf(FlowState state, int generation) => $"{state.Run.Rounds}/{generation}";
 
