@@ -6,7 +6,6 @@ using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Claims;
 

@@ -5,7 +5,6 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.History;
 
