@@ -57,7 +57,6 @@ internal static class Promises
         return
         [
             new WritingEndsChecker(work.Cluster),
-            .. others.Where(static one => one is not (OutputsAreRightChecker or DepsSatisfiedChecker or InputsAreWinnersOrFlaggedChecker)),
             new NothingStaysQueuedChecker(),
             new StartRulesHoldChecker(ledger),
             new ValuesAreRightChecker(ledger),
@@ -70,6 +69,7 @@ internal static class Promises
             new FlowLimitsHoldChecker(ledger),
             new RetriesAreRightChecker(ledger),
             new PausesHoldChecker(ledger),
+            .. others.Where(static one => one is not (OutputsAreRightChecker or DepsSatisfiedChecker or InputsAreWinnersOrFlaggedChecker)),
         ];
     }
 

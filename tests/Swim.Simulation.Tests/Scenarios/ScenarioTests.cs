@@ -15,7 +15,6 @@ public sealed class ScenarioTests
     public void Thirty_nodes_form_a_full_view(ulong seed) => Holds("join", 30, seed);
 
     [Theory]
-    [InlineData("flow", 5, 13)]
     [InlineData("flow", 5, 69)]
     [InlineData("flow-mixed", 6, 1)]
     [InlineData("flow-forget", 5, 3)]

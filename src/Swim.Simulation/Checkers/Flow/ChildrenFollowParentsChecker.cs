@@ -15,7 +15,7 @@ internal sealed class ChildrenFollowParentsChecker(FlowLedger ledger) : FlowChec
 
     public override string Name => "ChildrenFollowParents";
 
-    public override string? FindViolation(Simulator cluster) => base.FindViolation(cluster) ?? First(
+    protected override string? OfAll(Simulator cluster) => base.OfAll(cluster) ?? First(
         from node in cluster.UpNodes
         from bucket in node.Replica!.Held
         from cells in bucket.Workflows

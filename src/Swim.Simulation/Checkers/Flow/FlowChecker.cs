@@ -13,6 +13,9 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
 {
     private string? _violation;
 
+    // The last verdict on all trees. It holds until a node stores something, or a client is acked.
+    private (int Acked, string? Wrong)? _judged;
+
     public abstract string Name { get; }
 
     // What was broken on the way stays so, and need not be waited for.
@@ -20,8 +23,13 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
 
     protected FlowLedger Ledger => ledger;
 
-    public virtual string? FindViolation(Simulator cluster) => _violation ?? First(ledger.Work.Acked.Select(submission =>
-        OfTree(ledger.StateOf(Owners.Cells(cluster.Owners.Of(submission.Id).First(), submission.Id)))));
+    public string? FindViolation(Simulator cluster)
+    {
+        if (_violation is null && ledger.Work.Acked.Count() is var acked && _judged?.Acked != acked) _judged = (acked, OfAll(cluster));
+        return _violation ?? _judged?.Wrong;
+    }
+
+    public void OnAppended(int node, ReadOnlyMemory<byte> record) => _judged = null;
 
     public void OnWriting(int node, Cell cell, Now now)
     {
@@ -35,6 +43,9 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
         Note(node, ledger.ClaimOf(task.Attempt) is { } claim ? OfStart(task, claim) : $"{task.Attempt} began without a claim");
 
     protected static string? First(IEnumerable<string?> violations) => violations.FirstOrDefault(static wrong => wrong is not null);
+
+    protected virtual string? OfAll(Simulator cluster) => First(ledger.Work.Acked.Select(submission =>
+        OfTree(ledger.StateOf(Owners.Cells(cluster.Owners.Of(submission.Id).First(), submission.Id)))));
 
     protected virtual string? OfWrite(FlowWrite write) => null;
 

@@ -18,8 +18,8 @@ internal sealed class RetriesAreRightChecker(FlowLedger ledger) : FlowChecker(le
 
     public override string Name => "RetriesAreRight";
 
-    public override string? FindViolation(Simulator cluster) =>
-        _toReopen is [var task, ..] ? $"{task} had failed, and a retry left it out" : base.FindViolation(cluster);
+    protected override string? OfAll(Simulator cluster) =>
+        _toReopen is [var task, ..] ? $"{task} had failed, and a retry left it out" : base.OfAll(cluster);
 
     protected override string? OfCell(FlowState state, Cell cell, Now now)
     {
