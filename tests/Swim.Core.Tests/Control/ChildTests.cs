@@ -2,7 +2,6 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
 using Xunit;
 
 namespace Swim.Core.Tests.Control;

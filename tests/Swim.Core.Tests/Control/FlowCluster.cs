@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Xunit;
 

@@ -1,8 +1,6 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Xunit;
 
 namespace Swim.Core.Tests.Control;

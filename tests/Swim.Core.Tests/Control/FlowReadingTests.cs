@@ -1,4 +1,3 @@
-using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Xunit;

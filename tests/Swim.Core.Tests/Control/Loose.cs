@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Xunit;

@@ -1,9 +1,4 @@
-using Swim.Core.Cells;
-using Swim.Core.Clocks;
-using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Runs.Control;
 using Swim.Core.Tests.Operations;
 using Xunit;
 

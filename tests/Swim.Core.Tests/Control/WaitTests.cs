@@ -1,7 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
 using Xunit;
 
 namespace Swim.Core.Tests.Control;

@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.History;
 
