@@ -32,6 +32,9 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
         var choice = new RetryChoice(cells, command);
         var tools = _root.Tree().SelectMany(static one => GuardedTools.Of(one.Definition!.Template ?? one.Definition));
         if ((choice.Choose() ?? WhyNotAllowed(command.By, tools)) is { } refusal) return refusal;
+        // What they were decided on is copied, in the one record.
+        var copied = choice.Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
+        if (copied > WorkflowLimits.TasksMax) return Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
         var done = new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
         if (command.IsDryRun) return done;

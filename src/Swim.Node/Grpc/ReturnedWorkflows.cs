@@ -6,6 +6,7 @@ using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Configuration;
 using Swim.Node.Documents;
 using Swim.Node.Hosting;
 
@@ -35,6 +36,9 @@ internal sealed class ReturnedWorkflows(NodeParts parts)
         if (input?.Error is { } error) return ([], $"input_json: {error}");
         var reading = await CheckAsync(child.Document, new(input is not null, input?.Root!.ToJsonNode()), cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) return ([], string.Join(' ', reading.Errors));
+        // A program can read the cluster's keys, and a worker's token must not lead to those.
+        if (parts.Options.Tls == TlsMode.On && GuardedTools.Of(definition).Contains(ToolCatalog.Shell))
+            return ([], "With --tls on it cannot use shell:exec: put that task into the submitted document.");
         var output = ReturnedWorkflow.Encode(CanonicalWorkflow.Write(definition), input is null ? [] : CanonicalJson.Write(input.Root!));
         return (output, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
     }

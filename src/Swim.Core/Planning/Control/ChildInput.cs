@@ -46,7 +46,7 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
         var count = axes.Aggregate(1.0, static (product, axis) => product * axis.Items.Count);
         if (count == 0) return Of([]);
         var bytes = count * axes.Sum(static axis => axis.Name.Length + ((double)Of(axis.Items).Json.Length / axis.Items.Count));
-        if (count > WorkflowLimits.TasksMax || bytes * Math.Max(1, exclude.Items.Count / 16) > WorkflowLimits.DefinitionBytesMax)
+        if (count > WorkflowLimits.TasksMax || bytes + (count * CanonicalJson.Write(exclude).Length) > WorkflowLimits.DefinitionBytesMax)
         {
             values.Fail(FlowCodes.TreeTooLarge, $"The matrix has over {WorkflowLimits.TasksMax} combinations, or too large ones: split it.");
             return None;

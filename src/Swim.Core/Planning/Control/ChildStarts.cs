@@ -26,6 +26,8 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);
         if ((CanonicalWorkflow.CheckSize(definition, input.Json) ?? FaultOf(input)) is { } error)
             return new TaskFailure(ArgumentResolver.TooLarge, error.Message, false);
+        if (input.Elements * body.Tasks.Sum(static task => (long)task.DependsOn.Count) > WorkflowLimits.EdgesMax)
+            return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
         if (!TryGrow(parent.Root!, tasks)) return TooLarge(tasks);
         var lineage = LineageOf(scope, round, input.Source).Encode();
         var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;

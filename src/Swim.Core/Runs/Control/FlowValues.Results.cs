@@ -11,7 +11,13 @@ internal sealed partial class FlowValues
     /// <summary>Bytes of elements that one evaluation may read.</summary>
     public const int ElementBytesMax = 16 * 1024 * 1024;
 
+    // Of one loop over large results, which reads them all in one call; and of results that name results.
+    private const long AllBytesMax = 256 * 1024 * 1024;
+    private const int DepthMax = 16;
+
     private long _elementBytes;
+    private long _allBytes;
+    private int _depth;
 
     /// <summary>A list for a loop, else an object by task. Nothing is read yet.</summary>
     public DocumentNode Results(WorkflowCells? child)
@@ -39,7 +45,7 @@ internal sealed partial class FlowValues
     {
         var isPlain = child.Definition is { Width: 1, HasOutput: false };
         if (isPlain && child.WinnerOf(element) is { } cell && RunPayloads.Result(cell) is { NamesChild: false } result) return result.Hash;
-        _elementBytes = 0;
+        if ((_allBytes += _elementBytes) < AllBytesMax) _elementBytes = 0;
         return HashOf(Element(child, element));
     }
 
@@ -47,7 +53,10 @@ internal sealed partial class FlowValues
 
     private DocumentNode OwnOutput(ValueScope scope)
     {
+        if (_depth == DepthMax) return Fail(ArgumentResolver.TooLarge, $"Large results pass through over {DepthMax} loops: pass paths.");
+        _depth++;
         var json = CanonicalJson.Write(Resolve(scope.Cells.Definition!.Output, scope));
+        _depth--;
         return Spend(json.Length) ?? Values.Of(json);
     }
 
