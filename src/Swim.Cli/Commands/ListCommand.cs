@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Swim.Cli.Output;
-using Swim.V1;
 
 namespace Swim.Cli.Commands;
 
