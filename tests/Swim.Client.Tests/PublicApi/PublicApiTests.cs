@@ -16,6 +16,10 @@ public sealed class PublicApiTests
     [Fact]
     public void The_client_is_as_approved() => AssertApproved(Client, [.. ApiText.OfNamespace(typeof(SwimClient).Assembly.Location, "Swim.Client")], mayGrow: false);
 
+    [Fact]
+    public void The_flows_are_as_approved() => AssertApproved(
+        "Swim.Client.Flows.txt", [.. ApiText.OfNamespace(typeof(SwimClient).Assembly.Location, "Swim.Client.Flows")], mayGrow: false);
+
     /// <summary>What is added to a proto file breaks nobody, so it needs no approval.</summary>
     [Fact]
     public void The_protos_have_all_that_is_approved() =>
@@ -25,7 +29,8 @@ public sealed class PublicApiTests
 
     [Fact]
     public void Everything_else_that_is_public_is_generated_from_the_protos() =>
-        Assert.Equal(["Swim.Client", "Swim.V1"], typeof(SwimClient).Assembly.GetExportedTypes().Select(static type => type.Namespace!).Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal(["Swim.Client", "Swim.Client.Flows", "Swim.V1"],
+            typeof(SwimClient).Assembly.GetExportedTypes().Select(static type => type.Namespace!).Distinct().Order(StringComparer.Ordinal));
 
     [Fact]
     public void The_client_needs_nothing_of_ASP_NET_Core() =>
