@@ -38,7 +38,8 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
-        return _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (to, call) => new Schedules.SchedulesClient(to).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Replaces the limits of a namespace.</summary>

@@ -42,7 +42,8 @@ public sealed class HealthTests : IAsyncLifetime
         Assert.Equal(ServingStatus.Serving, (await Client.CheckAsync(new HealthCheckRequest { Service = service })).Status);
         var all = await _channel.CreateCallInvoker().AsyncUnaryCall(HealthList.Method, null, new CallOptions(), new Swim.HealthV1.HealthListRequest());
         Assert.Equal(["", "swim.v1.Cluster",
-            "swim.v1.Namespaces", "swim.v1.Schedules", "swim.v1.Workers", "swim.v1.Workflows"], all.Statuses.Keys.Order(StringComparer.Ordinal));
+            "swim.v1.Namespaces", "swim.v1.Schedules", "swim.v1.Workers", "swim.v1.Workflows"],
+                all.Statuses.Keys.Order(StringComparer.Ordinal));
         Assert.Equal(Swim.HealthV1.HealthCheckResponse.Types.ServingStatus.Serving, all.Statuses[service].Status);
     }
 

@@ -20,7 +20,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     private static readonly WorkflowState[] Unsuccessful = [WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled];
 
     private readonly Argument<string> _action = new("ACTION") { Description = "retry, cancel, pause, resume or delete." };
-    private readonly Option<string> _confirm = new("--confirm") { Description = "Acts if the list still has this code.", HelpName = "CODE" };
+    private readonly Option<string> _confirm =
+        new("--confirm") { Description = "Acts if the list still has this code.", HelpName = "CODE" };
     private readonly Option<bool> _yes = new("--yes") { Description = "Lists and acts at once, for scripts." };
     private readonly Option<string> _reason = OperateCommands.ReasonOption();
 
@@ -30,7 +31,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         var self = new BulkCommand(new WorkflowFilter(command));
         command.Add(self._action.AcceptOnlyFromAmong("retry", "cancel", "pause", "resume", "delete"));
         foreach (var option in new Option[] { self._confirm, self._yes, self._reason }) command.Add(option);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        command.SetAction(
+            (parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
         return command;
     }
 
@@ -39,21 +41,25 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         var action = parsed.GetRequiredValue(_action);
         var list = await FindAsync(run, filter.Request(parsed, TimeProvider.System), action, cancel).ConfigureAwait(false);
         var (code, given) = (CodeOf(action, list), parsed.GetValue(_confirm));
-        if (given is not null && given != code) throw new BadInputException("The list has changed, so nothing was done. List it again without --confirm.");
+        if (given is not null && given != code)
+            throw new BadInputException("The list has changed, so nothing was done. List it again without --confirm.");
         if (!run.IsJson) ListText.Write(run.Terminal.Out, list, hasWholeIds: true);
         var acts = given is not null || parsed.GetValue(_yes);
         var errors = acts ? await ActAsync(run.Client, list, action, parsed.GetValue(_reason) ?? "", cancel).ConfigureAwait(false) : [];
         if (run.IsJson) WriteJson(run.Terminal.Out, list, code, acts, errors);
         else if (acts) WriteResult(run.Terminal.Out, action, list.Count, errors);
-        else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {list.Count}, add --confirm {code}").ConfigureAwait(false);
+        else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {list.Count}, add --confirm {code}")
+            .ConfigureAwait(false);
         return errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 
-    private static async Task<List<WorkflowSummary>> FindAsync(CommandRun run, ListWorkflowsRequest request, string action, CancellationToken cancel)
+    private static async Task<List<WorkflowSummary>> FindAsync(
+        CommandRun run, ListWorkflowsRequest request, string action, CancellationToken cancel)
     {
         if (request.States.Count == 0) request.States.Add(StatesFor(action));
         var list = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
-        if (list.NextPageToken.Length > 0) throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
+        if (list.NextPageToken.Length > 0)
+            throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
         if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.Unreached(list)}").ConfigureAwait(false);
         return [.. list.Workflows.Where(workflow => Applies(action, workflow))];
     }
@@ -80,11 +86,13 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         SwimClient client, List<WorkflowSummary> list, string action, string reason, CancellationToken cancel)
     {
         var errors = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        await Parallel.ForEachAsync(list, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel }, async (one, stop) =>
+        await Parallel.ForEachAsync(
+            list, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel }, async (one, stop) =>
         {
             try
             {
-                await CallAsync(client, action, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = reason }, stop).ConfigureAwait(false);
+                await CallAsync(client, action, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = reason }, stop)
+                    .ConfigureAwait(false);
             }
             catch (SwimException failure)
             {
@@ -94,7 +102,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         return errors;
     }
 
-    private static System.Threading.Tasks.Task CallAsync(SwimClient client, string action, PauseWorkflowRequest one, CancellationToken stop) =>
+    private static System.Threading.Tasks.Task CallAsync(
+        SwimClient client, string action, PauseWorkflowRequest one, CancellationToken stop) =>
         action switch
         {
             "retry" => client.RetryAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason }, stop),
@@ -110,7 +119,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         writer.WriteLine($"{action}: {count - errors.Count} done, {errors.Count} failed");
     }
 
-    private static void WriteJson(TextWriter writer, List<WorkflowSummary> list, string code, bool acted, SortedDictionary<string, string> errors) =>
+    private static void WriteJson(
+        TextWriter writer, List<WorkflowSummary> list, string code, bool acted, SortedDictionary<string, string> errors) =>
         writer.WriteLine(new JsonObject
         {
             ["workflow_ids"] = new JsonArray([.. list.Select(static one => (JsonNode)one.WorkflowId)]),

@@ -38,14 +38,16 @@ internal sealed class DocumentFile
             var file = Path.Combine(Path.GetDirectoryName(Name(parsed)) ?? "", path);
             if (found.ContainsKey(path) || !IsDocument(file)) continue;
             var text = found[path] = await ReadFileAsync(file, cancel).ConfigureAwait(false);
-            foreach (var next in WorkflowDocument.PathsIn(text, WorkflowDocument.FormatOf(path))) named.Enqueue(IncludedPath.Of(path, next));
+            foreach (var next in WorkflowDocument.PathsIn(text, WorkflowDocument.FormatOf(path)))
+                named.Enqueue(IncludedPath.Of(path, next));
         }
 
         return found;
     }
 
     // In other engines 'run' names a program.
-    private static bool IsDocument(string file) => Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml" or ".json" && File.Exists(file);
+    private static bool IsDocument(string file) =>
+        Path.GetExtension(file).ToLowerInvariant() is ".yaml" or ".yml" or ".json" && File.Exists(file);
 
     /// <summary>yaml or json.</summary>
     /// <exception cref="BadInputException">It is neither.</exception>

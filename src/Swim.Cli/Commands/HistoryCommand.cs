@@ -18,7 +18,8 @@ internal static class HistoryCommand
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
         {
             var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            var request = new GetHistoryRequest { Namespace = id.Namespace(parsed), WorkflowId = workflowId, TaskId = parsed.GetValue(task) ?? "" };
+            var request =
+                new GetHistoryRequest { Namespace = id.Namespace(parsed), WorkflowId = workflowId, TaskId = parsed.GetValue(task) ?? "" };
             var history = await run.AskAsync(ReadAsync(run.Client, request, limit)).ConfigureAwait(false);
             var names = new NodeNames(run.Client);
             if (!run.IsJson) await names.LearnAsync(limit).ConfigureAwait(false);
@@ -47,7 +48,8 @@ internal static class HistoryCommand
         {
             var who = entry.Executor.Length > 0 ? nameOf(entry.Executor) : entry.By;
             var what = $"{entry.Kind.ToString().ToLowerInvariant()} {entry.Text}".TrimEnd();
-            table.Add(Moment.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(who), OrDash(what));
+            table.Add(
+                Moment.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(who), OrDash(what));
         }
 
         table.WriteTo(writer);

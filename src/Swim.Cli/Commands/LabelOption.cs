@@ -5,7 +5,8 @@ namespace Swim.Cli.Commands;
 /// <summary>The option that gives a workflow its labels.</summary>
 internal static class LabelOption
 {
-    public static Option<string[]> Create() => new("--label") { Description = "A label to find it by. Repeatable.", HelpName = "NAME=VALUE" };
+    public static Option<string[]> Create() =>
+        new("--label") { Description = "A label to find it by. Repeatable.", HelpName = "NAME=VALUE" };
 
     public static Dictionary<string, string> Read(string[]? given)
     {

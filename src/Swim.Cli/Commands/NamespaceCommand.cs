@@ -7,7 +7,8 @@ namespace Swim.Cli.Commands;
 /// <summary><c>swim namespace</c>: the limits of namespaces.</summary>
 internal static class NamespaceCommand
 {
-    public static Command Create(CommandRunner runner) => new("namespace", "Shows and sets the limits of namespaces.") { List(runner), Set(runner) };
+    public static Command Create(CommandRunner runner) =>
+        new("namespace", "Shows and sets the limits of namespaces.") { List(runner), Set(runner) };
 
     private static Command List(CommandRunner runner)
     {
@@ -23,21 +24,25 @@ internal static class NamespaceCommand
     private static Command Set(CommandRunner runner)
     {
         var name = new Argument<string>("NAME") { Description = "The namespace." };
-        var (workflows, queued) = (Count("--max-workflows", "Workflows that have not ended."), Count("--max-queued", "Tasks that have not started."));
+        var (workflows, queued) =
+            (Count("--max-workflows", "Workflows that have not ended."), Count("--max-queued", "Tasks that have not started."));
         var rate = new Option<string?>("--rate") { Description = "Submissions, such as 100/min.", HelpName = "N/TIME" };
-        var command = new Command("set", "Replaces the limits of a namespace. One that is not given is removed.") { name, workflows, queued, rate };
+        var command =
+            new Command("set", "Replaces the limits of a namespace. One that is not given is removed.") { name, workflows, queued, rate };
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
             var request = new SetNamespaceRequest { Name = parsed.GetValue(name), Rate = parsed.GetValue(rate) ?? "" };
             (request.MaxWorkflows, request.MaxQueued) = (parsed.GetValue(workflows), parsed.GetValue(queued));
             run.Print(await run.AskAsync(run.Client.SetNamespaceAsync(request, limit)).ConfigureAwait(false), static (writer, set) =>
-                writer.WriteLine(Printable.Line($"{set.Name}: workflows {Most(set.MaxWorkflows)}, queued {Most(set.MaxQueued)}, rate {Rate(set)}")));
+                writer.WriteLine(
+                    Printable.Line($"{set.Name}: workflows {Most(set.MaxWorkflows)}, queued {Most(set.MaxQueued)}, rate {Rate(set)}")));
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static Option<int> Count(string name, string what) => new(name) { Description = what, HelpName = "N", CustomParser = WholeNumber.Read };
+    private static Option<int> Count(string name, string what) =>
+        new(name) { Description = what, HelpName = "N", CustomParser = WholeNumber.Read };
 
     private static void Write(TextWriter writer, ListNamespacesResponse list)
     {

@@ -19,7 +19,8 @@ internal static class OperateCommands
 
     public static Command Delete(CommandRunner runner) => Create(
         new("delete", "Deletes a workflow that has ended, with its results and history."), runner, null,
-        static (client, request, cancel) => client.DeleteAsync(new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, cancel));
+        static (client, request, cancel) =>
+            client.DeleteAsync(new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, cancel));
 
     private static Command Create(
         Command command, CommandRunner runner, Option<string>? reason,

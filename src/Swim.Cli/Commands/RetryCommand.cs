@@ -7,7 +7,8 @@ namespace Swim.Cli.Commands;
 /// <summary><c>swim retry</c>: runs tasks again.</summary>
 internal sealed class RetryCommand(WorkflowIdArgument id)
 {
-    private readonly Option<bool> _failed = new("--failed") { Description = "All tasks that failed or were cancelled. This is the default." };
+    private readonly Option<bool> _failed =
+        new("--failed") { Description = "All tasks that failed or were cancelled. This is the default." };
     private readonly Option<string> _task = new("--task") { Description = "Only this task, even if it succeeded.", HelpName = "TASK" };
     private readonly Option<string> _from = new("--from") { Description = "This task and all that depend on it.", HelpName = "TASK" };
     private readonly Option<bool> _newKey = new("--new-key") { Description = "New idempotency keys: the effects are wanted again." };
@@ -18,8 +19,10 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
     {
         var command = new Command("retry", "Runs the failed tasks of a workflow again, with the same idempotency keys.");
         var self = new RetryCommand(new WorkflowIdArgument(command));
-        foreach (var option in new Option[] { self._failed, self._task, self._from, self._newKey, self._dryRun, self._reason }) command.Add(option);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        foreach (var option in new Option[] { self._failed, self._task, self._from, self._newKey, self._dryRun, self._reason })
+            command.Add(option);
+        command.SetAction(
+            (parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
         return command;
     }
 
@@ -53,6 +56,7 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
         var count = answer.TaskCount == 1 ? "1 task" : $"{answer.TaskCount} tasks";
         writer.WriteLine($"{request.WorkflowId}  {(request.DryRun ? "would reopen" : "reopened")} {count}");
         foreach (var task in answer.Tasks) writer.WriteLine($"  {Printable.Line(task)}");
-        if (answer.Tasks.Count > 0 && answer.Tasks.Count < answer.TaskCount) writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
+        if (answer.Tasks.Count > 0 && answer.Tasks.Count < answer.TaskCount)
+            writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
     }
 }

@@ -13,26 +13,35 @@ internal sealed class WorkflowFilter
     private static readonly Dictionary<string, WorkflowState> States =
         Enum.GetValues<WorkflowState>().Where(static state => state != WorkflowState.Unspecified).ToDictionary(StateWord.Of);
 
-    private readonly Option<string[]> _states = new("--state") { Description = "Only workflows in these states. Repeat the option, or use commas.", HelpName = "STATE,..." };
-    private readonly Option<string> _name = new("--name") { Description = "Only workflows whose name starts with PREFIX.", HelpName = "PREFIX", DefaultValueFactory = _ => "" };
-    private readonly Option<string> _id = new("--id") { Description = "Only workflows whose ID starts with DIGITS.", HelpName = "DIGITS", DefaultValueFactory = _ => "" };
+    private readonly Option<string[]> _states =
+        new("--state") { Description = "Only workflows in these states. Repeat the option, or use commas.", HelpName = "STATE,..." };
+    private readonly Option<string> _name =
+        new("--name") { Description = "Only workflows whose name starts with PREFIX.", HelpName = "PREFIX", DefaultValueFactory = _ => "" };
+    private readonly Option<string> _id =
+        new("--id") { Description = "Only workflows whose ID starts with DIGITS.", HelpName = "DIGITS", DefaultValueFactory = _ => "" };
     private readonly Option<string> _space = NamespaceOption.Create();
     private readonly Option<bool> _failed = new("--failed") { Description = "Only workflows that are FAILED or PARTIAL." };
     private readonly Option<bool> _paused = new("--paused") { Description = "Only paused workflows." };
-    private readonly Option<string[]> _labels = new("--label") { Description = "Only workflows with this label.", HelpName = "NAME[=VALUE]" };
-    private readonly Option<string> _error = new("--error") { Description = "Only workflows with this error code or text.", HelpName = "TEXT" };
-    private readonly Option<string> _since = new("--since") { Description = "Only those submitted since: 1d, or a date.", HelpName = "TIME" };
-    private readonly Option<string> _until = new("--until") { Description = "Only those submitted before: 1d, or a date.", HelpName = "TIME" };
+    private readonly Option<string[]> _labels =
+        new("--label") { Description = "Only workflows with this label.", HelpName = "NAME[=VALUE]" };
+    private readonly Option<string> _error =
+        new("--error") { Description = "Only workflows with this error code or text.", HelpName = "TEXT" };
+    private readonly Option<string> _since =
+        new("--since") { Description = "Only those submitted since: 1d, or a date.", HelpName = "TIME" };
+    private readonly Option<string> _until =
+        new("--until") { Description = "Only those submitted before: 1d, or a date.", HelpName = "TIME" };
 
     public WorkflowFilter(Command command)
     {
         _states.CompletionSources.Add([.. States.Keys]);
-        foreach (var option in new Option[] { _states, _failed, _paused, _name, _id, _labels, _error, _since, _until, _space }) command.Add(option);
+        foreach (var option in new Option[] { _states, _failed, _paused, _name, _id, _labels, _error, _since, _until, _space })
+            command.Add(option);
     }
 
     public static WorkflowState StateOf(string given) => States.TryGetValue(given.ToUpperInvariant(), out var state)
         ? state
-        : throw new BadInputException($"--state '{given}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(given, States.Keys)}");
+        : throw new BadInputException(
+            $"--state '{given}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(given, States.Keys)}");
 
     public ListWorkflowsRequest Request(ParseResult parsed, TimeProvider clock) => new()
     {
@@ -55,7 +64,8 @@ internal sealed class WorkflowFilter
     private static long TimeOf(ParseResult parsed, Option<string> option, TimeProvider clock)
     {
         if (parsed.GetValue(option) is not { } given) return 0;
-        if (DurationText.TryParse(given, out var ago)) return Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds() - (long)ago.TotalMilliseconds);
+        if (DurationText.TryParse(given, out var ago))
+            return Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds() - (long)ago.TotalMilliseconds);
         return given.Take(4).All(char.IsAsciiDigit)
             && DateTimeOffset.TryParse(given, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
             ? Math.Max(1, time.ToUnixTimeMilliseconds())

@@ -14,7 +14,8 @@ internal sealed class CreateScheduleCommand(Command command)
     private readonly Option<string> _zone = Text(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
     private readonly Option<string> _jitter = Text(command, "--jitter", "TIME", "Each run starts up to this long after its tick.");
     private readonly Option<string> _overlap = Text(command, "--overlap", "POLICY", "skip (default), queue, cancel_running or allow.");
-    private readonly Option<string> _catchUp = Text(command, "--catch-up", "TICKS", "Which missed ticks run: latest (default), all or none.");
+    private readonly Option<string> _catchUp =
+        Text(command, "--catch-up", "TICKS", "Which missed ticks run: latest (default), all or none.");
     private readonly Option<string> _window = Text(command, "--catch-up-window", "TIME", "How old a missed tick may be.");
     private readonly Option<string[]> _labels = LabelOption.Create();
     private readonly Option<bool> _replace = new("--replace") { Description = "Takes the place of a schedule with this name." };
@@ -46,7 +47,8 @@ internal sealed class CreateScheduleCommand(Command command)
         var schedule = await run.AskAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
         if (!run.IsJson) ScheduleText.Write(run.Terminal.Out, schedule);
         if (!request.DryRun) schedule = await run.AskAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);
-        run.Print(schedule, (writer, saved) => writer.WriteLine(request.DryRun ? "not saved" : saved.Paused ? "saved; it is paused" : "saved"));
+        run.Print(
+            schedule, (writer, saved) => writer.WriteLine(request.DryRun ? "not saved" : saved.Paused ? "saved; it is paused" : "saved"));
         return ExitCode.Ok;
     }
 

@@ -18,7 +18,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         List(),
         Of(new("get", "Shows a schedule."), (client, one, _, cancel) => client.GetScheduleAsync(one, cancel), ScheduleText.Write),
         Of(new("pause", "Skips its ticks."), (client, one, _, cancel) => client.PauseScheduleAsync(one, cancel), ScheduleText.Write),
-        Of(new("resume", "Goes on with the next tick."), (client, one, _, cancel) => client.ResumeScheduleAsync(one, cancel), ScheduleText.Write),
+        Of(new("resume", "Goes on with the next tick."), (client, one, _, cancel) =>
+            client.ResumeScheduleAsync(one, cancel), ScheduleText.Write),
         Of(new("trigger", "Starts a run now, and prints its ID."),
             (client, one, _, cancel) => client.TriggerScheduleAsync(new() { Namespace = one.Namespace, Name = one.Name }, cancel),
             static (writer, run) => writer.WriteLine(Printable.Line(run.WorkflowId))),
@@ -40,7 +41,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
             From = parsed.GetValue(from),
             To = parsed.GetValue(to),
             DryRun = parsed.GetValue(dryRun),
-        }, cancel), static (writer, schedule) => writer.WriteLine(Printable.Line($"{schedule.Name}  {schedule.BackfillLeft} ticks in that time")));
+        }, cancel), static (writer, schedule) =>
+            writer.WriteLine(Printable.Line($"{schedule.Name}  {schedule.BackfillLeft} ticks in that time")));
     }
 
     private Command List()
@@ -49,9 +51,11 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         var command = new Command("list", "Lists the schedules of a namespace.") { space };
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
-            var all = await run.AskAsync(ReadAsync(run.Client, new() { Namespace = parsed.GetValue(space), PageSize = 1_000 }, limit)).ConfigureAwait(false);
+            var all = await run.AskAsync(ReadAsync(run.Client, new() { Namespace = parsed.GetValue(space), PageSize = 1_000 }, limit))
+                .ConfigureAwait(false);
             run.Print(all, ScheduleText.WriteList);
-            if (all.Incomplete) await run.Terminal.Error.WriteLineAsync("swim: incomplete: some nodes could not be reached").ConfigureAwait(false);
+            if (all.Incomplete)
+                await run.Terminal.Error.WriteLineAsync("swim: incomplete: some nodes could not be reached").ConfigureAwait(false);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -15,7 +15,8 @@ internal static class ScheduleText
     {
         var table = new TextTable("NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", "");
         foreach (var one in list.Schedules.OrderBy(static one => one.Name, StringComparer.Ordinal))
-            table.Add(one.Name, one.Cron, one.TimeZone, one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-"), one.WorkflowName, one.Problem);
+            table.Add(
+                one.Name, one.Cron, one.TimeZone, one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-"), one.WorkflowName, one.Problem);
         table.WriteTo(writer);
     }
 

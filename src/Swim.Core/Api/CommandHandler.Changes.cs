@@ -56,7 +56,8 @@ internal sealed partial class CommandHandler
     private void AwaitDeletion(Origin origin, Cell tombstone)
     {
         var (id, deadline) = (tombstone.Key.Workflow, state.Now.After(state.Settings.AckTimeout));
-        var write = new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, state.Store.Find(Buckets.BucketOf(id.Place))!.Version);
+        var write =
+            new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, state.Store.Find(Buckets.BucketOf(id.Place))!.Version);
         _submits.Add(new SubmitWait(origin, id, [write], AckLevel.K, false, deadline) { Done = Operations.Done, IsDeletion = true });
     }
 
@@ -67,7 +68,9 @@ internal sealed partial class CommandHandler
     private WorkflowCells? Changeable(Origin origin, string @namespace, WorkflowId id)
     {
         var cells = Known(@namespace, id);
-        var refusal = cells is null ? Unknown(@namespace, id) : !state.Placement.Acts(cells.Bucket) ? NotOwner : cells.Root is null ? NotYet : null;
+        var refusal = cells is null ? Unknown(@namespace, id) : !state.Placement.Acts(cells.Bucket) ? NotOwner : cells.Root is null
+            ? NotYet
+            : null;
         if (refusal is null) return cells;
         Reply(origin, refusal);
         return null;

@@ -58,14 +58,17 @@ internal sealed partial class CommandHandler
         }
 
         var level = submit.Ack == AckLevel.None ? AckLevel.K : submit.Ack;
-        _submits.Add(new SubmitWait(origin, submit.Id, [.. state.Store.Find(submit.Id)!.LastWrites], level, isKnown && submit.Key.Length > 0, state.Now.After(state.Settings.AckTimeout)));
+        _submits.Add(
+            new SubmitWait(origin, submit.Id, [.. state.Store.Find(submit.Id)!.LastWrites], level, isKnown && submit.Key.Length > 0,
+            state.Now.After(state.Settings.AckTimeout)));
     }
 
     private Refused? WhyNot(int bucket, SubmitCommand submit)
     {
         if (!state.Placement.Acts(bucket)) return NotOwner;
         if (submit.Key.Length > 0 && HolderOf(bucket, submit) is { } holder && holder != submit.Id)
-            return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
+            return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN",
+                $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
         if (state.Store.Find(submit.Id)?.IsComplete == true) return null;
         if (Cap.IsBarred(bucket)) return Cap.Refusal;
         return NeededLevel.WhyNotStore(state, submit) ?? (FindTombstone(submit.Id) is null ? Planner.Waiting.Backlog.Refusal : null);
@@ -88,7 +91,8 @@ internal sealed partial class CommandHandler
         var schedule = ScheduleState.Of(state, command.Id);
         var shown = new ScheduleShown(schedule is null ? null : Schedules.ViewOf(schedule), AckLevel.None);
         if (refusal is not null || command.Action == ScheduleAction.Get) Reply(origin, refusal ?? (Reply)shown);
-        else if (command.Action != ScheduleAction.Trigger) _submits.Add(WaitFor(origin, state.Store.Find(command.Id)!) with { Done = shown });
+        else if (command.Action != ScheduleAction.Trigger)
+            _submits.Add(WaitFor(origin, state.Store.Find(command.Id)!) with { Done = shown });
         else if (schedule!.Submission($"by-hand-{command.RequestId}") is { } submit) Ask(submit, reply => Reply(origin, reply));
         else Reply(origin, NotYet);
     }

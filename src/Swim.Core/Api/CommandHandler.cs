@@ -49,7 +49,8 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     public void OnCommand(long commandId, Command command)
     {
         if (_relays.Count >= PendingMax) Answer(commandId, Relay.Busy);
-        else if (NeededLevel.OfOwner(command) is > 0 and var least && OwnersOf(command) is [] && NeededLevel.WhyNot(state, least) is { } old)
+        else if (NeededLevel.OfOwner(command) is > 0 and var least && OwnersOf(command) is []
+            && NeededLevel.WhyNot(state, least) is { } old)
             Answer(commandId, old);
         else if (NeededLevel.Of(command) is var level && level <= state.Level.Value) Begin(commandId, command, null);
         else if (NeededLevel.WhyNot(state, level) is { } refusal) Answer(commandId, refusal);
@@ -266,7 +267,9 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     {
         if (!state.Placement.Acts(Buckets.BucketOf(id.Place)) && !state.StandsStill) return NotOwner;
         if (FindTombstone(id) is { } tombstone)
-            return new(RefusalReason.NotFound, Collected, $"Workflow {id} ({CellPayloads.Tombstone(tombstone).Outcome.ToString().ToUpperInvariant()}) was deleted after its retention period, or by hand.");
+            return new(
+                RefusalReason.NotFound, Collected,
+                $"Workflow {id} ({CellPayloads.Tombstone(tombstone).Outcome.ToString().ToUpperInvariant()}) was deleted after its retention period, or by hand.");
         // While it stands still it is asked about buckets of others too.
         if (!state.Placement.Acts(Buckets.BucketOf(id.Place))) return DiskFull.CannotSay;
         if (state.Store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;

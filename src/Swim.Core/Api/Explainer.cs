@@ -36,7 +36,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
                     RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
         }
 
-        var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(cells, task) : task.Id == command.Task).ToList();
+        var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(cells, task) : task.Id == command.Task)
+            .ToList();
         if (command.Task.Length > 0 && tasks.Count == 0)
             return new Refused(RefusalReason.NotFound, "TASK_NOT_FOUND", "The workflow has no task with this name. 'swim get' shows its tasks.");
         var first = tasks.Take(Explained.TasksMax).ToList();
@@ -74,7 +75,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         if (run.Stops(task)) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
         if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > state.Now.WallMs)
-            return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - state.Now.WallMs)}.", 0, dueMs);
+            return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - state.Now.WallMs)}.", 0,
+                dueMs);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > state.Now.WallMs)
             return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - state.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
         return Ready(cells, task, current, ahead);

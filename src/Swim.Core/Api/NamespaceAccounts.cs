@@ -42,7 +42,8 @@ internal sealed class NamespaceAccounts(ReplicaState state)
         foreach (var (name, account) in _accounts)
         {
             if (!state.Limits.ContainsKey(name)) _accounts.Remove(name);
-            foreach (var old in account.Reports.Where(one => IsOld(one.Value.Ticks) || state.Placement.IsDown(one.Key))) account.Reports.Remove(old.Key);
+            foreach (var old in account.Reports.Where(one => IsOld(one.Value.Ticks) || state.Placement.IsDown(one.Key)))
+                account.Reports.Remove(old.Key);
             foreach (var old in account.Admitted.Where(one => IsOld(one.Value.Ticks))) account.Admitted.Remove(old.Key);
         }
     }
@@ -52,15 +53,17 @@ internal sealed class NamespaceAccounts(ReplicaState state)
         : limits.Queued > 0 && use.Queued >= limits.Queued ? Full(limits, $"{limits.Queued} waiting tasks", ComeBack)
         : null;
 
-    private static Refused Full(NamespaceLimits limits, string what, TimeSpan wait) => new(RefusalReason.ResourceExhausted, "NAMESPACE_LIMIT",
+    private static Refused Full(NamespaceLimits limits, string what, TimeSpan wait) =>
+        new(RefusalReason.ResourceExhausted, "NAMESPACE_LIMIT",
         $"The namespace '{limits.Name}' has reached its limit of {what}. Try again later, or raise it with 'swim namespace set'.")
-    { RetryAfter = wait };
+        { RetryAfter = wait };
 
     // A token bucket that holds one period's submissions, as the time at which it is full again.
     private Refused? Charge(Account account, NamespaceLimits limits)
     {
         if (limits.Rate == 0) return null;
-        if (account.Rate != (limits.Rate, limits.PeriodMs)) (account.Rate, account.FullTicks) = ((limits.Rate, limits.PeriodMs), long.MinValue);
+        if (account.Rate != (limits.Rate, limits.PeriodMs))
+            (account.Rate, account.FullTicks) = ((limits.Rate, limits.PeriodMs), long.MinValue);
         var period = TimeSpan.FromMilliseconds(Math.Min(limits.PeriodMs, int.MaxValue));
         var next = Math.Max(account.FullTicks, state.Now.Ticks) + (period.Ticks / limits.Rate);
         if (next - state.Now.After(period) is > 0 and var wait)

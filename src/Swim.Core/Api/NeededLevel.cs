@@ -23,7 +23,8 @@ internal static class NeededLevel
         _ when InjectedBugs.Is(Mutant.NeededLevelIgnored) => 0,
         SubmitCommand submit => CanonicalWorkflow.LevelOf(submit.Definition.Span),
         RetryCommand { IsDryRun: false } or PauseCommand => TaskFlow.Level,
-        ScheduleCommand { Action: ScheduleAction.Create or ScheduleAction.Replace } or NamespacesCommand { Set: not null } => TaskFlow.Level,
+        ScheduleCommand { Action: ScheduleAction.Create or ScheduleAction.Replace } or NamespacesCommand { Set: not null } =>
+            TaskFlow.Level,
         RaiseLevelCommand raise => raise.Level,
         _ => 0,
     };

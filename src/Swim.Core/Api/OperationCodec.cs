@@ -30,7 +30,9 @@ internal static class OperationCodec
         var (kind, retry) = (reader.ReadByte(), new RetryCommand(@namespace, id, reader.ReadText()));
         retry = retry with { WithDependents = reader.ReadBoolean(), NewKey = reader.ReadBoolean(), IsDryRun = reader.ReadBoolean() };
         Malformed.Unless(kind is >= Retry and <= Delete, "the operation is known");
-        OperateCommand command = kind == Retry ? retry : kind == Delete ? new DeleteCommand(@namespace, id) : new PauseCommand(@namespace, id, kind == Pause);
+        OperateCommand command = kind == Retry ? retry : kind == Delete
+            ? new DeleteCommand(@namespace, id)
+            : new PauseCommand(@namespace, id, kind == Pause);
         return command with { RequestId = reader.ReadText(), Reason = reader.ReadText(OperateCommand.ReasonBytesMax) };
     }
 

@@ -36,7 +36,8 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
         var copied = choice.Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
         if (copied > WorkflowLimits.TasksMax) return Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
-        var done = new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
+        var done =
+            new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
         if (command.IsDryRun) return done;
         Note(command, HistoryKind.Retried, tasks.Count);
         new Reopener(state).Reopen([.. choice.Tasks]);
@@ -65,7 +66,8 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
         if (cells.IsOpen) return Refuse("WORKFLOW_RUNNING", "The workflow has not ended: cancel it first.");
         // Children that nothing follows are left to the collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
-            state.Write(new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(one.Created, one.Run!.Outcome)));
+            state.Write(
+                new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(one.Created, one.Run!.Outcome)));
         return Done;
     }
 

@@ -29,7 +29,8 @@ internal static class Signals
     private static Refused? WhyNot(WorkflowCells root) => root switch
     {
         { IsOpen: false } =>
-            new(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", $"The workflow has ended ({EnumName.Of(root.Run!.Outcome)}): nothing waits."),
+            new(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED",
+                $"The workflow has ended ({EnumName.Of(root.Run!.Outcome)}): nothing waits."),
         { EventCount: >= EventValue.CountMax } =>
             new(RefusalReason.FailedPrecondition, "TOO_MANY_EVENTS", $"The workflow has {EventValue.CountMax} events, which is the limit."),
         _ => null,

@@ -51,7 +51,8 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
         if (command.Set is not { } limits) reply(new NamespacesShown([.. state.Limits.Values]));
         else if (!state.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
         else if (state.Limits.Count >= NamespaceLimits.CountMax && !state.Limits.ContainsKey(limits.Name))
-            reply(new Refused(RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits."));
+            reply(new Refused(
+                RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits."));
         else
         {
             Write(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
@@ -73,7 +74,8 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
     }
 
     /// <summary>True for the commands of the system bucket.</summary>
-    public static bool Serves(Command command) => command is RemoveMemberCommand or RaiseLevelCommand or RevokeTokenCommand or NamespacesCommand;
+    public static bool Serves(Command command) =>
+        command is RemoveMemberCommand or RaiseLevelCommand or RevokeTokenCommand or NamespacesCommand;
 
     private static Refused TooManyRevoked => new(RefusalReason.FailedPrecondition, "TOO_MANY_REVOKED",
         $"A cluster keeps {Revocations.Max} revoked tokens. Change its key instead: that ends all tokens.");

@@ -11,7 +11,8 @@ using Swim.Core.Runs.Control;
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, InitialSync initialSync, RunTable runs, ScheduleClock schedules)
+internal sealed class WorkflowLister(
+    ReplicaState state, ReplicationAcks acks, InitialSync initialSync, RunTable runs, ScheduleClock schedules)
 {
     /// <summary>The page of the buckets that this node acts for and has complete; the others are missing from it.</summary>
     public Listed List(ListCommand list)
@@ -65,7 +66,8 @@ internal sealed class WorkflowLister(ReplicaState state, ReplicationAcks acks, I
 
     private static bool HasError(WorkflowCells cells, string wanted) => cells.OfKind(CellKind.Status).Any(cell =>
         cell.Status is { Detail.Failure: var failure } status
-        && (failure.Code.Equals(wanted, StringComparison.OrdinalIgnoreCase) || failure.Message.Contains(wanted, StringComparison.OrdinalIgnoreCase)
+        && (failure.Code.Equals(wanted, StringComparison.OrdinalIgnoreCase)
+            || failure.Message.Contains(wanted, StringComparison.OrdinalIgnoreCase)
             || (status.IsControl && cells.ChildOf((int)cell.Key.Subkey.A) is { } child && HasError(child, wanted))));
 
     private WorkflowSummary Shown(ListPlace place, WorkflowCells cells, RunSummary run, bool withMerges)

@@ -8,7 +8,8 @@ namespace Swim.Core.Cells;
 /// What a schedule submits and when. Ticks count after <paramref name="SinceMs"/>. <paramref name="Tools"/> are those that need a grant.
 /// </summary>
 internal sealed record StoredSchedule(
-    string Name, string Workflow, ScheduleTiming Timing, long SinceMs, Blob Definition, Blob Input, IReadOnlyList<string> Tools, Principal By)
+    string Name, string Workflow, ScheduleTiming Timing, long SinceMs, Blob Definition, Blob Input, IReadOnlyList<string> Tools,
+    Principal By)
 {
     /// <summary>Stands for whoever saved it through a node without TLS.</summary>
     public static readonly Principal Nobody = new("", "");

@@ -36,7 +36,8 @@ public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, Workf
 /// <param name="WithChildren">Child workflows too.</param>
 /// <param name="OnlyPaused">Only those that are paused.</param>
 public sealed record RunSearch(
-    IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false, bool OnlyPaused = false)
+    IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false,
+    bool OnlyPaused = false)
 {
     /// <summary>True: schedules are listed in the place of workflows.</summary>
     public bool IsOfSchedules { get; init; }
@@ -44,7 +45,8 @@ public sealed record RunSearch(
     internal static RunSearch Read(ref MessagePackReader reader)
     {
         reader.ExpectFields(7);
-        return new(reader.ReadTexts(), reader.ReadText(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadBoolean())
+        return new(
+            reader.ReadTexts(), reader.ReadText(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadBoolean())
         {
             IsOfSchedules = reader.ReadBoolean(),
         };

@@ -11,7 +11,8 @@ namespace Swim.Core.Contract;
 /// <param name="CatchUp">Which of the ticks run that were missed.</param>
 /// <param name="WindowMs">How far back those may lie; 0 for the grace period, which is also the most.</param>
 public sealed record ScheduleTiming(
-    string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default, long WindowMs = 0)
+    string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default,
+    long WindowMs = 0)
 {
     internal static ScheduleTiming Read(ref MessagePackReader reader)
     {
@@ -86,7 +87,8 @@ public readonly record struct TickRange(long AfterMs, long ToMs)
 /// <param name="IsQueueing">True while ticks are late because they wait for a run. Those are not missed.</param>
 /// <param name="Backfill">The stamp of the backfill that <paramref name="BackfilledMs"/> belongs to.</param>
 /// <param name="BackfilledMs">Its last tick that was handled.</param>
-public readonly record struct ScheduleProgress(long TickMs, WorkflowId Run, long Skipped, bool IsQueueing, ulong Backfill, long BackfilledMs)
+public readonly record struct ScheduleProgress(
+    long TickMs, WorkflowId Run, long Skipped, bool IsQueueing, ulong Backfill, long BackfilledMs)
 {
     internal static ScheduleProgress Read(ref MessagePackReader reader)
     {
@@ -111,7 +113,8 @@ public readonly record struct ScheduleProgress(long TickMs, WorkflowId Run, long
 /// A schedule as it is shown. <paramref name="Backfill"/> is what is left of one; <paramref name="Problem"/> is why its tick waits.
 /// </summary>
 public sealed record ScheduleView(
-    string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy, string Problem)
+    string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy,
+    string Problem)
 {
     internal static ScheduleView Read(ref MessagePackReader reader)
     {

@@ -86,7 +86,9 @@ internal sealed class AttemptCommits(
         var (attempt, task) = (ended.Attempt, cells.Definition!.Tasks[ended.Attempt.Task]);
         if (task.Flow.Until is null || status is { State: TaskState.Succeeded }) return true;
         var detail = TaskStatusDetail.Empty with { Executor = executor, Token = attempt.Token };
-        var round = status is { Rank: > 0 } ? status : new(attempt.Generation, TaskState.Running, attempt.Attempt, default, default, detail);
+        var round = status is { Rank: > 0 }
+            ? status
+            : new(attempt.Generation, TaskState.Running, attempt.Attempt, default, default, detail);
         return flow.Rounds.IsLast(cells, task, round, _ => Values.Of(ended.Outcome.Output));
     }
 

@@ -47,7 +47,8 @@ internal static class RunWrites
     }
 
     /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
-    public static void WriteChild(this ReplicaState state, WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
+    public static void WriteChild(
+        this ReplicaState state, WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
         var value = parent with { Key = "", Definition = WriteParts(state, id, definition), Input = WriteParts(state, id, input) };
         state.Write(new CellKey(id, CellKind.Lineage, default), lineage);
@@ -59,7 +60,8 @@ internal static class RunWrites
     public static void WriteStop(this ReplicaState state, WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {
         var entry = new PhaseEntry(cells.Generation, WorkflowPhase.Cancelling, cause, by);
-        if (entry.Generation > 0 || cells.Definition!.HasFlow) state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+        if (entry.Generation > 0 || cells.Definition!.HasFlow)
+            state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
         if (entry.Generation == 0) state.Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }
 
@@ -79,7 +81,8 @@ internal static class RunWrites
     }
 
     /// <summary>What a result was decided on holds for a later generation too.</summary>
-    public static void CopyInputs(this ReplicaState state, WorkflowCells cells, int task, ResultValue result, int generation, int? attempt = null)
+    public static void CopyInputs(
+        this ReplicaState state, WorkflowCells cells, int task, ResultValue result, int generation, int? attempt = null)
     {
         var to = new AttemptId(cells.Id, task, generation, attempt ?? result.Attempt, result.Token);
         var from = RunPayloads.InputsKey(task, result.Generation, to.Attempt, result.Token, result.Executor);
@@ -94,7 +97,8 @@ internal static class RunWrites
         var stamp = state.Clock.Tick(state.Now);
         detail = detail with { Executor = result.Executor, Result = state.WriteResult(workflow, task, stamp, result, json) };
         state.WriteStatus(
-            workflow, task, stamp, new TaskStatus(result.Generation, TaskState.Succeeded, attempt ?? result.Attempt, stamp, state.Self, detail));
+            workflow, task, stamp,
+            new TaskStatus(result.Generation, TaskState.Succeeded, attempt ?? result.Attempt, stamp, state.Self, detail));
     }
 
     // Fixed with the submission: whoever owns the bucket later, these vote.

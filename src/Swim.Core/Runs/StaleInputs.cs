@@ -20,7 +20,9 @@ internal static class StaleInputs
     {
         if (!task.RecordsInputs) return [];
         var run = cells.Run!;
-        var failed = !task.FollowsFailure ? null : task.Flow.Section == Section.OnFailure ? run.FirstFailed() : run.FailedDependency(task)?.Index;
+        var failed = !task.FollowsFailure ? null : task.Flow.Section == Section.OnFailure
+            ? run.FirstFailed()
+            : run.FailedDependency(task)?.Index;
         var decisive = failed is null ? task.Inputs : [.. task.Inputs.Union([failed.Value]).Order()];
         return [.. decisive.Select(other => Now(cells, run, other)).Where(input => run.Rules is not null || input.Dot != default)];
     }

@@ -42,7 +42,8 @@ public static class ArgumentResolver
 
     /// <summary>The arguments of a task, as its tool wants them; else the failure, also where a value is of a kind that the tool cannot take.</summary>
     public static bool TryResolve(
-        TaskDefinition task, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
+        TaskDefinition task, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved,
+        [NotNullWhen(false)] out TaskFailure? failure)
     {
         resolved = Resolve(task, Over(lookup), out failure);
         return resolved is not null;

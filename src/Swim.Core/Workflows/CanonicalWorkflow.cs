@@ -157,7 +157,8 @@ public static class CanonicalWorkflow
 
     // With control flow a reference alone may mean less than a dependency.
     private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task) => WriteList(buffer,
-        "depends_on", [.. task.DependsOn.Except(definition.HasFlow ? task.Flow.Watched : task.Inputs).Select(at => definition.Tasks[at].Id)]);
+        "depends_on",
+            [.. task.DependsOn.Except(definition.HasFlow ? task.Flow.Watched : task.Inputs).Select(at => definition.Tasks[at].Id)]);
 
     private static void WriteField(CanonicalBuffer buffer, string name, JsonNode? value)
     {

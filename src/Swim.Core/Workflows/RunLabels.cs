@@ -19,7 +19,8 @@ public static class RunLabels
         if (labels.Count > CountMax || labels.Sum(static one => System.Text.Encoding.UTF8.GetByteCount(one.Key + one.Value)) > BytesMax)
             return $"A workflow can have {CountMax} labels of {BytesMax} bytes together: remove or shorten some.";
         return labels.Where(static one => !IsName(one.Key) || one.Value.Any(char.IsControl)).Select(static one =>
-            $"The label '{DocumentPath.Shorten(one.Key)}' needs a name of letters, digits and _-./ and a value in one line.").FirstOrDefault();
+            $"The label '{DocumentPath.Shorten(one.Key)}' needs a name of letters, digits and _-./ and a value in one line.")
+                .FirstOrDefault();
     }
 
     /// <summary>The definition with these labels in place of its own.</summary>
@@ -33,10 +34,12 @@ public static class RunLabels
 
     /// <summary>By name.</summary>
     public static Dictionary<string, string> ToMap(IEnumerable<string> labels) =>
-        labels.Select(static label => label.Split('=', 2)).DistinctBy(static pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[^1]);
+        labels.Select(static label => label.Split('=', 2)).DistinctBy(static pair => pair[0])
+            .ToDictionary(pair => pair[0], pair => pair[^1]);
 
     internal static JsonObject? ToJson(IReadOnlyList<string> labels) =>
         labels.Count == 0 ? null : new(ToMap(labels).Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
 
-    private static bool IsName(string name) => name.Length > 0 && name.All(static unit => char.IsLetterOrDigit(unit) || "_-./".Contains(unit));
+    private static bool IsName(string name) =>
+        name.Length > 0 && name.All(static unit => char.IsLetterOrDigit(unit) || "_-./".Contains(unit));
 }

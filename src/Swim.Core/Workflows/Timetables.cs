@@ -29,5 +29,6 @@ public static class Timetables
     internal static string KeyOf(string schedule, string tick) => $"{KeyPrefix}{schedule}/{tick}";
 
     /// <summary>The tick in such a key; null for another key.</summary>
-    internal static long? TickOf(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal) ? MomentText.Read(key.Split('/')[^1]) : null;
+    internal static long? TickOf(string key) =>
+        key.StartsWith(KeyPrefix, StringComparison.Ordinal) ? MomentText.Read(key.Split('/')[^1]) : null;
 }

@@ -93,8 +93,10 @@ public static class WorkflowReader
     {
         if (!fields.TryGet("labels", out var field)) return [];
         var members = field.Node.Members;
-        var labels = members.ToDictionary(one => one.Name, one => one.Value.Kind == DocumentKind.Boolean ? one.Value.Describe() : one.Value.Written);
-        if (field.Kind != DocumentKind.Map || members.Any(static one => one.Value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null))
+        var labels =
+            members.ToDictionary(one => one.Name, one => one.Value.Kind == DocumentKind.Boolean ? one.Value.Describe() : one.Value.Written);
+        if (field.Kind != DocumentKind.Map
+            || members.Any(static one => one.Value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null))
             context.Invalid(field, "'labels' has names with texts: write { team: billing }.");
         else if (RunLabels.FaultOf(labels) is { } fault) context.Invalid(field, fault);
         else if (!context.Options.IsStored && labels.Values.Any(ValueTemplate.IsIn))

@@ -10,7 +10,8 @@ public static class WorkflowDocument
     private const int UseBytes = 1_024;
 
     private static readonly DocumentError TooMuch = new(
-        DocumentErrorCode.ResourceExhausted, "the documents that 'run' names exceed 16 MiB, counted at each use: use 'foreach'.", 0, 0, "$");
+        DocumentErrorCode.ResourceExhausted, "the documents that 'run' names exceed 16 MiB, counted at each use: use 'foreach'.", 0, 0,
+        "$");
 
     /// <summary>The workflow or its errors. An empty <paramref name="format"/> means JSON where the text begins with a brace, else YAML.</summary>
     public static WorkflowReading Read(

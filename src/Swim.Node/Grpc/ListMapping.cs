@@ -24,7 +24,8 @@ internal static class ListMapping
         var idPrefix = request.IdPrefix.ToLowerInvariant();
         if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
-        return new ListCommand(@namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketSet.All())
+        return new ListCommand(
+            @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketSet.All())
         {
             Search = SearchOf(request),
         };
@@ -34,9 +35,11 @@ internal static class ListMapping
     private static RunSearch? SearchOf(ListWorkflowsRequest request)
     {
         if (request is { Labels.Count: 0, Error: "", SinceUnixMs: 0, UntilUnixMs: 0, Children: false, Paused: false }) return null;
-        if (request.Labels.Count > RunLabels.CountMax || request.Labels.Sum(static label => label.Length) + request.Error.Length > SearchLengthMax)
+        if (request.Labels.Count > RunLabels.CountMax
+            || request.Labels.Sum(static label => label.Length) + request.Error.Length > SearchLengthMax)
             throw ApiErrors.Invalid($"A search has at most {RunLabels.CountMax} labels, and {SearchLengthMax} characters with its error.");
-        return new RunSearch([.. request.Labels], request.Error, request.SinceUnixMs, request.UntilUnixMs, request.Children, request.Paused);
+        return new RunSearch(
+            [.. request.Labels], request.Error, request.SinceUnixMs, request.UntilUnixMs, request.Children, request.Paused);
     }
 
     public static ListWorkflowsResponse ToProto(Listed listed, string @namespace)

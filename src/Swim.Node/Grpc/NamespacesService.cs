@@ -18,7 +18,8 @@ internal sealed class NamespacesService(NodeParts parts) : Namespaces.Namespaces
         if (request.MaxWorkflows < 0 || request.MaxQueued < 0) throw ApiErrors.Invalid("A limit must not be negative; 0 means none.");
         if (request.Rate.Length > 0)
         {
-            var rate = Limit.OfRate("", request.Rate) ?? throw ApiErrors.Invalid("rate is a number in whole seconds, up to a day: write 100/min.");
+            var rate = Limit.OfRate("", request.Rate)
+                ?? throw ApiErrors.Invalid("rate is a number in whole seconds, up to a day: write 100/min.");
             limits = limits with { Rate = rate.Max, PeriodMs = (long)rate.Period.TotalMilliseconds };
         }
 

@@ -26,7 +26,8 @@ internal sealed partial class WorkflowsService
     public override async Task<RetryWorkflowResponse> RetryWorkflow(RetryWorkflowRequest request, ServerCallContext context)
     {
         Check("task_id", request.TaskId);
-        if (request.WithDependents && request.TaskId.Length == 0) throw ApiErrors.Invalid("with_dependents needs task_id: name the first task.");
+        if (request.WithDependents && request.TaskId.Length == 0)
+            throw ApiErrors.Invalid("with_dependents needs task_id: name the first task.");
         var command = new RetryCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId)
         {
             WithDependents = request.WithDependents,

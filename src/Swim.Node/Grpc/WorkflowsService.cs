@@ -62,7 +62,8 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
         if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
         var definition = CanonicalWorkflow.Write(read with { Consistency = consistency ?? read.Consistency });
-        if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge) throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
+        if (CanonicalWorkflow.CheckSize(definition, inputBytes) is { } tooLarge)
+            throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
         return (read, definition, inputBytes);
     }
 

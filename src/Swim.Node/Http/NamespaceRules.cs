@@ -30,7 +30,8 @@ internal sealed class NamespaceRules(string? setting)
     public IEnumerable<HttpRoute> Apply(HttpRoute route)
     {
         if (_rules.Length == 0 || !route.Pattern.StartsWith("/v1/", StringComparison.Ordinal)) return [route];
-        var bases = _rules.Where(static rule => rule.Kind == "path").Select(static rule => $"/{rule.Value.Trim('/')}".TrimEnd('/')).Distinct();
+        var bases = _rules.Where(static rule => rule.Kind == "path").Select(static rule => $"/{rule.Value.Trim('/')}".TrimEnd('/'))
+            .Distinct();
         return bases.Select(path => $"{path}/{{{Key}}}").Prepend("").Select(prefix => route with
         {
             Pattern = prefix + route.Pattern,
@@ -52,7 +53,8 @@ internal sealed class NamespaceRules(string? setting)
 
     private static string? Find((string Kind, string Value) rule, HttpRequest request) => rule.Kind switch
     {
-        "host" => request.Host.Host.TrimEnd('.').ToLowerInvariant() is var host && host.EndsWith("." + rule.Value, StringComparison.OrdinalIgnoreCase)
+        "host" => request.Host.Host.TrimEnd('.').ToLowerInvariant() is var host
+            && host.EndsWith("." + rule.Value, StringComparison.OrdinalIgnoreCase)
             ? host[..^(rule.Value.Length + 1)].Split('.')[^1]
             : null,
         "path" => request.RouteValues[Key] as string,

@@ -25,7 +25,8 @@ internal sealed partial class WorkflowRoutes(Task<NodeParts> parts)
         Post<RetryWorkflowRequest, RetryWorkflowResponse>("retry", "RetryWorkflow", "Runs failed tasks again.", api => api.RetryWorkflow),
         Post<PauseWorkflowRequest, OperationResponse>("pause", "PauseWorkflow", "Starts no further task.", api => api.PauseWorkflow),
         Post<PauseWorkflowRequest, OperationResponse>("resume", "ResumeWorkflow", "Ends a pause.", api => api.ResumeWorkflow),
-        Post<DeleteWorkflowRequest, OperationResponse>("delete", "DeleteWorkflow", "Deletes a finished workflow.", api => api.DeleteWorkflow),
+        Post<DeleteWorkflowRequest, OperationResponse>(
+            "delete", "DeleteWorkflow", "Deletes a finished workflow.", api => api.DeleteWorkflow),
         Get<GetHistoryRequest>(
             One + "/history", "GetHistory", "Returns what happened, in pages.", GetHistoryResponse.Descriptor, [400, 404, 429, 503, 504],
             static async (node, request, call) => await new WorkflowsService(node).GetHistory(request, call).ConfigureAwait(false)),

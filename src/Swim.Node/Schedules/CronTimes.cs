@@ -40,7 +40,8 @@ internal static class CronTimes
     {
         advice = "";
         if (name.Length == 0 || name.Equals("UTC", StringComparison.OrdinalIgnoreCase)) return TimeZoneInfo.Utc;
-        var known = TimeZoneInfo.GetSystemTimeZones(skipSorting: true).Select(static zone => zone.Id).Order(StringComparer.Ordinal).ToList();
+        var known = TimeZoneInfo.GetSystemTimeZones(skipSorting: true).Select(static zone => zone.Id).Order(StringComparer.Ordinal)
+            .ToList();
         var id = known.Find(one => one.Equals(name.Replace(' ', '_'), StringComparison.OrdinalIgnoreCase)) ?? name;
         // The zone of one machine is not that of the next.
         if (id != "localtime" && id.Length < 64 && TimeZoneInfo.TryFindSystemTimeZoneById(id, out var found)) return found;
@@ -50,13 +51,15 @@ internal static class CronTimes
     }
 
     public static string TextOf(long unixMs, TimeZoneInfo zone) =>
-        TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds(unixMs), zone).ToString("yyyy-MM-dd'T'HH:mm:sszzz", CultureInfo.InvariantCulture);
+        TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds(unixMs), zone)
+            .ToString("yyyy-MM-dd'T'HH:mm:sszzz", CultureInfo.InvariantCulture);
 
     /// <summary>A date with the year first, and maybe a time and an offset; null for anything else.</summary>
     public static long? TimeOf(string text, TimeZoneInfo zone)
     {
         if (!text.Take(4).All(char.IsAsciiDigit)
-            || !DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out var time) || time.Year is < 1971 or > 9000)
+            || !DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out var time)
+            || time.Year is < 1971 or > 9000)
             return null;
         return new DateTimeOffset(time, time.Kind == DateTimeKind.Utc ? TimeSpan.Zero : zone.GetUtcOffset(time)).ToUnixTimeMilliseconds();
     }

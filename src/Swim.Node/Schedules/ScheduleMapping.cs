@@ -20,7 +20,8 @@ internal static class ScheduleMapping
     public static ScheduleTiming TimingOf(CreateScheduleRequest request, TimeSpan grace, long nowMs)
     {
         var zone = CronTimes.ZoneOf(request.TimeZone.Trim(), out var advice)
-            ?? throw ApiErrors.Invalid($"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{advice}");
+            ?? throw ApiErrors.Invalid(
+                $"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{advice}");
         return new ScheduleTiming(
             CronOf(request.Cron, zone, nowMs), zone.Id, LengthOf("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
             WordOf<OverlapPolicy>("overlap", request.Overlap), WordOf<CatchUpPolicy>("catch_up", request.CatchUp),
@@ -32,7 +33,9 @@ internal static class ScheduleMapping
         var (from, to) = (TimeOf("from", request.From, timing), request.To.Length == 0 ? nowMs : TimeOf("to", request.To, timing));
         if (from > Math.Min(to, nowMs)) throw ApiErrors.Invalid("from must lie before to, and in the past.");
         var range = new TickRange(from - 1, Math.Min(to, nowMs) - 1);
-        return CountOf(range, timing) <= BackfillMax ? range : throw ApiErrors.Invalid($"A backfill has at most {BackfillMax} ticks: shorten it.");
+        return CountOf(range, timing) <= BackfillMax
+            ? range
+            : throw ApiErrors.Invalid($"A backfill has at most {BackfillMax} ticks: shorten it.");
     }
 
     public static Schedule ToProto(ScheduleView view, long nowMs) => new()
@@ -46,7 +49,8 @@ internal static class ScheduleMapping
         CatchUp = EnumName.Lower(view.Timing.CatchUp),
         CatchUpWindowMs = view.Timing.WindowMs,
         Paused = view.IsPaused,
-        NextTicks = { TicksOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextCount).Select(tick => CronTimes.TextOf(tick, ZoneOf(view.Timing))) },
+        NextTicks =
+            { TicksOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextCount).Select(tick => CronTimes.TextOf(tick, ZoneOf(view.Timing))) },
         LastTickUnixMs = view.Progress.TickMs,
         LastWorkflowId = view.Progress.Run == default ? "" : view.Progress.Run.ToString(),
         Skipped = view.Progress.Skipped,
@@ -58,7 +62,8 @@ internal static class ScheduleMapping
     private static string CronOf(string given, TimeZoneInfo zone, long nowMs)
     {
         var cron = string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
-        if (cron.Length is 0 or > CronLengthMax) throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
+        if (cron.Length is 0 or > CronLengthMax)
+            throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         var ticks = CronTimes.Of(cron, zone, out var fault) ?? throw ApiErrors.Invalid($"cron '{cron}': {fault}");
         return ticks(nowMs) is null ? throw ApiErrors.Invalid($"cron '{cron}' never occurs: check its day and month.") : cron;
     }
@@ -67,17 +72,21 @@ internal static class ScheduleMapping
         ? zone
         : throw ApiErrors.Invalid($"This node does not know the time zone {timing.Zone}: install tzdata.");
 
-    private static IEnumerable<long> TicksOf(ScheduleTiming timing, long afterMs) => CronTimes.Of(timing.Cron, timing.Zone)?.After(afterMs) ?? [];
+    private static IEnumerable<long> TicksOf(ScheduleTiming timing, long afterMs) =>
+        CronTimes.Of(timing.Cron, timing.Zone)?.After(afterMs) ?? [];
 
     private static int CountOf(TickRange range, ScheduleTiming timing) =>
         range == default ? 0 : TicksOf(timing, range.AfterMs).TakeWhile(tick => tick <= range.ToMs).Take(BackfillMax + 1).Count();
 
     private static long TimeOf(string field, string text, ScheduleTiming timing) => CronTimes.TimeOf(text.Trim(), ZoneOf(timing))
-        ?? throw ApiErrors.Invalid($"{field} '{DocumentPath.Shorten(text)}' is not a time: write 2027-01-31 or 2027-01-31T08:00, the year first.");
+        ?? throw ApiErrors.Invalid(
+            $"{field} '{DocumentPath.Shorten(text)}' is not a time: write 2027-01-31 or 2027-01-31T08:00, the year first.");
 
     private static long LengthOf(string field, string text, TimeSpan most) => text.Length == 0 ? 0
-        : DurationText.TryParse(text, out var length) && length <= most ? Math.Max(field == "jitter" ? 0 : 1, (long)length.TotalMilliseconds)
-        : throw ApiErrors.Invalid($"{field} cannot be '{DocumentPath.Shorten(text)}': {DurationText.Forms}, up to {DurationText.Of(most)}.");
+        : DurationText.TryParse(text, out var length) && length <= most
+            ? Math.Max(field == "jitter" ? 0 : 1, (long)length.TotalMilliseconds)
+        : throw ApiErrors.Invalid(
+            $"{field} cannot be '{DocumentPath.Shorten(text)}': {DurationText.Forms}, up to {DurationText.Of(most)}.");
 
     private static T WordOf<T>(string field, string text)
         where T : struct, Enum

@@ -21,8 +21,10 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
         var timing = ScheduleMapping.TimingOf(request, parts.Options.Forgetting.Grace, NowMs);
         var (read, definition, input) = await _workflows.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
-            throw ApiErrors.Invalid($"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
-        if (request.DryRun) return ScheduleMapping.ToProto(new ScheduleView(request.Name, read.Name, timing, false, default, default, "", ""), NowMs);
+            throw ApiErrors.Invalid(
+                $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
+        if (request.DryRun)
+            return ScheduleMapping.ToProto(new ScheduleView(request.Name, read.Name, timing, false, default, default, "", ""), NowMs);
         return await ShowAsync(command with { Timing = timing, Definition = definition, Input = input }, context).ConfigureAwait(false);
     }
 
@@ -42,7 +44,8 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
     {
         var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
         var command = ListMapping.FromProto(page, WorkflowsService.NamespaceOf(request.Namespace, context));
-        var listed = await _workflows.AskAsync<Listed>(command with { Search = new([]) { IsOfSchedules = true } }, context).ConfigureAwait(false);
+        var listed = await _workflows.AskAsync<Listed>(command with { Search = new([]) { IsOfSchedules = true } }, context)
+            .ConfigureAwait(false);
         return new ListSchedulesResponse
         {
             Schedules = { listed.Workflows.Select(static one => ScheduleMapping.ToProto(one.Facts!.Schedule!, NowMs)) },

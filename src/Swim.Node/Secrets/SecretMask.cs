@@ -44,7 +44,8 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
 
     public TaskFailure Hide(TaskFailure failure) => failure with { Code = Hide(failure.Code), Message = Hide(failure.Message) };
 
-    public ToolOutcome Guard(ToolOutcome outcome) => (outcome.Failure ?? (IsIn(outcome.OutputJson) ? InOutput : null)) is { } failure && _forms.Length > 0
+    public ToolOutcome Guard(ToolOutcome outcome) =>
+        (outcome.Failure ?? (IsIn(outcome.OutputJson) ? InOutput : null)) is { } failure && _forms.Length > 0
         ? ToolOutcome.Failed(Hide(failure.Code), Hide(failure.Message), failure.Retryable, failure.RetryAfter)
         : outcome;
 
@@ -80,7 +81,8 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
 
     private static IEnumerable<string> FormsOf(string secret)
     {
-        string[] whole = [secret, InJson(secret), InJson(InJson(secret)), Uri.EscapeDataString(secret), JsonValue.Create(secret).ToJsonString()[1..^1]];
+        string[] whole =
+            [secret, InJson(secret), InJson(InJson(secret)), Uri.EscapeDataString(secret), JsonValue.Create(secret).ToJsonString()[1..^1]];
         var parts = secret.Split('\n', StringSplitOptions.TrimEntries).Concat(InBase64(Encoding.UTF8.GetBytes(secret)));
         return whole.Concat(parts.Where(static part => part.Length >= DistinctLength));
     }

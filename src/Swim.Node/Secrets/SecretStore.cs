@@ -18,7 +18,8 @@ internal sealed class SecretStore(string? source)
     private const int BytesMax = 64 * 1024;
     private const int ListedMax = 1_000;
 
-    private string? Prefix => source?.StartsWith(FromEnvironment, StringComparison.Ordinal) == true ? source[FromEnvironment.Length..] : null;
+    private string? Prefix =>
+        source?.StartsWith(FromEnvironment, StringComparison.Ordinal) == true ? source[FromEnvironment.Length..] : null;
 
     public IEnumerable<string> Faults => Prefix switch
     {
@@ -54,7 +55,9 @@ internal sealed class SecretStore(string? source)
             return Environment.GetEnvironmentVariables().Keys.Cast<string>()
                 .Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Select(Environment.GetEnvironmentVariable);
         var twoLevels = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 };
-        return Directory.Exists(source) ? Directory.EnumerateFiles(source, "*", twoLevels).Take(ListedMax).Select(file => Read(file, out _)) : [];
+        return Directory.Exists(source)
+            ? Directory.EnumerateFiles(source, "*", twoLevels).Take(ListedMax).Select(file => Read(file, out _))
+            : [];
     }
 
     private string? Find(string @namespace, string name, out string why)
@@ -62,7 +65,9 @@ internal sealed class SecretStore(string? source)
         why = "start it with --secrets";
         if (source is null || !IsPlain(name)) return null;
         if (Prefix is null)
-            return Read(IsPlain(@namespace) && Path.Combine(source, @namespace, name) is var own && File.Exists(own) ? own : Path.Combine(source, name), out why);
+            return Read(IsPlain(@namespace) && Path.Combine(source, @namespace, name) is var own && File.Exists(own)
+                ? own
+                : Path.Combine(source, name), out why);
         var variable = Prefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
         why = $"the variable {variable} is not set";
         return Environment.GetEnvironmentVariable(variable) is [_, ..] value ? value : null;

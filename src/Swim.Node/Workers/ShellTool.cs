@@ -47,7 +47,8 @@ internal static class ShellTool
     /// <summary>Runs the program to its end; <paramref name="onWritten"/> is told the end of what it wrote, also where it is stopped.</summary>
     /// <exception cref="OperationCanceledException">Cancelled; the program is killed.</exception>
     public static async Task<ToolOutcome> RunAsync(
-        JsonObject arguments, SecretMask mask, Action<OutputTail> onWritten, Action<string, string>? onLines, CancellationToken cancellation)
+        JsonObject arguments, SecretMask mask, Action<OutputTail> onWritten, Action<string, string>? onLines,
+        CancellationToken cancellation)
     {
         if (ShellCommand.Read(arguments, out var refusal) is not { } command) return refusal;
         ShellGuard.Watch(command.Start);
@@ -91,7 +92,8 @@ internal static class ShellTool
         var result = new JsonObject { ["exit_code"] = 0 };
         if (output.HadSecret) return ToolOutcome.Failed(SecretMask.InOutput.Code, SecretMask.InOutput.Message);
         return output.WriteTo(result) is { } fault
-            ? ToolOutcome.Failed(NotJson, $"shell:exec has 'output: json', but the program printed something else: {fault}", retryable: true)
+            ? ToolOutcome.Failed(
+                NotJson, $"shell:exec has 'output: json', but the program printed something else: {fault}", retryable: true)
             : ToolOutcome.Succeeded(result);
     }
 

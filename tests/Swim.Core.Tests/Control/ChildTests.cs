@@ -69,7 +69,8 @@ public sealed class ChildTests
     [Fact]
     public void A_hundred_runs_four_at_a_time_have_their_own_values_and_the_same_result()
     {
-        var end = Submit("replicas:100, max_concurrency:4, input:$OUTPUT[o], run:{tasks:[{id:a, echo(`${{ $INPUT + 1 }}`)}], output:$OUTPUT[a]}").End();
+        var end = Submit(
+            "replicas:100, max_concurrency:4, input:$OUTPUT[o], run:{tasks:[{id:a, echo(`${{ $INPUT + 1 }}`)}], output:$OUTPUT[a]}").End();
         Loose.Equal($"[{string.Join(',', Enumerable.Repeat(6, 100))}]", end.Tasks[1].Output);
         Assert.InRange(end.FinishedUnixMs - end.CreatedUnixMs, 0, 5_000);
     }
@@ -153,7 +154,8 @@ public sealed class ChildTests
     [Fact]
     public void Only_a_secret_that_the_document_names_is_marked()
     {
-        var cluster = new FlowCluster().Submit("{tasks:[{id:t, foreach:$INPUT, echo([$SECRET[a], $ITEM, `$$SECRET[c]`])}]}", "[$SECRET[b]]");
+        var cluster = new FlowCluster()
+            .Submit("{tasks:[{id:t, foreach:$INPUT, echo([$SECRET[a], $ITEM, `$$SECRET[c]`])}]}", "[$SECRET[b]]");
         var start = Assert.Single(cluster.Pass(500).Starts);
         Assert.Equal(
             $$"""{"value":["{{start.Call!.SecretMark}}[a]","$SECRET[b]","$SECRET[c]"]}""", Encoding.UTF8.GetString(start.Arguments.Span));

@@ -26,7 +26,8 @@ public sealed class FlowPartitionTests
     [Fact]
     public void A_skipped_task_runs_when_another_result_wins()
     {
-        var cluster = Split("1", "2", "{id:a, echo(ask)}, {id:w, wait_for:{event:e}}, {id:x, depends_on:[w], when:`$OUTPUT[a] == 1`, echo(1)}");
+        var cluster =
+            Split("1", "2", "{id:a, echo(ask)}, {id:w, wait_for:{event:e}}, {id:x, depends_on:[w], when:`$OUTPUT[a] == 1`, echo(1)}");
         cluster.Signal("e", "1");
         Assert.Equal("succeeded succeeded CONDITION", FlowCluster.StatesOf(cluster.End()));
         Assert.Equal("succeeded succeeded succeeded", FlowCluster.StatesOf(cluster.Heal().End()));

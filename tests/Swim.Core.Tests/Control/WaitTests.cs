@@ -38,7 +38,8 @@ public sealed class WaitTests
     public void A_signal_is_stored_once_and_refused_where_nothing_can_hear_it()
     {
         var cluster = Submit("{id:w, wait_for:{event:approval}}");
-        Assert.EndsWith("Did you mean 'approval'?", Assert.IsType<Refused>(cluster.Signal("aproval", "1")).Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "Did you mean 'approval'?", Assert.IsType<Refused>(cluster.Signal("aproval", "1")).Message, StringComparison.Ordinal);
         Assert.InRange(Assert.IsType<Submitted>(cluster.Signal("approval", "{approved:false}", "one")).Acked, AckLevel.K, AckLevel.All);
         Assert.Equal("REJECTED", FlowCluster.StatesOf(cluster.End()));
         Assert.True(Assert.IsType<Submitted>(cluster.Signal("approval", "1", "one")).Existing);
@@ -61,7 +62,8 @@ public sealed class WaitTests
         var cluster = Submit("{id:p, echo(`${{ $RUN.round }}`), until:`$OUTPUT[p] == 3`, every:40s}, {id:w, echo($OUTPUT[p])}");
         Assert.Equal("retry_wait pending", FlowCluster.StatesOf(cluster.Pass(79_000).Show()));
         Loose.Equal("3", cluster.End().Output);
-        Assert.Equal(["p", "p", "p", "w"], cluster.Starts.DistinctBy(static start => start.IdempotencyKey).Select(static one => one.TaskName));
+        Assert.Equal(
+            ["p", "p", "p", "w"], cluster.Starts.DistinctBy(static start => start.IdempotencyKey).Select(static one => one.TaskName));
     }
 
     private static FlowCluster Submit(string tasks) => new FlowCluster().Submit($"{{tasks:[{tasks}], output:$OUTPUT[w]}}");

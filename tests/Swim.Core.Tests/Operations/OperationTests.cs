@@ -53,7 +53,8 @@ public sealed class OperationTests
         var cluster = new FlowCluster().Submit("{labels:{team:a, v:1.10}, tasks:[{id:t, foreach:[bad], echo($ITEM)}]}").Pass(500);
         var created = cluster.Show().CreatedUnixMs;
         int Count(RunSearch search) => Assert.IsType<Listed>(
-            cluster.Nodes.Ask(2, new ListCommand("default", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Search = search })).Workflows.Count;
+            cluster.Nodes.Ask(2, new ListCommand("default", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Search = search }))
+                .Workflows.Count;
         Assert.Equal((1, 2), (Count(new(["team", "v=1.10"], "bad", created, created + 1)), Count(new([], WithChildren: true))));
         RunSearch[] others = [new(["team=b"]), new(["tea"]), new([], "TIMEOUT"), new([], "", created + 1), new([], "", 0, created)];
         Assert.All(others, search => Assert.Equal(0, Count(search)));

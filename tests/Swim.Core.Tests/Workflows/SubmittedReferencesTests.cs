@@ -78,7 +78,8 @@ public sealed class SubmittedReferencesTests
     public void Two_dollars_give_the_text(string written, string stored) => Assert.Equal(stored, Stored(written));
 
     [Fact]
-    public void An_expression_needs_the_level_of_control_flow() => Assert.Equal(2, Read("backup-${{ $OUTPUT[text] }}.tar.gz").Definition!.Level);
+    public void An_expression_needs_the_level_of_control_flow() =>
+        Assert.Equal(2, Read("backup-${{ $OUTPUT[text] }}.tar.gz").Definition!.Level);
 
     [Theory]
     [InlineData("backup-$OUTPUT[text].tar.gz", "$OUTPUT[text] is a string. If '.tar.gz' is text, join it to the value with builtin:concat: values: [\"backup-\", \"$OUTPUT[text]\", \".tar.gz\"].")]

@@ -102,7 +102,8 @@ public sealed class ShellToolTests
         using var directory = new TemporaryDirectory();
         using var cancel = new CancellationTokenSource();
         var pids = Path.Combine(directory.Path, "pids");
-        var running = ShellTool.RunAsync(Arguments("sh", "-c", $"sleep 300 & echo $! > {pids}.new; echo $$ >> {pids}.new; mv {pids}.new {pids}; wait"),
+        var running = ShellTool.RunAsync(
+            Arguments("sh", "-c", $"sleep 300 & echo $! > {pids}.new; echo $$ >> {pids}.new; mv {pids}.new {pids}; wait"),
             SecretMask.None, static _ => { }, null, cancel.Token);
         await UntilAsync(() => File.Exists(pids));
         await cancel.CancelAsync();

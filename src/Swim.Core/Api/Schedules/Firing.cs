@@ -41,7 +41,8 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
 
     private void Wait()
     {
-        if (_overlap == OverlapPolicy.Queue && !due.IsBackfill && !schedule.Progress.IsQueueing) Write(schedule.Progress with { IsQueueing = true });
+        if (_overlap == OverlapPolicy.Queue && !due.IsBackfill && !schedule.Progress.IsQueueing)
+            Write(schedule.Progress with { IsQueueing = true });
         done($"Waits for the end of {_last}.");
     }
 

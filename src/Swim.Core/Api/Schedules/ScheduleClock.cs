@@ -49,7 +49,8 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
     {
         var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
         if (due.AtMs > state.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
-        else if (!duties.Plans(id)) Set(id, entry, InjectedBugs.Is(Mutant.ScheduleStaysWithOwner) ? long.MaxValue : state.Now.WallMs + AgainMs);
+        else if (!duties.Plans(id))
+            Set(id, entry, InjectedBugs.Is(Mutant.ScheduleStaysWithOwner) ? long.MaxValue : state.Now.WallMs + AgainMs);
         else Fire(id, entry, schedule, due);
     }
 
@@ -60,7 +61,8 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
         {
             (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - 1);
             // One that waits for long is looked at less often.
-            Set(id, entry, problem is null ? 0 : state.Now.WallMs + Math.Clamp((state.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
+            Set(id, entry,
+                problem is null ? 0 : state.Now.WallMs + Math.Clamp((state.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
         }).Begin();
     }
 

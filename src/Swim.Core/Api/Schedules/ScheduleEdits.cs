@@ -18,7 +18,8 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     public Refused? Apply()
     {
         if (command.Action is ScheduleAction.Create or ScheduleAction.Replace) return Save();
-        if (_old is null) return command.Action == ScheduleAction.Delete && state.Store.Find(command.Id)?.Submission is not null ? null : Unknown();
+        if (_old is null)
+            return command.Action == ScheduleAction.Delete && state.Store.Find(command.Id)?.Submission is not null ? null : Unknown();
         if (WhyNotAllowed(_old.Stored) is { } refusal) return refusal;
         if (command.Action is ScheduleAction.Pause or ScheduleAction.Resume) SetPause(command.Action == ScheduleAction.Pause);
         if (command.Action == ScheduleAction.Backfill) Write(CellKind.Backfill, CellPayloads.Write(command.Range.Write));
@@ -27,7 +28,8 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     }
 
     private Refused Unknown() =>
-        new(RefusalReason.NotFound, "SCHEDULE_NOT_FOUND", $"This namespace has no schedule '{command.Name}'. 'swim schedule list' shows them.");
+        new(RefusalReason.NotFound, "SCHEDULE_NOT_FOUND",
+            $"This namespace has no schedule '{command.Name}'. 'swim schedule list' shows them.");
 
     // These start the programs of whoever saved it.
     private Refused? WhyNotAllowed(StoredSchedule stored) =>
@@ -42,11 +44,13 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         if (command.Action == ScheduleAction.Create && _old is not null) return IsSame(_old.Stored) ? null : Taken();
         var tools = GuardedTools.Of(definition).ToList();
         if (tools.Count > ToolsMax || tools.Sum(System.Text.Encoding.UTF8.GetByteCount) > Blob.ChunkBytes / 2)
-            return new Refused(RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
+            return new Refused(
+                RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
         var (old, timing) = (_old?.Stored, command.Timing);
         var sinceMs = (old?.Timing.Cron, old?.Timing.Zone) == (timing.Cron, timing.Zone) ? old!.SinceMs : state.Now.WallMs;
         var (document, input) = (state.WriteParts(command.Id, command.Definition), state.WriteParts(command.Id, command.Input));
-        var stored = new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
+        var stored =
+            new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
         if (state.Store.Find(command.Id)?.Submission is null) WriteHead();
         Write(CellKind.Schedule, CellPayloads.Write(stored.Write));
         return null;
@@ -59,7 +63,8 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         new(RefusalReason.AlreadyExists, "SCHEDULE_EXISTS", $"There is another schedule '{command.Name}'. To change it, add --replace.");
 
     private void WriteHead() => Write(
-        CellKind.Definition, CellPayloads.Encode(new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(NoWorkflow.ToArray()), Blob.Of(default))));
+        CellKind.Definition,
+        CellPayloads.Encode(new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(NoWorkflow.ToArray()), Blob.Of(default))));
 
     // Ticks count from the resume on, so resuming what runs must write nothing.
     private void SetPause(bool isPaused)

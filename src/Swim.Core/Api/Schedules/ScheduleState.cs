@@ -47,14 +47,17 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     public static ScheduleState? Of(ReplicaState state, WorkflowId id) =>
         state.Store.Find(id) is { } cells && StoredSchedule.Of(cells) is { } stored ? new ScheduleState(state, cells, stored) : null;
 
-    public ScheduleView View(string problem) => new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem);
+    public ScheduleView View(string problem) =>
+        new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem);
 
     /// <summary>A backfill goes on while no regular tick is due, also during a pause.</summary>
     public DueTick? Next()
     {
         var (regular, past) = (IsPaused && !InjectedBugs.Is(Mutant.PausedScheduleFires) ? null : NextRegular(), Backfill);
         if (past == default) return regular;
-        return regular?.AtMs <= NowMs ? regular.Value with { IsInLine = true } : new DueTick(Ticks!(past.AfterMs)!.Value, NowMs, true, true);
+        return regular?.AtMs <= NowMs
+            ? regular.Value with { IsInLine = true }
+            : new DueTick(Ticks!(past.AfterMs)!.Value, NowMs, true, true);
     }
 
     /// <summary>The progress once a tick is handled, with a run or without.</summary>
@@ -73,7 +76,9 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
         var (@namespace, key) = (cells.Submission!.Namespace, Timetables.KeyOf(stored.Name, tick));
         if (InjectedBugs.Is(Mutant.TickKeyOfNode)) key = Timetables.KeyOf($"{stored.Name}/{state.Self}", tick);
         var id = WorkflowId.FromKey(@namespace, key, definition.Span, input.Span);
-        return new SubmitCommand(id, @namespace, key, definition, input, AckLevel.K) { By = stored.By == StoredSchedule.Nobody ? null : stored.By };
+        return new SubmitCommand(
+            id, @namespace, key, definition, input, AckLevel.K)
+        { By = stored.By == StoredSchedule.Nobody ? null : stored.By };
     }
 
     private DueTick? NextRegular()

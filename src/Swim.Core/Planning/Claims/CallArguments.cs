@@ -26,13 +26,16 @@ internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure,
         var task = cells.Definition!.Tasks[attempt.Task];
         if (RunValues.Given(cells, task, attempt, executor) is not { } lookup) return null;
         if (!cells.Definition.HasFlow) return Of(task, lookup);
-        var cell = cells.Find(CellKind.Inputs, RunPayloads.InputsKey(task.Index, attempt.Generation, attempt.Attempt, attempt.Token, executor));
+        var cell =
+            cells.Find(CellKind.Inputs, RunPayloads.InputsKey(task.Index, attempt.Generation, attempt.Attempt, attempt.Token, executor));
         var given = cell is null ? [] : RunPayloads.Inputs(cell).Inputs.Select(GivenEnd.Of).ToList();
         return Of(new ValueScope(cells, task.Index) { Generation = attempt.Generation, Attempt = attempt.Attempt, Given = given });
     }
 
     private static CallArguments Of(TaskDefinition task, ValueLookup lookup) =>
-        ArgumentResolver.TryResolve(task, lookup, out var resolved, out var failure) ? new(CanonicalJson.Write(resolved), null) : new([], failure);
+        ArgumentResolver.TryResolve(task, lookup, out var resolved, out var failure)
+            ? new(CanonicalJson.Write(resolved), null)
+            : new([], failure);
 
     private static CallArguments Of(ValueScope scope, string mark = "")
     {
@@ -42,5 +45,6 @@ internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure,
     }
 
     private static string MarkFor(byte[] json) => Enumerable.Range(0, json.Length)
-        .Select(seed => $"$SECRET-{StableHash.Of(json, (ulong)seed):x16}").First(mark => json.AsSpan().IndexOf(Encoding.UTF8.GetBytes(mark)) < 0);
+        .Select(seed => $"$SECRET-{StableHash.Of(json, (ulong)seed):x16}")
+        .First(mark => json.AsSpan().IndexOf(Encoding.UTF8.GetBytes(mark)) < 0);
 }

@@ -24,7 +24,9 @@ internal static class Dispatches
             TaskName = task.Id,
             HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
                 && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && state.Placement.LevelOf(slot.Executor) >= Principal.Level,
-            Call = key == attempt.IdempotencyKey && arguments.SecretMark == "" ? null : new(key, arguments.SecretMark, cells.Submission!.Namespace),
+            Call = key == attempt.IdempotencyKey && arguments.SecretMark == ""
+                ? null
+                : new(key, arguments.SecretMark, cells.Submission!.Namespace),
             Preemptible = yields ? task.Scheduling.Priority : null,
             ForWorker = task.Need.IsForWorker ? TermsOf(cells, task, attempt, slot) : null,
         };
@@ -42,6 +44,7 @@ internal static class Dispatches
     {
         var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));
         return Enumerable.Range(0, Math.Max(0, attempt.Generation - first) + 1)
-            .Select(back => TaskCheckpoint.Of(cells, attempt with { Generation = attempt.Generation - back })).FirstOrDefault(one => one is not null);
+            .Select(back => TaskCheckpoint.Of(cells, attempt with { Generation = attempt.Generation - back }))
+            .FirstOrDefault(one => one is not null);
     }
 }

@@ -29,13 +29,15 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
         return Of([.. hashes]) with { Source = source.Id };
     }
 
-    private static ChildInput Of(IReadOnlyList<DocumentNode> items) => new(items.Count, CanonicalJson.Write(DocumentNode.List(items, 0, 0)));
+    private static ChildInput Of(IReadOnlyList<DocumentNode> items) =>
+        new(items.Count, CanonicalJson.Write(DocumentNode.List(items, 0, 0)));
 
     private static IReadOnlyList<DocumentNode> ListOf(string name, JsonNode? written, FlowValues values, ValueScope scope)
     {
         var list = values.Refer(written, scope);
         if (list.Kind != DocumentKind.List)
-            values.Fail(ToolFailureCode.InvalidArgument, $"'{name}' needs a list, and this is {list.Describe()}. json() and lines() read text.");
+            values.Fail(
+                ToolFailureCode.InvalidArgument, $"'{name}' needs a list, and this is {list.Describe()}. json() and lines() read text.");
         return list.Items;
     }
 
@@ -48,7 +50,8 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
         var bytes = count * axes.Sum(static axis => axis.Name.Length + ((double)Of(axis.Items).Json.Length / axis.Items.Count));
         if (count > WorkflowLimits.TasksMax || bytes + (count * CanonicalJson.Write(exclude).Length) > WorkflowLimits.DefinitionBytesMax)
         {
-            values.Fail(FlowCodes.TreeTooLarge, $"The matrix has over {WorkflowLimits.TasksMax} combinations, or too large ones: split it.");
+            values.Fail(
+                FlowCodes.TreeTooLarge, $"The matrix has over {WorkflowLimits.TasksMax} combinations, or too large ones: split it.");
             return None;
         }
 

@@ -57,7 +57,8 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
         var (cells, task) = (scope.Cells, scope.Task!.Value);
         var given = StaleInputs.Winners(cells, cells.Definition!.Tasks[task]).Select(GivenEnd.Of);
         return new Lineage(
-            cells.Root!.Id, cells.Id, task, round, scope.Attempt, TaskKeys.Of(cells, task, round), TaskKeys.PathOf(cells, task), [.. given], source);
+            cells.Root!.Id, cells.Id, task, round, scope.Attempt, TaskKeys.Of(cells, task, round), TaskKeys.PathOf(cells, task), [.. given],
+            source);
     }
 
     private static bool TryGrow(WorkflowCells root, long tasks)
@@ -71,5 +72,6 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
     }
 
     private static TaskFailure TooLarge(long tasks) => new(FlowCodes.TreeTooLarge,
-        $"With {tasks} more, the workflow and its children would have over {WorkflowLimits.TasksMax} tasks: submit several workflows.", false);
+        $"With {tasks} more, the workflow and its children would have over {WorkflowLimits.TasksMax} tasks: submit several workflows.",
+            false);
 }

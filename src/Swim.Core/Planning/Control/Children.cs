@@ -32,7 +32,8 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
         if (run.Stops(run.Definition.Tasks[lineage.Task]))
             Stop(child, parent.Cause == StopCause.NotNeeded ? StopCause.NotNeeded : StopCause.Cancelled, default);
         else if (followed != child.Id && !IsBeaten(child, lineage, parent.StatusOf(lineage.Task))) return false;
-        else if (followed != child.Id && !InjectedBugs.Is(Mutant.SupersededChildRunsOn)) Stop(child, StopCause.Superseded, followed ?? default);
+        else if (followed != child.Id && !InjectedBugs.Is(Mutant.SupersededChildRunsOn))
+            Stop(child, StopCause.Superseded, followed ?? default);
         return true;
     }
 
@@ -46,7 +47,8 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
         else if (!isOpen) return;
         else if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
         else if (child is null && state.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
-        else if (child?.Cause == StopCause.Cancelled) ends.Cancel(cells, task.Index, status, new("CANCELLED", "Its child was cancelled.", false));
+        else if (child?.Cause == StopCause.Cancelled)
+            ends.Cancel(cells, task.Index, status, new("CANCELLED", "Its child was cancelled.", false));
         else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1);
     }
 

@@ -23,7 +23,8 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
         var detail = follows with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
         var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, state.Self, detail);
         state.WriteStatus(cells.Id, task, stamp, status);
-        state.WriteInputs(ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
+        state.WriteInputs(
+            ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
     }
 
     /// <summary>The task cannot begin.</summary>

@@ -52,7 +52,8 @@ internal sealed class ControlFlow
         }
 
         if (cells.Phase != WorkflowPhase.Active || rules.HasMainEnded) Agenda.Drop(cells.Id);
-        else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet) _state.WriteStop(cells, StopCause.NotNeeded);
+        else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet)
+            _state.WriteStop(cells, StopCause.NotNeeded);
         else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
         return true;
     }

@@ -22,7 +22,8 @@ internal sealed class Reopener(ReplicaState state)
     public void Activate(WorkflowCells cells)
     {
         var entry = new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { Outer = cells.Parent?.Generation ?? 0 };
-        if (!InjectedBugs.Is(Mutant.RetryStaysCancelled)) state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+        if (!InjectedBugs.Is(Mutant.RetryStaysCancelled))
+            state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
     public static int DepthOf(WorkflowCells cells) => cells.Parent is { } parent ? 1 + DepthOf(parent) : 0;
@@ -44,7 +45,9 @@ internal sealed class Reopener(ReplicaState state)
     {
         const int CodeBytesMax = 32;
         var (next, hasSucceeded) = (ended.Generation + 1, ended.State == TaskState.Succeeded);
-        var key = one.NewKey ? next : Generations.OfKey(one.Cells, one.Task, one.Cells.ChildIdOf(one.Task) is not null ? ended.Round : ended.Generation);
+        var key = one.NewKey
+            ? next
+            : Generations.OfKey(one.Cells, one.Task, one.Cells.ChildIdOf(one.Task) is not null ? ended.Round : ended.Generation);
         var since = one.NewKey || hasSucceeded ? next : Generations.Since(one.Cells, task, ended.Generation);
         var was = hasSucceeded ? EnumName.Of(ended.State) : CellPayloads.Clip(ended.Detail.Failure.Code, CodeBytesMax);
         state.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));

@@ -53,6 +53,7 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
         state.WritePassed(cells.Id, task.Index, round, "'until' is false");
         var stamp = state.Clock.Tick(state.Now);
         var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = state.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };
-        state.WriteStatus(cells.Id, task.Index, stamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, stamp, state.Self, detail));
+        state.WriteStatus(
+            cells.Id, task.Index, stamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, stamp, state.Self, detail));
     }
 }

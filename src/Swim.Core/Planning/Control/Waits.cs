@@ -22,7 +22,8 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
             values.Fail(ToolFailureCode.InvalidArgument, fault);
         var after = Events.LastUsed(scope.Cells, scope.Task!.Value, scope.Generation);
         if (values.Failure is { } failure) controls.Refuse(scope, failure);
-        else controls.Begin(scope, state.Clock.Tick(state.Now), ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, state.Now.WallMs)));
+        else controls.Begin(
+            scope, state.Clock.Tick(state.Now), ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, state.Now.WallMs)));
     }
 
     /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>
@@ -59,7 +60,8 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
         (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
         if (Events.FirstFor(root, name, status) is not var (stamp, payload))
         {
-            AwaitDeadline(cells, task, status, ControlEnd.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'."));
+            AwaitDeadline(
+                cells, task, status, ControlEnd.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'."));
             return;
         }
 

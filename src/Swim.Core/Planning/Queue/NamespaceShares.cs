@@ -37,7 +37,8 @@ internal sealed class NamespaceShares(ReplicaState state)
     {
         var report = new UsageReport(name, new NamespaceUse(share.Workflows, share.Queued), [.. share.Counted]);
         var owners = state.Placement.ActingOwners(Buckets.BucketOf(LimitedNamespaces.PlaceOf(name)));
-        foreach (var owner in owners.Where(owner => state.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3)) state.Send(owner, report);
+        foreach (var owner in owners.Where(owner => state.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3))
+            state.Send(owner, report);
     }
 
     private sealed class Share

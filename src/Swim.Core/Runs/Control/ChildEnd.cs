@@ -53,7 +53,8 @@ internal sealed class ChildEnd(WorkflowCells child)
         var all = Of(CanonicalJson.Write(_values.Results(child)));
         if (all.Failure?.Code is not (ArgumentResolver.TooLarge or ToolFailureCode.ResultTooLarge)) return all;
         var hash = _definition.Tasks.Aggregate(0UL, (sum, task) => StableHash.Of(StaleInputs.Now(child, child.Run!, task.Index).Hash, sum));
-        var name = Values.Map(("child", Values.Of($"{child.Id}")), ("count", Values.Of(_elements.Count)), ("hash", Values.Of($"{hash:x16}")));
+        var name =
+            Values.Map(("child", Values.Of($"{child.Id}")), ("count", Values.Of(_elements.Count)), ("hash", Values.Of($"{hash:x16}")));
         return new ControlEnd(CanonicalJson.Write(name), NamesChild: true);
     }
 
@@ -62,11 +63,13 @@ internal sealed class ChildEnd(WorkflowCells child)
     private ControlEnd Of(byte[] json) =>
         _values.Failure is not null || (json.Length <= WorkflowLimits.ResultBytesMax && JsonDocumentReader.Read(json).Root is not null)
             ? new ControlEnd(json, _values.Failure)
-            : ControlEnd.Failed(ToolFailureCode.ResultTooLarge, $"The output exceeds {WorkflowLimits.ResultBytesMax} bytes or nests too deep.");
+            : ControlEnd.Failed(
+                ToolFailureCode.ResultTooLarge, $"The output exceeds {WorkflowLimits.ResultBytesMax} bytes or nests too deep.");
 
     private ulong EndOf(int element) => _elements.TasksOf(element).Max(task => child.StatusOf(task)?.Timestamp.Value ?? 0);
 
-    private int? OfMajority() => Successes.GroupBy(element => InjectedBugs.Is(Mutant.MajorityOfAnyOutputs) ? 0 : _values.HashOf(child, element))
+    private int? OfMajority() =>
+        Successes.GroupBy(element => InjectedBugs.Is(Mutant.MajorityOfAnyOutputs) ? 0 : _values.HashOf(child, element))
         .FirstOrDefault(equal => equal.Count() > _elements.Count / 2)?.First();
 
     private ControlEnd Failure()

@@ -23,8 +23,10 @@ internal sealed partial class FlowValues
     public DocumentNode Results(WorkflowCells? child)
     {
         if (child is null || child.IsOpen) return Fail(FlowCodes.NotHereYet);
-        if (child.Definition!.Template is not null) return DocumentNode.List(new ResultsOf<DocumentNode>(child, at => Element(child, at)), 0, 0);
-        return DocumentNode.Map(new ResultsOf<DocumentMember>(child, at => new(child.Definition.Tasks[at].Id, 0, 0, Element(child, at))), 0, 0);
+        if (child.Definition!.Template is not null)
+            return DocumentNode.List(new ResultsOf<DocumentNode>(child, at => Element(child, at)), 0, 0);
+        return DocumentNode.Map(
+            new ResultsOf<DocumentMember>(child, at => new(child.Definition.Tasks[at].Id, 0, 0, Element(child, at))), 0, 0);
     }
 
     /// <summary>What an element gave; null where it has no success.</summary>
@@ -64,13 +66,15 @@ internal sealed partial class FlowValues
         Spend(child.ResultLengthOf(task) ?? 0) ?? OutputOf(child, EndOf(child, task));
 
     private DocumentNode? Spend(int bytes) => (_elementBytes += bytes) <= ElementBytesMax ? null : Fail(
-        ArgumentResolver.TooLarge, $"This reads more than {ElementBytesMax} bytes of a child's results: take single elements, or use 'foreach'.");
+        ArgumentResolver.TooLarge,
+        $"This reads more than {ElementBytesMax} bytes of a child's results: take single elements, or use 'foreach'.");
 
     private static DocumentNode CountsOf(WorkflowCells child)
     {
         var elements = child.Run!.Rules!.Elements;
         return Values.Map(
-            ("total", Values.Of(elements.Count)), ("succeeded", Values.Of(elements.All.Succeeded)), ("failed", Values.Of(elements.All.Failed)),
+            ("total", Values.Of(elements.Count)), ("succeeded", Values.Of(elements.All.Succeeded)),
+            ("failed", Values.Of(elements.All.Failed)),
             ("elapsed_ms", Values.Of(Math.Max(0, DerivedRun.Of(child).Summary!.FinishedMs - child.Created.PhysicalMs))));
     }
 }

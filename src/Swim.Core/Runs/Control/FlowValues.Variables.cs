@@ -15,19 +15,20 @@ internal sealed partial class FlowValues
 
     private DocumentNode Missing(ValueScope scope) => scope.Cells.Lineage is null ? Values.Null : Fail(FlowCodes.NotHereYet);
 
-    private DocumentNode? FindHere(ExpressionVariable variable, ValueScope scope) => (variable.Name, scope.Cells.Definition!.Group?.Kind) switch
-    {
-        (Variables.Run, _) => RunOf(scope),
-        (Variables.Results, _) => Results(scope.Cells),
-        (Variables.Group, _) => CountsOf(scope.Cells),
-        (Variables.Input, null or GroupKind.Run) => scope.Input,
-        (Variables.Error, null or GroupKind.Run) => ErrorOf(scope.Cells),
-        _ when scope.Task is null => null,
-        (Variables.Item, GroupKind.Each) => ItemOf(scope),
-        (Variables.Index, GroupKind.Each) => Values.Of(scope.Element),
-        (Variables.Output or Variables.State, _) => OfTask(variable, scope),
-        _ => null,
-    };
+    private DocumentNode? FindHere(ExpressionVariable variable, ValueScope scope) =>
+        (variable.Name, scope.Cells.Definition!.Group?.Kind) switch
+        {
+            (Variables.Run, _) => RunOf(scope),
+            (Variables.Results, _) => Results(scope.Cells),
+            (Variables.Group, _) => CountsOf(scope.Cells),
+            (Variables.Input, null or GroupKind.Run) => scope.Input,
+            (Variables.Error, null or GroupKind.Run) => ErrorOf(scope.Cells),
+            _ when scope.Task is null => null,
+            (Variables.Item, GroupKind.Each) => ItemOf(scope),
+            (Variables.Index, GroupKind.Each) => Values.Of(scope.Element),
+            (Variables.Output or Variables.State, _) => OfTask(variable, scope),
+            _ => null,
+        };
 
     private DocumentNode? OfTask(ExpressionVariable variable, ValueScope scope)
     {
@@ -46,7 +47,8 @@ internal sealed partial class FlowValues
 
     private TaskState? StateInStage(WorkflowCells cells, int stage, string id)
     {
-        if (cells.ChildOf(stage) is { Run: { } run } && run[run.Definition.Find(id)!.Index] is var state && state.IsTerminal()) return state;
+        if (cells.ChildOf(stage) is { Run: { } run } && run[run.Definition.Find(id)!.Index] is var state && state.IsTerminal())
+            return state;
         if (cells.ChildIdOf(stage) is not null) Fail(FlowCodes.NotHereYet);
         return null;
     }

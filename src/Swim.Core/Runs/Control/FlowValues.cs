@@ -51,7 +51,8 @@ internal sealed partial class FlowValues
     {
         var value = Evaluate(condition, scope);
         if (value.Kind != DocumentKind.Boolean)
-            Fail(FlowCodes.ExpressionFailed, $"'{field}' must be true or false, and '{DocumentPath.Shorten(condition)}' is {value.Describe()}.");
+            Fail(FlowCodes.ExpressionFailed,
+                $"'{field}' must be true or false, and '{DocumentPath.Shorten(condition)}' is {value.Describe()}.");
         return value.IsTrue;
     }
 

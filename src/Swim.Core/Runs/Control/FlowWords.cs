@@ -22,7 +22,8 @@ internal static class FlowWords
             return new TaskFailure("DEPENDENCY_FAILED", $"Dependency {failed?.Id} failed", false);
         }
 
-        if (rules.Elements[task.Index / run.Definition.Width] == Ending.NotNeeded || rules[task.Index] == Ending.NotNeeded) return NotNeeded;
+        if (rules.Elements[task.Index / run.Definition.Width] == Ending.NotNeeded || rules[task.Index] == Ending.NotNeeded)
+            return NotNeeded;
         return new TaskFailure(FlowCodes.Condition, WhyPassed(run, task), false);
     }
 
@@ -38,8 +39,10 @@ internal static class FlowWords
     /// <summary>How far a running control task is.</summary>
     public static TaskProgress ProgressOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        if (task.Tool == ControlTools.Wait) return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status), TaskProgress.MessageBytesMax));
-        if (cells.ChildOf(task.Index)?.Run!.Rules!.Elements is not { Count: > 0, All: var all } elements) return new TaskProgress(0, "starting");
+        if (task.Tool == ControlTools.Wait)
+            return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status), TaskProgress.MessageBytesMax));
+        if (cells.ChildOf(task.Index)?.Run!.Rules!.Elements is not { Count: > 0, All: var all } elements)
+            return new TaskProgress(0, "starting");
         var text = $"{all.Ended} of {elements.Count} ended{(all.Failed > 0 ? $", {all.Failed} failed" : "")}";
         return new TaskProgress((int)((long)TaskProgress.Whole * all.Ended / elements.Count), text);
     }

@@ -12,7 +12,8 @@ internal static class Generations
     /// <summary>
     /// The subkey of <see cref="CellKind.Reopened"/>. If two sides retry differently, the lower one counts: the key is kept.
     /// </summary>
-    public static Subkey KeyOf(int task, int generation, int key, int since) => new((ulong)task, (ulong)generation, (ulong)key << 32 | (uint)since);
+    public static Subkey KeyOf(int task, int generation, int key, int since) =>
+        new((ulong)task, (ulong)generation, (ulong)key << 32 | (uint)since);
 
     /// <summary>
     /// The generation that its idempotency key is made from. The other side may have given the one that it names an older key.
@@ -48,7 +49,8 @@ internal static class Generations
         cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.Flow.Body is not null || task.RecordsInputs);
 
     private static Subkey? RetryOf(WorkflowCells cells, int task, int generation) => cells.HasRetries
-        && cells.From(CellKind.Reopened, KeyOf(task, generation, 0, 0)).FirstOrDefault()?.Key.Subkey is { } key && key.B == (ulong)generation
+        && cells.From(CellKind.Reopened, KeyOf(task, generation, 0, 0)).FirstOrDefault()?.Key.Subkey is { } key
+        && key.B == (ulong)generation
             ? key
             : null;
 }

@@ -26,7 +26,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (command.Task.Length == 0) AddFailed(target);
         else if (Find() is var (cells, task)) AddNamed(cells, task);
         if (_chosen.Count == 0)
-            Refuse("NOTHING_TO_RETRY", command.Task.Length == 0 ? "No task has failed. To run one again, name it." : "The task has not run.");
+            Refuse("NOTHING_TO_RETRY",
+                command.Task.Length == 0 ? "No task has failed. To run one again, name it." : "The task has not run.");
         return _refusal;
     }
 
@@ -35,7 +36,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (target.Definition!.Find(command.Task) is { } own) return (target, own.Index);
         var name = command.Task.Split('/')[^1];
         var found = target.Tree().Select(cells => (Cells: cells, Task: cells.Definition!.Find(name)?.Index ?? -1))
-            .Where(one => one.Task >= 0 && $"/{one.Cells.PathOf(one.Task)}".EndsWith($"/{command.Task}", StringComparison.Ordinal)).Take(2).ToList();
+            .Where(one => one.Task >= 0 && $"/{one.Cells.PathOf(one.Task)}".EndsWith($"/{command.Task}", StringComparison.Ordinal)).Take(2)
+            .ToList();
         if (found is [var only]) return only;
         if (found is [var first, _]) Refuse("TASK_AMBIGUOUS", $"Several children have that task: write {first.Cells.PathOf(first.Task)}.");
         var meant = NearestName.Suggest(name, target.Definition.AllTasks.Select(static task => task.Id));
@@ -56,7 +58,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         {
             var child = run[task] == TaskState.Skipped ? null : cells.ChildOf(task);
             if (_chosen.ContainsKey((cells.Id, task)) || (child is not null && AddFailed(child))) continue;
-            if (run[task] is TaskState.Failed or TaskState.Cancelled) Add(cells, task, command.NewKey, child is not null && !NeedsNewChild(cells, task));
+            if (run[task] is TaskState.Failed or TaskState.Cancelled)
+                Add(cells, task, command.NewKey, child is not null && !NeedsNewChild(cells, task));
         }
 
         return _chosen.Count > before;

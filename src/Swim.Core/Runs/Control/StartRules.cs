@@ -30,7 +30,8 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
     public Ending this[int task] => _endings[task];
 
     /// <summary>True once all tasks that it names have ended.</summary>
-    public bool HasValues(TaskDefinition task) => _named[task.Index].Ended == task.Inputs.Count || InjectedBugs.Is(Mutant.StartsBeforeValues);
+    public bool HasValues(TaskDefinition task) =>
+        _named[task.Index].Ended == task.Inputs.Count || InjectedBugs.Is(Mutant.StartsBeforeValues);
 
     /// <summary>Succeeded where the task may start, Open where it waits; else how it is skipped. Its condition is not looked at.</summary>
     public Ending Judge(TaskDefinition task)
@@ -72,7 +73,8 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
 
     private Ending ByPlace(TaskDefinition task) => task.Flow.Section switch
     {
-        Section.Tasks => definition.Group is { IsSequential: true } stage && task.Index > 0 ? After(task.Index - 1, stage) : Ending.Succeeded,
+        Section.Tasks =>
+            definition.Group is { IsSequential: true } stage && task.Index > 0 ? After(task.Index - 1, stage) : Ending.Succeeded,
         var section when !HasEnded(section - 1) && !InjectedBugs.Is(Mutant.FinallyAtOnce) => Ending.Open,
         Section.OnFailure when Main.Failed == 0 || cells.Cause is not (StopCause.None or StopCause.Timeout) => Ending.Passed,
         _ => Ending.Succeeded,

@@ -35,7 +35,9 @@ internal static class TaskKeys
         var seen = new Dictionary<ulong, ulong>();
         foreach (var item in scope.Input.Items)
         {
-            var hash = scope.Cells.Lineage!.Source == default ? FlowValues.HashOf(item) : ulong.Parse(item.Value, CultureInfo.InvariantCulture);
+            var hash = scope.Cells.Lineage!.Source == default
+                ? FlowValues.HashOf(item)
+                : ulong.Parse(item.Value, CultureInfo.InvariantCulture);
             yield return StableHash.Of(hash, seen[hash] = seen.GetValueOrDefault(hash) + 1);
         }
     }

@@ -29,8 +29,10 @@ internal static class Values
 
     private static DocumentNode? Step(DocumentNode node, string step)
     {
-        if (node.Kind == DocumentKind.List) return ValueReference.TryIndex(step, node.Items.Count, out var index) ? node.Items[index] : null;
-        if (node.Members is ResultsOf<DocumentMember> lazy) return lazy.Child.Definition!.Find(step) is { } task ? lazy[task.Index].Value : null;
+        if (node.Kind == DocumentKind.List)
+            return ValueReference.TryIndex(step, node.Items.Count, out var index) ? node.Items[index] : null;
+        if (node.Members is ResultsOf<DocumentMember> lazy)
+            return lazy.Child.Definition!.Find(step) is { } task ? lazy[task.Index].Value : null;
         return node.Members.FirstOrDefault(member => member.Name == step)?.Value;
     }
 }

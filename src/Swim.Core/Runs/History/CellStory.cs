@@ -31,7 +31,8 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
         CellKind.Definition or CellKind.Event or CellKind.Intervention => true,
         CellKind.Phase => !cells.Definition!.HasFlow,
         CellKind.PhaseEntered => cell.Key.Subkey.B != (ulong)WorkflowPhase.Active,
-        CellKind.Status => IsOfTask && cell.Status is { Rank: 1 } status && !cells.EndsOf(Task, status.Generation).Any(end => Tells(end.End, status)),
+        CellKind.Status =>
+            IsOfTask && cell.Status is { Rank: 1 } status && !cells.EndsOf(Task, status.Generation).Any(end => Tells(end.End, status)),
         CellKind.Result or CellKind.AttemptEnd or CellKind.Duplicate or CellKind.Inputs or CellKind.ConditionFalse or CellKind.Reopened
             or CellKind.AttemptPassed or CellKind.Displaced => IsOfTask,
         _ => false,
@@ -73,7 +74,8 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
         CellKind.Duplicate => OfAttempt(HistoryKind.Succeeded, $"result {Short(RunPayloads.Duplicate(cell).Hash)}, too late to count"),
         CellKind.AttemptPassed => OfAttempt(HistoryKind.Succeeded, CellPayloads.Read(cell, Note.Read)),
         CellKind.Displaced => OfAttempt(HistoryKind.Decided, $"another end has replaced {RunPayloads.Displaced(cell).ErrorCode}"),
-        CellKind.Inputs when RunPayloads.Inputs(cell) is var given => OfAttempt(HistoryKind.Decided, Of(given)) with { Executor = given.Executor },
+        CellKind.Inputs when RunPayloads.Inputs(cell) is var given =>
+            OfAttempt(HistoryKind.Decided, Of(given)) with { Executor = given.Executor },
         CellKind.ConditionFalse => Entry(HistoryKind.Skipped, $"'when' is false: {cells.Definition!.Tasks[Task].Flow.When}"),
         _ => OfReopening(cell.Key.Subkey),
     };
@@ -87,7 +89,9 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     private HistoryEntry OfResult(ResultValue result)
     {
         var text = $"result {Short(result.Hash)}{(cells.WinnerOf(Task)?.Dot == cell.Dot ? "" : ", since replaced")}";
-        return Entry(HistoryKind.Succeeded, text) with { Generation = result.Generation, Attempt = result.Attempt, Executor = result.Executor };
+        return Entry(
+            HistoryKind.Succeeded, text) with
+        { Generation = result.Generation, Attempt = result.Attempt, Executor = result.Executor };
     }
 
     private HistoryEntry OfStatus(TaskStatus status)

@@ -22,7 +22,9 @@ public static class WaitTerms
         var advice = name switch
         {
             "event" => value?.GetValueKind() is JsonValueKind.String or JsonValueKind.Number && IsName(text) ? null : $"use {NameRule}",
-            "time" => MomentText.Read(text) is null ? "write date, time and offset, such as 2027-01-01T08:00:00+01:00 or 2027-01-01 07:00Z" : null,
+            "time" => MomentText.Read(text) is null
+                ? "write date, time and offset, such as 2027-01-01T08:00:00+01:00 or 2027-01-01 07:00Z"
+                : null,
             _ => LengthOf(text) is null ? $"{DurationText.Forms}, up to {DurationText.Of(WorkflowLimits.WaitMax)}" : null,
         };
         return advice is null ? null : $"'{name}' cannot be '{DocumentPath.Shorten(text)}': {advice}.";

@@ -20,7 +20,9 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
     public static string Bare(DocumentNode condition)
     {
         var text = condition.Kind == DocumentKind.Boolean ? condition.Describe() : condition.Value.Trim();
-        return text is ['$', '{', '{', .. var inner, '}', '}'] && Expression.EndOfEmbedded(text, 3) == text.Length - 2 ? inner.Trim() : text;
+        return text is ['$', '{', '{', .. var inner, '}', '}'] && Expression.EndOfEmbedded(text, 3) == text.Length - 2
+            ? inner.Trim()
+            : text;
     }
 
     private TaskFlow ReadRule(TaskFlow flow)

@@ -55,7 +55,8 @@ internal sealed class KnownValues
     {
         if (!_tasks.TryGetValue(id, out var task)) return _outer?.OutputOf(id, handedOn) ?? ValueShape.Unknown;
         if (handedOn == HandedOnMax || GroupReader.Loops.Any(loop => Member(task, loop) is not null)) return ValueShape.Unknown;
-        if (Member(task, "tool")?.Value == ToolCatalog.Shell && (Member(task, "output") ?? Member(Member(task, "arguments"), "output")) is { })
+        if (Member(task, "tool")?.Value == ToolCatalog.Shell
+            && (Member(task, "output") ?? Member(Member(task, "arguments"), "output")) is { })
             return ToolCatalog.ShellOutputWithJson;
         if (ToolCatalog.Find(Member(task, "tool")?.Value ?? "") is not { } tool) return ValueShape.Unknown;
         if (tool.Output is { } shape) return shape;

@@ -23,7 +23,8 @@ internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
         var whole = place.Kind == DocumentKind.Text ? ValueTemplate.Parse(value!.GetValue<string>(), out _)?.Whole : null;
         var kind = whole is null ? place.Node.Describe() : context.Known!.Follow(whole).Shape.Kind;
         if (kind is not ("" or "a list") && context.Errors.Count == errors)
-            context.Invalid(place, $"'{name}' needs a list, and this is {kind}: write [a, b], \"$OUTPUT[task]\" or \"${{{{ lines(...) }}}}\".");
+            context.Invalid(
+                place, $"'{name}' needs a list, and this is {kind}: write [a, b], \"$OUTPUT[task]\" or \"${{{{ lines(...) }}}}\".");
         return value;
     }
 
@@ -45,7 +46,8 @@ internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
         if (axis.Name == "include") context.Unimplemented(matrix.NameOf(axis), "'include'", "list the combinations in 'foreach'");
         // Version 3.10 is not 3.1.
         if (axis.Value.Items.FirstOrDefault(static item => item.Value != item.Written) is { } number)
-            context.Invalid(new PlacedNode(number, place.Path), $"The number {number.Written} would become {number.Value}: put it in quotes.");
+            context.Invalid(
+                new PlacedNode(number, place.Path), $"The number {number.Written} would become {number.Value}: put it in quotes.");
         return [(JsonNode)axis.Name, ReadList(axis.Name, place)];
     }
 

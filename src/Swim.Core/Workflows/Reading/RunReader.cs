@@ -15,7 +15,8 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var timeout = fields.Timeout();
         if (!GroupReader.MayNest(context, place) || ReadBody(place, fields.Has("input")) is not { } body) return task;
         if (body.Consistency > context.Consistency)
-            context.Invalid(place, "A child has its parent's consistency, and this one needs 'majority': set that in the outermost document.");
+            context.Invalid(
+                place, "A child has its parent's consistency, and this one needs 'majority': set that in the outermost document.");
         return task with { Arguments = arguments, Flow = new TaskFlow { Body = body with { Timeout = timeout ?? body.Timeout } } };
     }
 
@@ -34,7 +35,8 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, usual);
         context.Need(inner.Level);
         foreach (var error in inner.Errors)
-            context.Report(isFile ? new DocumentError(error.Code, $"In {inner.File}, {error}", place.Line, place.Column, place.Path) : error);
+            context.Report(
+                isFile ? new DocumentError(error.Code, $"In {inner.File}, {error}", place.Line, place.Column, place.Path) : error);
         return body;
     }
 
@@ -48,7 +50,8 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
 
         if (context.Options.Documents(inner.File) is not { } reading)
         {
-            context.Invalid(place, $"'run' names another workflow document, and there is no '{DocumentPath.Shorten(inner.File)}': check the "
+            context.Invalid(
+                place, $"'run' names another workflow document, and there is no '{DocumentPath.Shorten(inner.File)}': check the "
                 + $"path, or send it in 'documents'.{ForeignWords.Shell}");
             return null;
         }

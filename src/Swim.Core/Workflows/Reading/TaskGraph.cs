@@ -55,9 +55,11 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
             context.Report(DocumentErrorCode.ResourceExhausted, place, $"The arguments refer to the outputs of {task.Inputs.Count} tasks; "
                 + $"the limit is {WorkflowLimits.InputsMax}. Combine the outputs in intermediate tasks.");
         if (task.Flow.Rule != StartRule.AllSucceeded && counted < task.Flow.AtLeast)
-            context.Invalid(place, $"'run_if' needs {task.Flow.AtLeast} or more dependencies in the task's own list, and there are {counted}: "
+            context.Invalid(
+                place, $"'run_if' needs {task.Flow.AtLeast} or more dependencies in the task's own list, and there are {counted}: "
                 + "add 'depends_on', or move 'run_if' to the enclosing task or stage.");
-        if (task.DependsOn is [.., var last] && last > task.Index && (group?.IsSequential == true || drafts[last].Flow.Section > task.Flow.Section))
+        if (task.DependsOn is [.., var last] && last > task.Index
+            && (group?.IsSequential == true || drafts[last].Flow.Section > task.Flow.Section))
             context.Invalid(place, $"'{task.Id}' waits for '{drafts[last].Id}', which starts only after it: change the order.");
     }
 
@@ -79,7 +81,8 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
         if (order.Cycle.Count > CycleShownMax) ids.Add($"({order.Cycle.Count - CycleShownMax} more)");
         ids.Add(drafts[order.Cycle[0]].Id!);
         var at = drafts[order.Cycle[0]].Waits.First(wait => _linker.IndexOf(wait) == order.Cycle[1]).Place;
-        context.Invalid(at, $"These tasks depend on each other in a cycle, so none can start: {string.Join(" -> ", ids)}. Remove one of these dependencies.");
+        context.Invalid(
+            at, $"These tasks depend on each other in a cycle, so none can start: {string.Join(" -> ", ids)}. Remove one of these dependencies.");
         return null;
     }
 }

@@ -59,8 +59,10 @@ internal sealed class TaskLinker
     private void AddTasksOfStage(int stage)
     {
         if (_drafts[stage].Flow.Body is not { Group.Kind: GroupKind.Stage } body) return;
-        foreach (var task in body.Tasks.Where(task => !_stageOf.TryAdd(task.Id, stage) || _indexes.GetValueOrDefault(task.Id, stage) != stage))
-            _context.Invalid(_drafts[stage].IdPlace, $"The id '{task.Id}' of a task of this stage is used outside it too: rename one of them.");
+        foreach (var task in body.Tasks.Where(
+            task => !_stageOf.TryAdd(task.Id, stage) || _indexes.GetValueOrDefault(task.Id, stage) != stage))
+            _context.Invalid(
+                _drafts[stage].IdPlace, $"The id '{task.Id}' of a task of this stage is used outside it too: rename one of them.");
     }
 
     private int? Find(TaskWait wait)
@@ -70,7 +72,9 @@ internal sealed class TaskLinker
         // Of a stage with faults the tasks are not known.
         if (_outer is not null || (_context.Errors.Count > 0 && _context.HasStages)) return null;
         var how = wait.IsReference ? "refers to" : "names";
-        _context.Invalid(wait.Place, $"This {how} the task '{DocumentPath.Shorten(wait.Id)}', which is not in the document: correct the id or add the task.{Advice(wait)}");
+        _context.Invalid(
+            wait.Place,
+            $"This {how} the task '{DocumentPath.Shorten(wait.Id)}', which is not in the document: correct the id or add the task.{Advice(wait)}");
         return null;
     }
 

@@ -74,7 +74,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 
     private TaskDraft ReadAction(TaskDraft draft, string? action, ObjectFields fields, List<TaskWait> waits)
     {
-        if (context.Options.IsStored && fields.Text("tool") is ControlTools.Run or ControlTools.Wait) return ReadStored(draft, fields, waits);
+        if (context.Options.IsStored && fields.Text("tool") is ControlTools.Run or ControlTools.Wait)
+            return ReadStored(draft, fields, waits);
         RefuseMisplaced(action, fields);
         return action switch
         {
@@ -96,7 +97,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         if (action == "wait_for") fields.Refuse(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
         else if (action != "run") fields.Refuse(["timeout"], "limits a workflow or a group, not an attempt. Did you mean 'timeout_ms'?");
         fields.Refuse(["max_concurrency"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks'. Did you mean 'concurrency'?");
-        fields.Refuse(["complete", "aggregate", "fallback"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks': add one, or remove it.");
+        fields.Refuse(
+            ["complete", "aggregate", "fallback"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks': add one, or remove it.");
     }
 
     private TaskDraft ReadStored(TaskDraft draft, ObjectFields fields, List<TaskWait> waits)

@@ -41,12 +41,14 @@ internal sealed class ToolReader(ReadingContext context)
 
     private string ReadTool(ObjectFields fields, JsonObject arguments)
     {
-        if (!fields.TryGet("tool", out var field)) context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
+        if (!fields.TryGet("tool", out var field))
+            context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
         if (fields.Text("tool") is not { } tool) return "";
         if (IsForWorker(tool)) AcceptForWorker(fields, field, tool, arguments);
         else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
         else if (tool == ToolCatalog.Shell && !context.Options.AllowShell)
-            context.Report(DocumentErrorCode.PermissionDenied, field, "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
+            context.Report(DocumentErrorCode.PermissionDenied, field,
+                "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
         else CheckArguments(fields, signature, arguments);
         context.Need(ToolCatalog.Find(tool)?.Level ?? 0);
         return tool;
@@ -79,7 +81,8 @@ internal sealed class ToolReader(ReadingContext context)
         else if (WorkerTool.IsMcp(tool))
             context.Invalid(field, $"'{DocumentPath.Shorten(tool)}' cannot be the tool of an MCP server: write mcp/SERVER:TOOL.");
         else
-            context.Invalid(field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}.{ToolCatalog.Suggest(tool)}");
+            context.Invalid(
+                field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}.{ToolCatalog.Suggest(tool)}");
     }
 
     private void CheckArguments(ObjectFields fields, ToolSignature signature, JsonObject arguments)
