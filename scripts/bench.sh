@@ -8,6 +8,7 @@
 #   scripts/bench.sh steal [SLOTS of each node, default 4]       tasks with one home: five nodes with and without stealing, 100 simulated
 #   scripts/bench.sh backlog [SLOTS of each node, default 16]    memory and rates of three nodes with 1,000,000 queued tasks
 #   scripts/bench.sh flow [SLOTS of each node, default 16]       large loops, fan-ins, chains and many waits on three nodes
+#   scripts/bench.sh schedules [SLOTS of each node, default 16]  how late 10,000 schedules start on three nodes
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
@@ -20,7 +21,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|state|gossip|ring|membership'
+readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -58,7 +59,7 @@ if [[ $NAME == state || $NAME == workers ]]; then
 fi
 
 ports=(--grpc-port 0 --http-port 0 --udp-port 0 --log-level warning)
-if [[ $NAME == steal || $NAME == backlog || $NAME == flow ]]; then
+if [[ $NAME == steal || $NAME == backlog || $NAME == flow || $NAME == schedules ]]; then
   if [[ $NAME == steal ]]; then count=5 slots="${2:-4}"; else count=3 slots="${2:-16}"; fi
   start_node n0 --slots "$slots" "${ports[@]}"
   wait_ready n0

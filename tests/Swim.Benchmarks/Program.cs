@@ -53,11 +53,12 @@ if (args is ["workers", var version, var place])
     return workers.All(measure => measure.IsReached) ? 0 : 1;
 }
 
-if (args is [("steal" or "backlog" or "flow") and var queueing, var revision, var door, var slotsOfEach, .. var processes]
+if (args is [("steal" or "backlog" or "flow" or "schedules") and var queueing, var revision, var door, var slotsOfEach, .. var processes]
     && ServerAddress.TryParse(door, out var first) && int.TryParse(slotsOfEach, out var slots))
 {
     using var client = new SwimClient(new SwimClientOptions { Servers = [first] });
     var queues = queueing == "steal" ? await new StealBenchmark(client, slots).RunAsync()
+        : queueing == "schedules" ? await new ScheduleBenchmark(client).RunAsync()
         : queueing == "flow" ? await new FlowBenchmark(client, [.. processes.Select(int.Parse)]).RunAsync()
         : await new BacklogBenchmark(client, slots, [.. processes.Select(int.Parse)]).RunAsync();
     Report.Write(Console.Out, queueing, revision, queues);

@@ -11,7 +11,9 @@ namespace Swim.Core.Api.Schedules;
 /// </summary>
 internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking ask)
 {
+    // Ticks under way. One with a large document counts as several.
     private const int FiringMax = 512;
+    private const int FiringBytes = 16 * 1024;
     private const long AgainMs = 500;
 
     private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
@@ -51,15 +53,18 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
         if (due.AtMs > state.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
         else if (!duties.Plans(id))
             Set(id, entry, InjectedBugs.Is(Mutant.ScheduleStaysWithOwner) ? long.MaxValue : state.Now.WallMs + AgainMs);
+        // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
+        else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, state.Now.WallMs + AgainMs);
         else Fire(id, entry, schedule, due);
     }
 
     private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)
     {
-        (entry.IsFiring, _firing) = (true, _firing + 1);
+        var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
+        (entry.IsFiring, _firing) = (true, _firing + weight);
         new Firing(state, ask, schedule, due, problem =>
         {
-            (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - 1);
+            (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
             // One that waits for long is looked at less often.
             Set(id, entry,
                 problem is null ? 0 : state.Now.WallMs + Math.Clamp((state.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
