@@ -46,6 +46,7 @@ public sealed class ChildTests
     [InlineData("foreach:`${{ range(99999) }}`, echo(1)", "TREE_TOO_LARGE", "100000 tasks")]
     [InlineData("matrix:{a:`${{ range(999) }}`, b:`${{ range(999) }}`}, echo(1)", "TREE_TOO_LARGE", "combinations")]
     [InlineData("foreach:[1], echo(1), aggregate:`${{ $RESULTS[1] }}`", "EXPRESSION_FAILED", "$RESULTS[1]")]
+    [InlineData("foreach:`${{ range(99) }}`, tasks:[{id:a, echo(1)}], output:`${{ size(range(99999)) }}`", "EXPRESSION_FAILED", "in all")]
     [InlineData("echo(1), until:false, max_rounds:3", "TOO_MANY_ROUNDS", "3 rounds")]
     [InlineData("wait_for:{delay:$OUTPUT[o]}", "INVALID_ARGUMENT", "'delay' cannot be '5'")]
     public void A_control_task_says_why_it_failed(string fields, string code, string words)
@@ -53,6 +54,16 @@ public sealed class ChildTests
         var failure = Submit(fields).End().Tasks[1].Failure!;
         Assert.Equal(code, failure.Code);
         Assert.Contains(words, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_loop_is_bounded_in_its_exclusions_and_its_dependencies()
+    {
+        static string Many(int count, Func<int, string> write) => string.Join(',', Enumerable.Range(0, count).Select(write));
+        var dense = Many(60, static task => $"{{id:t{task}, depends_on:[{Many(task, static before => $"t{before}")}], echo(1)}}");
+        var excluded = Many(300, static at => $"{{a:{at}}}");
+        A_control_task_says_why_it_failed("foreach:`${{ range(999) }}`, tasks:[" + dense + "]", "TREE_TOO_LARGE", "dependencies");
+        A_control_task_says_why_it_failed("echo(1), matrix:{a:`${{ range(9999) }}`, exclude:[" + excluded + "]}", "TREE_TOO_LARGE", "matrix");
     }
 
     [Theory]

@@ -23,6 +23,17 @@ public sealed class OperationTests
     }
 
     [Fact]
+    public void A_pause_and_a_resume_with_one_request_id_both_count()
+    {
+        var cluster = new FlowCluster().Submit($"{{{Two}}}").Pass(500);
+        foreach (var isPaused in new[] { true, false })
+        {
+            cluster.Nodes.Ask(1, new PauseCommand("default", cluster.Id, isPaused) { RequestId = "r" });
+            Assert.Equal(isPaused, cluster.Show().Facts is { IsPaused: true });
+        }
+    }
+
+    [Fact]
     public void Resuming_never_undoes_a_cancel()
     {
         var cluster = new FlowCluster().Submit($"{{{Two}, finally:[{{id:f, echo(1)}}]}}").Pass(500);

@@ -14,6 +14,7 @@ internal sealed partial class FlowValues
 {
     // The state of the task that was read last.
     private TaskState _lastRead;
+    private long _steps;
 
     public TaskFailure? Failure { get; private set; }
 
@@ -89,7 +90,18 @@ internal sealed partial class FlowValues
         return Values.Of($"{SecretMark}[{name}]");
     }
 
-    private DocumentNode Evaluate(string text, ValueScope scope) =>
-        Expression.Parse(text, out var fault)?.Evaluate(variable => Find(variable, scope), out fault, scope.Cells.Home!.Budget.Spend)
-        ?? Fail(FlowCodes.ExpressionFailed, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
+    private DocumentNode Evaluate(string text, ValueScope scope)
+    {
+        if (_steps > ExpressionLimits.AllStepsMax)
+            Fail(FlowCodes.ExpressionFailed, $"Its expressions need over {ExpressionLimits.AllStepsMax} steps in all; do this work in a task.");
+        return Failure is not null ? Values.Null
+            : Expression.Parse(text, out var fault)?.Evaluate(variable => Find(variable, scope), out fault, Pay)
+            ?? Fail(FlowCodes.ExpressionFailed, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
+
+        void Pay(long steps)
+        {
+            _steps += steps + text.Length;
+            scope.Cells.Home!.Budget.Spend(steps);
+        }
+    }
 }

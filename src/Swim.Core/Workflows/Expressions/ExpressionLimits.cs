@@ -14,6 +14,9 @@ internal static class ExpressionLimits
     /// <summary>Work of one evaluation.</summary>
     public const int StepsMax = 10_000_000;
 
+    /// <summary>Work of all evaluations for one value: the arguments of a task, or the outputs of a loop's elements.</summary>
+    public const int AllStepsMax = 5 * StepsMax;
+
     /// <summary>Characters of a regular expression.</summary>
     public const int PatternLengthMax = 1024;
 
