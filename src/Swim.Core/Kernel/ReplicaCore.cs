@@ -276,6 +276,7 @@ public sealed partial class ReplicaCore
         if (done.Any(bucket => (!bucket.IsAnswered || _state.IsWriterGivenUp) && _state.Store.HasForgottenWrites(bucket.Bucket))) RenewWriter();
         foreach (var (bucket, _) in done) _dirty.UnionWith(_runs.Of(bucket));
         _displaced.LookAgain();
+        _commands.Schedules.LookAgain();
     }
 
     private void OnDropped(int bucket)
@@ -307,6 +308,7 @@ public sealed partial class ReplicaCore
     {
         _dirty.UnionWith(_runs.All());
         _displaced.LookAgain();
+        _commands.Schedules.LookAgain();
     }
 
     private void PlanIfMine(WorkflowId workflow)

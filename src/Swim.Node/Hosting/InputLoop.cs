@@ -9,6 +9,8 @@ namespace Swim.Node.Hosting;
 /// </summary>
 internal sealed class InputLoop : IDisposable
 {
+    private const long TurnMsMax = 500;
+
     private readonly object _gate = new();
     private readonly Queue<Action<Now>> _inputs = new();
     private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();
@@ -74,9 +76,9 @@ internal sealed class InputLoop : IDisposable
         {
             while (true)
             {
-                RunDueTimers();
-                if (!TryTake(out var input)) break;
-                input?.Invoke(HostClock.Now);
+                var began = HostClock.Now.Ticks;
+                RunTimersDueAt(began);
+                if (!RunInputs(began)) break;
             }
         }
 #pragma warning disable CA1031 // A core that threw is in no known state: whatever it was must end the process.
@@ -88,9 +90,23 @@ internal sealed class InputLoop : IDisposable
         }
     }
 
-    private void RunDueTimers()
+    private void RunTimersDueAt(long ticks)
     {
-        while (_timers.TryPeek(out _, out var at) && at.Due <= HostClock.Now.Ticks) _onTimer(HostClock.Now, _timers.Dequeue());
+        while (_timers.TryPeek(out _, out var at) && at.Due <= ticks) _onTimer(HostClock.Now, _timers.Dequeue());
+    }
+
+    // Inputs get as much time as the timers took: one that takes longer than its period must not keep them out. False when the loop ends.
+    private bool RunInputs(long timersBegan)
+    {
+        var now = HostClock.Now.Ticks;
+        var until = now + Math.Min(now - timersBegan, TurnMsMax * Now.TicksPerMs);
+        do
+        {
+            if (!TryTake(out var input)) return false;
+            input?.Invoke(HostClock.Now);
+        }
+        while (HostClock.Now.Ticks < until && Waiting > 0);
+        return true;
     }
 
     // False when the loop ends; a null input when a timer is due first.

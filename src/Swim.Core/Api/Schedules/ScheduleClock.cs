@@ -6,18 +6,19 @@ using Swim.Core.Replication;
 namespace Swim.Core.Api.Schedules;
 
 /// <summary>
-/// Fires the schedules that this node plans. Every owner keeps their times, so one takes over as soon as a tick is its to handle. Design:
-/// docs/design/schedules.md.
+/// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/design/schedules.md.
 /// </summary>
 internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking ask)
 {
     // Ticks under way. One with a large document counts as several.
     private const int FiringMax = 512;
     private const int FiringBytes = 16 * 1024;
+    private const int LooksInCallMax = 1_024;
     private const long AgainMs = 500;
 
     private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
     private readonly SortedDictionary<WorkflowId, Entry> _entries = [];
+    private readonly SortedSet<WorkflowId> _ofOthers = [];
     private int _firing;
 
     /// <summary>Those that are held here and not deleted.</summary>
@@ -29,30 +30,46 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
     public void Note(WorkflowId id)
     {
         if (!_entries.TryGetValue(id, out var entry)) _entries[id] = entry = new Entry();
+        _ofOthers.Remove(id);
         if (!entry.IsFiring) Set(id, entry, 0);
+    }
+
+    /// <summary>This node may plan other buckets than before.</summary>
+    public void LookAgain()
+    {
+        if (InjectedBugs.Is(Mutant.ScheduleStaysWithOwner)) return;
+        foreach (var id in _ofOthers.Where(id => !IsOfOthers(id)).ToList()) Note(id);
     }
 
     public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
         ? $"{state.Placement.NameOf(state.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: install tzdata there."
+        : _ofOthers.Contains(schedule.Cells.Id) ? ""
         : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "");
 
     /// <summary>Time has passed, or a firing has ended.</summary>
     public void Tend()
     {
-        while (_firing < FiringMax && _ordered.Count > 0 && _ordered.Min is var (atMs, id) && atMs <= state.Now.WallMs)
+        for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
         {
-            _ordered.Remove((atMs, id));
-            if (ScheduleState.Of(state, id) is { } schedule) Look(id, _entries[id], schedule);
+            if (IsOfOthers(id)) _ofOthers.Add(id);
+            else if (ScheduleState.Of(state, id) is { } schedule) Look(id, _entries[id], schedule);
             else _entries.Remove(id);
         }
     }
+
+    private WorkflowId? TakeDue()
+    {
+        if (_ordered.Count == 0 || (_ordered.Min is var first && first.AtMs > state.Now.WallMs)) return null;
+        _ordered.Remove(first);
+        return first.Id;
+    }
+
+    private bool IsOfOthers(WorkflowId id) => !duties.Plans(id) && state.Store.Find(id) is not null;
 
     private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
     {
         var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
         if (due.AtMs > state.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
-        else if (!duties.Plans(id))
-            Set(id, entry, InjectedBugs.Is(Mutant.ScheduleStaysWithOwner) ? long.MaxValue : state.Now.WallMs + AgainMs);
         // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
         else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, state.Now.WallMs + AgainMs);
         else Fire(id, entry, schedule, due);

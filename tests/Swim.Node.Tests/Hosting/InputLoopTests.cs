@@ -1,0 +1,22 @@
+using Swim.Node.Hosting;
+using Xunit;
+
+namespace Swim.Node.Tests.Hosting;
+
+public sealed class InputLoopTests
+{
+    [Fact]
+    public async Task A_timer_that_is_always_due_keeps_no_input_out()
+    {
+        var served = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var (ticks, self) = (0, default(InputLoop));
+        using var loop = self = new InputLoop("test", 8, ThreadPriority.Normal, (now, timer) =>
+        {
+            if (++ticks < 1_000_000) self!.SetTimer(timer, now.Ticks);
+        }, served.SetException);
+        loop.Post(now => loop.SetTimer(default, now.Ticks));
+        loop.Post(_ => served.SetResult(ticks));
+        loop.Start();
+        Assert.InRange(await served.Task.WaitAsync(TimeSpan.FromMinutes(1)), 0, 500_000);
+    }
+}
