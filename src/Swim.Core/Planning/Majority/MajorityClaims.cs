@@ -69,7 +69,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     public void Ask(WorkflowCells cells, int task, int generation, int number, SlotSource slot, NodeId? home)
     {
         var claim = Open((cells.Id, task), generation, number);
-        var token = state.Clock.Tick(state.Now).Value;
+        var token = MajorityTokens.Next(state.Clock, state.Now, state.Self, cells.Submission!.Voters);
         var ballot = new MajorityBallot(new AttemptId(cells.Id, task, generation, number, token), cells.Submission!.Voters, state.Placement);
         ballot.Begin(token, state.Placement, state.Now.Ticks);
         (claim.Phase, claim.Ballot, claim.Slot, claim.Home) = (MajorityPhase.Asking, ballot, slot, home);
