@@ -18,7 +18,7 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
 {
     private readonly SortedSet<WorkflowId> _undecided = [];
 
-    /// <summary>Workflows to look at again: what an attempt was given differs from the winner, but not all of the other side has come yet.</summary>
+    /// <summary>Workflows to look at again: the budget was spent, or not all cells of the other side have come yet.</summary>
     public IEnumerable<WorkflowId> Undecided => _undecided;
 
     /// <summary>True when there is something to answer: also a workflow that had ended is then to be planned.</summary>
@@ -26,14 +26,14 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
         cells.Run is { Phase: WorkflowPhase.Active } run && run.Definition.OnWinnerChange != WinnerChangePolicy.Accept
         && run.Definition.Tasks.Any(task => task.RecordsInputs && StaleInputs.OfTask(cells, run, task).Any());
 
-    /// <summary>Answers all that can be answered now; who was given the results of tasks that run again is answered when those ended.</summary>
+    /// <summary>Answers as far as the call's budget goes. Who used a task that runs again is answered when that has ended.</summary>
     public void Answer(WorkflowCells cells)
     {
         if (_undecided.Count > 0) _undecided.Remove(cells.Id);
         if (cells.Run is not { Phase: WorkflowPhase.Active, Comparisons: { } due } run) return;
         var undecided = new List<int>();
         // An answer opens its task again, and what is open has no result to compare with.
-        while (due.Take() is { } task)
+        while (!state.Store.Budget.IsSpent && due.Take() is { } task)
         {
             var stale = StaleInputs.OfTask(cells, run, task).ToList();
             if (stale.Exists(input => IsKnown(cells, input))) Answer(cells, run, task);
@@ -41,13 +41,12 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
         }
 
         foreach (var task in undecided) due.Add(task);
-        if (undecided.Count > 0) _undecided.Add(cells.Id);
+        if (undecided.Count > 0 || state.Store.Budget.IsSpent) _undecided.Add(cells.Id);
     }
 
     private void Answer(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        var fails = run.Definition.OnWinnerChange == WinnerChangePolicy.Fail || task.AtMostOnce
-            || task.Flow.Body?.AllTasks.Any(static inner => inner.AtMostOnce) == true;
+        var fails = run.Definition.OnWinnerChange == WinnerChangePolicy.Fail || RunsAtMostOnce(cells, task);
         var status = cells.StatusOf(task.Index)!;
         if (fails && status.State == TaskState.Failed) return;
         Stop(cells, task, status);
@@ -58,6 +57,12 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
             : new TaskStatus(generation, TaskState.Pending, 0, stamp, state.Self, TaskStatusDetail.Empty);
         state.WriteStatus(cells.Id, task.Index, stamp, next);
     }
+
+    // What a handler has returned is only in the children.
+    private static bool RunsAtMostOnce(WorkflowCells cells, TaskDefinition task) => task.AtMostOnce || HasAtMostOnce(task.Flow.Body)
+        || cells.ChildOf(task.Index)?.Tree().Any(static child => HasAtMostOnce(child.Definition!.Template ?? child.Definition)) == true;
+
+    private static bool HasAtMostOnce(WorkflowDefinition? body) => body?.AllTasks.Any(static task => task.AtMostOnce) == true;
 
     // Cells of the other side may be on their way: what is not seen yet, result and status that names it, may still be the winner.
     private bool IsKnown(WorkflowCells cells, TaskInput input) => input.Dot == default
