@@ -63,7 +63,8 @@ public static class MergesText
     private static string Named(string task, int generation) => generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
 
     private static string Executor(TaskRun run, Func<string, string> nameOf) =>
-        run.StolenFrom.Length == 0 ? nameOf(run.Executor) : $"{nameOf(run.Executor)}, taken from {nameOf(run.StolenFrom)}";
+        run.Executor.Length == 0 ? "-"
+        : run.StolenFrom.Length == 0 ? nameOf(run.Executor) : $"{nameOf(run.Executor)}, taken from {nameOf(run.StolenFrom)}";
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -46,6 +46,9 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     /// <summary>Told of each cell of this node's own before it is put.</summary>
     internal Action<Cell>? Writing { get; set; }
 
+    /// <summary>Told of each frame before it is merged.</summary>
+    internal Action<DeltaFrame>? Merging { get; set; }
+
     /// <summary>How often a bucket was opened since the start: with the same number the same ones are held, or fewer.</summary>
     public long OpenedCount { get; private set; }
 
@@ -143,6 +146,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
         var bucket = Open(frame.Bucket);
         Writers.Note(frame);
         _rollback.Look(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastOwn.Of(Writer, frame.Bucket)) + 1);
+        Merging?.Invoke(frame);
         var applied = Apply(bucket, frame.Cells);
         var seen = bucket.Context.SeenUpTo(frame.Writer);
         // Writes beyond a gap are kept one by one; a frame that claims very many is left to repair, which closes the gap.

@@ -7,7 +7,7 @@ namespace Swim.Core.Contract;
 /// What a workflow shows of having been worked on in two places at once: during a split, or while a node was taken for dead. Derived from
 /// its cells alone, so that every replica with equal cells shows the same.
 /// </summary>
-/// <param name="Tasks">Which tasks had more than one end within a generation; by task and generation.</param>
+/// <param name="Tasks">Which tasks had more than one end; by task and generation.</param>
 /// <param name="Consumers">Which attempts were given a result that no longer is the winner; by task, generation, attempt.</param>
 /// <param name="SupersededBy">The workflow that has its idempotency key, where both were submitted; else null.</param>
 /// <param name="LatestUnixMs">The stamp of the latest run told of, or of the cancel that yielded the key: the cluster merged after it.</param>
@@ -32,7 +32,7 @@ public sealed record MergeReport(
     public MergeReport Cut(int max) => Tasks.Count <= max && Consumers.Count <= max ? this : this with { Tasks = [.. Tasks.Take(max)], Consumers = [.. Consumers.Take(max)] };
 }
 
-/// <summary>A task of which more than one run came to an end in a generation.</summary>
+/// <summary>A task of which more than one run came to an end in a generation, or whose end replaced those of earlier ones.</summary>
 /// <param name="Task">Its name within the workflow.</param>
 /// <param name="Generation">Which generation.</param>
 /// <param name="Why">What made the first run win over the second.</param>
@@ -58,7 +58,7 @@ public sealed record TaskRun(
 /// <summary>Why one run wins over another: the first of these in which they differ.</summary>
 public enum WinReason : byte
 {
-    /// <summary>It succeeded and the other did not.</summary>
+    /// <summary>It succeeded and the other did not; or the other is a skip, or of an earlier generation.</summary>
     Rank = 1,
 
     /// <summary>Its end was written earlier.</summary>

@@ -78,6 +78,7 @@ public sealed partial class ReplicaCore
         _initialSync = new InitialSync(_state);
         _duties = new Duties(_state, _readiness, _initialSync);
         _displaced = new DisplacedEnds(_state, workflow => _duties.Commits(workflow) && !_cap.IsBarred(Buckets.BucketOf(workflow.Place)));
+        _state.Store.Merging = _displaced.Foresee;
         var supplier = new Supplier(_state);
         _repairer = new Repairer(_state, supplier, _initialSync, _acks);
         _handoff = new Handoff(_state, supplier, _repairer);

@@ -1,6 +1,8 @@
 using Swim.Core.Cells;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Planning;
 
@@ -8,7 +10,7 @@ namespace Swim.Core.Planning;
 /// Keeps which end a task had before another took its place, for the merge report: somebody may have been shown it, and its status is gone. Of a success the result tells.
 /// Each owner that held the end writes the same; what comes while this node may not write waits until it may.
 /// </summary>
-internal sealed class DisplacedEnds(ReplicaState state, Func<WorkflowId, bool> mayWrite)
+internal sealed partial class DisplacedEnds(ReplicaState state, Func<WorkflowId, bool> mayWrite)
 {
     /// <summary>Ends that wait at most; of more than that nothing is told.</summary>
     public const int WaitingMax = 10_000;
@@ -20,12 +22,12 @@ internal sealed class DisplacedEnds(ReplicaState state, Func<WorkflowId, bool> m
     private long _retryAt;
 
     /// <summary>The end in this cell of a task's status was displaced.</summary>
-    public void Note(Cell before)
+    public void Note(Cell before) => Note(before.Key.Workflow, (int)before.Key.Subkey.A, before.Status);
+
+    /// <summary>This node is about to replace a status by a later generation.</summary>
+    public static void Keep(ReplicaState state, WorkflowId workflow, int task, TaskStatus status)
     {
-        var status = before.Status;
-        if (status.State == TaskState.Succeeded || _noted.Count + _waiting.Count >= WaitingMax) return;
-        var key = CellPayloads.AttemptEndKey((int)before.Key.Subkey.A, status.Generation, status.Attempt, status.Detail.Executor);
-        _noted[new CellKey(before.Key.Workflow, CellKind.Displaced, key)] = new DisplacedValue(status.Timestamp, status.Node, status.Detail.Failure.Code);
+        if (status.Rank == 1) state.Write(KeyOf(workflow, task, status), RunPayloads.Encode(ValueOf(status)));
     }
 
     /// <summary>This node may write now where it could not before.</summary>
@@ -43,6 +45,17 @@ internal sealed class DisplacedEnds(ReplicaState state, Func<WorkflowId, bool> m
         }
     }
 
+    private static CellKey KeyOf(WorkflowId workflow, int task, TaskStatus end) =>
+        new(workflow, CellKind.Displaced, CellPayloads.AttemptEndKey(task, end.Generation, end.Attempt, end.Detail.Executor));
+
+    private static DisplacedValue ValueOf(TaskStatus end) => new(end.Timestamp, end.Node, end.Detail.Failure.Code);
+
+    private void Note(WorkflowId workflow, int task, TaskStatus end)
+    {
+        if (end.State == TaskState.Succeeded || _noted.Count + _waiting.Count >= WaitingMax) return;
+        _noted[KeyOf(workflow, task, end)] = ValueOf(end);
+    }
+
     private void SettleNoted()
     {
         foreach (var (key, value) in _noted)
@@ -58,7 +71,9 @@ internal sealed class DisplacedEnds(ReplicaState state, Func<WorkflowId, bool> m
     {
         var isMine = state.Placement.Holds(Buckets.BucketOf(key.Workflow.Place));
         if (isMine && !mayWrite(key.Workflow)) return false;
-        if (isMine && state.Store.Find(key.Workflow) is { } cells && cells.Find(key.Kind, key.Subkey) is null) state.Write(key, RunPayloads.Encode(value));
+        if (!isMine || state.Store.Find(key.Workflow) is not { } cells || cells.Find(key.Kind, key.Subkey) is not null) return true;
+        var isRetried = Generations.LastRetry(cells, (int)key.Subkey.A) > (int)(key.Subkey.B >> 32);
+        if (!isRetried) state.Write(key, RunPayloads.Encode(value));
         return true;
     }
 }

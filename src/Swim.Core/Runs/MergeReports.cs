@@ -1,20 +1,23 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
 /// <summary>Makes the merge report of a workflow from its cells.</summary>
-internal static class MergeReports
+internal static partial class MergeReports
 {
     private static readonly MergeReport None = new([], [], null, 0, 0, 0);
 
     /// <summary>The report; <see cref="MergeReport.IsEmpty"/> where nothing ran twice and nobody was given what lost.</summary>
     public static MergeReport Of(WorkflowCells cells, RunState run)
     {
-        if (IsPlain(cells)) return None;
-        var tasks = RunsOf(cells, run.Definition).Select(entry => Merge(run.Definition.Tasks[entry.Key.Task].Id, entry.Key.Generation, entry.Value)).OfType<TaskMerge>().ToList();
+        if (IsPlain(cells) && !run.Definition.Tasks.Any(task => MayBeOutranked(cells, task))) return None;
+        var tasks = RunsOf(cells, run.Definition)
+            .Select(entry => Merge(run.Definition.Tasks[entry.Key.Task].Id, entry.Key.Generation, entry.Value)).OfType<TaskMerge>()
+            .Concat(Outranked(cells, run)).OrderBy(merge => run.Definition.Find(merge.Task)!.Index).ToList();
         var consumers = cells.OfKind(CellKind.Inputs).Select(cell => Consumer(cells, run, cell)).OfType<FedConsumer>().ToList();
         var latestMs = tasks.SelectMany(static task => task.Runs).Select(static told => told.Timestamp.PhysicalMs).DefaultIfEmpty().Max();
         return new MergeReport(tasks, consumers, null, latestMs, tasks.Count, consumers.Count).Cut(MergeReport.ShownMax);
@@ -28,6 +31,7 @@ internal static class MergeReports
         ReferenceEquals(before, None) && key.Kind switch
         {
             CellKind.Duplicate or CellKind.Displaced or CellKind.AttemptEnd => false,
+            CellKind.Result or CellKind.Status when HasOlderResult(cells, (int)key.Subkey.A) => false,
             CellKind.Result => cells.ResultsOf((int)key.Subkey.A).Take(2).Count() < 2,
             _ => true,
         };
@@ -54,7 +58,10 @@ internal static class MergeReports
     }
 
     // One that stood for the end of its task is told of whatever it was.
-    private sealed record Run(ulong Token, TaskRun Told, bool HasStood = false);
+    private sealed record Run(ulong Token, TaskRun Told, bool HasStood = false)
+    {
+        public (bool, int, NodeId, ulong) Identity => (Told.IsSuccess, Told.Attempt, Told.Executor, Token);
+    }
 
     // All that ended, by task and generation. One run that two owners committed is one run.
     private static SortedDictionary<(int Task, int Generation), List<Run>> RunsOf(WorkflowCells cells, WorkflowDefinition definition)
@@ -93,7 +100,7 @@ internal static class MergeReports
         return end.Lost ? null : (generation, new Run(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, false, 0, end.Failure.Code)));
     }
 
-    private static (int, Run)? ResultOf(Cell cell)
+    private static (int Generation, Run Run) ResultOf(Cell cell)
     {
         var result = RunPayloads.Result(cell);
         return (result.Generation, new Run(result.Token, new TaskRun(result.Attempt, result.Executor, cell.Node, cell.Timestamp, true, result.Hash, "")));
@@ -106,7 +113,7 @@ internal static class MergeReports
         return (generation, new Run(value.Token, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, true, value.Hash, "")));
     }
 
-    private static (int, Run)? DisplacedOf(Cell cell)
+    private static (int Generation, Run Run) DisplacedOf(Cell cell)
     {
         var value = RunPayloads.Displaced(cell);
         var (generation, attempt) = Attempt(cell);
@@ -116,21 +123,29 @@ internal static class MergeReports
     // What took its place, where that is no success: those are in the cells of results.
     private static (int, Run)? StandingOf(WorkflowCells cells, Cell displaced) =>
         cells.StatusOf((int)displaced.Key.Subkey.A) is { Rank: 1 } status && status.Generation == Attempt(displaced).Generation
-            ? (status.Generation, new Run(0, new TaskRun(status.Attempt, status.Detail.Executor, status.Node, status.Timestamp, false, 0, status.Detail.Failure.Code), true))
+            ? (status.Generation, new Run(0, FailureOf(status), true))
             : null;
+
+    private static TaskRun FailureOf(TaskStatus status) =>
+        new(status.Attempt, status.Detail.Executor, status.Node, status.Timestamp, false, 0, status.Detail.Failure.Code);
 
     private static (int Generation, int Attempt) Attempt(Cell cell) => ((int)(cell.Key.Subkey.B >> 32), (int)(uint)cell.Key.Subkey.B);
 
     private static TaskMerge? Merge(string task, int generation, List<Run> all)
     {
-        var runs = all.OrderBy(static run => run.Told.IsSuccess ? 0 : 1).ThenBy(static run => run.Told.Timestamp).ThenBy(static run => run.Told.CommittedBy)
-            .ThenBy(static run => run.Told.Attempt).ThenBy(static run => run.Told.Executor).ThenBy(static run => run.HasStood ? 0 : 1)
-            .DistinctBy(static run => (run.Told.IsSuccess, run.Told.Attempt, run.Told.Executor, run.Token)).ToList();
+        // One attempt may have stood with two ends: it failed on one side, and was cancelled on the other.
+        var stood = all.Where(static run => run.HasStood).Select(static run => run.Identity).ToHashSet();
+        var runs = all.Where(run => run.HasStood || !stood.Contains(run.Identity))
+            .OrderBy(static run => run.Told.IsSuccess ? 0 : IsSkip(run.Told) ? 2 : 1).ThenBy(static run => run.Told.Timestamp)
+            .ThenBy(static run => run.Told.CommittedBy).ThenBy(static run => run.Told.Attempt).ThenBy(static run => run.Told.Executor)
+            .DistinctBy(static run => (run.Identity, run.HasStood ? run.Told.Timestamp : default)).ToList();
         var told = runs.Where(run => run.HasStood || run.Told.IsSuccess || IsContested(runs, run)).Select(static run => run.Told).ToList();
         if (told.Count < 2) return null;
-        var successes = told.Where(static run => run.IsSuccess).Select(static run => run.ResultHash).Distinct().Count();
-        return new TaskMerge(task, generation, Why(told[0], told[1]), successes <= 1, [.. told.Take(MergeReport.NamedMax)]);
+        return new TaskMerge(task, generation, Why(told[0], told[1]), IsSameResult(told), [.. told.Take(MergeReport.NamedMax)]);
     }
+
+    private static bool IsSameResult(List<TaskRun> told) =>
+        told.Where(static run => run.IsSuccess).Select(static run => run.ResultHash).Distinct().Count() <= 1;
 
     // Failures before the attempt that succeeded are what retries are for. One of the same attempt, or of a later one, was made elsewhere.
     private static bool IsContested(List<Run> runs, Run failure) =>
@@ -138,7 +153,7 @@ internal static class MergeReports
 
     private static WinReason Why(TaskRun winner, TaskRun other) => (winner, other) switch
     {
-        _ when winner.IsSuccess != other.IsSuccess => WinReason.Rank,
+        _ when winner.IsSuccess != other.IsSuccess || IsSkip(other) => WinReason.Rank,
         _ when winner.Timestamp != other.Timestamp => WinReason.Earlier,
         _ when winner.CommittedBy != other.CommittedBy => WinReason.Node,
         _ => WinReason.Attempt,

@@ -20,7 +20,8 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
     }
 
     /// <summary>Why it cannot start; null where it has.</summary>
-    public TaskFailure? TryBegin(ValueScope scope, WorkflowDefinition body, ChildInput input, int round)
+    public TaskFailure? TryBegin(
+        ValueScope scope, WorkflowDefinition body, ChildInput input, int round, IReadOnlyList<TaskInput>? given = null)
     {
         var (parent, tasks) = (scope.Cells, (long)input.Elements * body.Tasks.Count);
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);
@@ -34,7 +35,7 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
         var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
         var stamp = state.Clock.Tick(state.Now);
-        controls.Begin(scope, stamp, ControlStatus.OfChild(id, round));
+        controls.Begin(scope, stamp, ControlStatus.OfChild(id, round), given);
         if (parent.Relative(id) is null) state.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
         state.Store.Budget.Spend(tasks * CallBudget.OfItem);
         agenda.Soon(id);

@@ -75,7 +75,9 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
     // A third side took the child for superseded. Its tasks keep their idempotency keys.
     private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt)
     {
-        if (task.Flow.Body is null) AskHandlerAgain(cells, task, status);
+        if (task is { Flow.Body: null, AtMostOnce: true })
+            ends.Fail(cells.Id, task.Index, status, "LOST", "The workflow that it returned was lost, and the task may run at most once.");
+        else if (task.Flow.Body is null) AskHandlerAgain(cells, task, status);
         else if (cells.IsPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         else if (cells.Run!.IsReady(task))
             starts.Begin(new ValueScope(cells, task.Index) { Generation = status.Generation, Attempt = attempt }, task, status.Round);

@@ -16,15 +16,15 @@ namespace Swim.Core.Planning.Control;
 /// </summary>
 internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds rounds, TaskEnds ends)
 {
-    /// <summary>Claims the task, without executor or votes.</summary>
-    public void Begin(ValueScope scope, HlcTimestamp stamp, TaskStatusDetail follows)
+    /// <summary>Claims the task, without executor or votes. Unless <paramref name="given"/> says otherwise, on the winners.</summary>
+    public void Begin(ValueScope scope, HlcTimestamp stamp, TaskStatusDetail follows, IReadOnlyList<TaskInput>? given = null)
     {
         var (cells, task) = (scope.Cells, scope.Task!.Value);
         var detail = follows with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
         var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, state.Self, detail);
         state.WriteStatus(cells.Id, task, stamp, status);
         state.WriteInputs(
-            ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
+            ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, given ?? StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
     }
 
     /// <summary>The task cannot begin.</summary>
@@ -70,6 +70,7 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
 
     private void Replace(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
     {
+        DisplacedEnds.Keep(state, cells.Id, task.Index, status);
         var next = new AttemptId(cells.Id, task.Index, status.Generation + 1, status.Attempt, token);
         state.WriteInputs(next, NodeId.None, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);
         Write(cells, task, status with { Generation = next.Generation }, end, token);

@@ -21,6 +21,9 @@ internal sealed class ReturnedChildren(ReplicaState state, ChildStarts starts, T
         if (status is not null && (status.IsControl || status.State.IsTerminal())) return true;
         if (cells.Root is not { } root || state.Level.Value < TaskFlow.Level) return false;
         var (attempt, (canonical, input)) = (ended.Attempt, ReturnedWorkflow.Decode(ended.Outcome.Output));
+        var (task, given) = (cells.Definition!.Tasks[attempt.Task], GivenTo(cells, attempt, executor));
+        // The claim was made on another side, and is still on its way.
+        if (task.Inputs.Count > 0 && given is null && status?.Detail.Token != attempt.Token) return false;
         var body = WorkflowReader.FromCanonical(canonical.Span, state.Settings.Level).Definition;
         // One more than any attempt of the handler, so that no late word of those counts.
         var next = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
@@ -30,10 +33,31 @@ internal sealed class ReturnedChildren(ReplicaState state, ChildStarts starts, T
         state.WritePassed(cells.Id, attempt.Task, ran, "it returned a workflow");
         var failure = WhyNot(root, cells, body) is { } why
             ? new TaskFailure(ReturnedWorkflow.Invalid, $"The workflow that the handler returned {why}.", false)
-            : starts.TryBegin(scope, body! with { Group = new TaskGroup(GroupKind.Run) }, new ChildInput(1, input), attempt.Generation);
+            : starts.TryBegin(scope, AsChildOf(task, body!), new ChildInput(1, input), attempt.Generation, given);
         if (failure is not null) ends.Fail(cells.Id, attempt.Task, ran, failure.Code, failure.Message);
         return true;
     }
+
+    // The child comes from these results, whichever have won since.
+    private static IReadOnlyList<TaskInput>? GivenTo(WorkflowCells cells, AttemptId attempt, NodeId executor)
+    {
+        var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
+        return cells.Find(CellKind.Inputs, key) is { } cell ? RunPayloads.Inputs(cell).Inputs : null;
+    }
+
+    private static WorkflowDefinition AsChildOf(TaskDefinition task, WorkflowDefinition body) =>
+        Inherit(body, task.Scheduling.Priority) with { Group = new TaskGroup(GroupKind.Run) };
+
+    private static WorkflowDefinition Inherit(WorkflowDefinition body, Priority priority) =>
+        body with { Tasks = [.. body.Tasks.Select(task => Inherit(task, priority))] };
+
+    // The canonical form does not tell 'normal' from no priority.
+    private static TaskDefinition Inherit(TaskDefinition task, Priority priority) => task switch
+    {
+        { Flow.Body: { } body } => task with { Flow = task.Flow with { Body = Inherit(body, priority) } },
+        { IsControl: false, Scheduling: { Priority: Priority.Normal } own } => task with { Scheduling = own with { Priority = priority } },
+        _ => task,
+    };
 
     // It may do what the submitted document may.
     private static string? WhyNot(WorkflowCells root, WorkflowCells parent, WorkflowDefinition? body)

@@ -5,6 +5,7 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Control;
@@ -22,7 +23,7 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
         if (!cells.Run!.Rules!.HasValues(task)) return null;
         var values = new FlowValues();
         // The correction of a child's result is a generation, but no round.
-        var generation = task.Flow.Body is null ? round.Generation : round.Round;
+        var generation = round.IsControl && task.Tool != ControlTools.Wait ? round.Round : round.Generation;
         var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = generation, Attempt = round.Attempt };
         if (values.Holds("until", until, scope) && values.Failure is null) return true;
         if (values.Failure == FlowCodes.NotHereYet) return null;
@@ -50,6 +51,7 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
 
     private void Next(WorkflowCells cells, TaskDefinition task, TaskStatus round)
     {
+        DisplacedEnds.Keep(state, cells.Id, task.Index, round);
         state.WritePassed(cells.Id, task.Index, round, "'until' is false");
         var stamp = state.Clock.Tick(state.Now);
         var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = state.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };

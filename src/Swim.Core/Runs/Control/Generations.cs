@@ -44,6 +44,13 @@ internal static class Generations
     public static bool HasFinalResult(WorkflowCells cells, TaskDefinition task) =>
         task.Flow.Until is not null && (task.Flow.Body is null || !MayBeRerun(cells, task));
 
+    /// <summary>The generation that the last retry by hand has opened; 0 without one.</summary>
+    public static int LastRetry(WorkflowCells cells, int task) =>
+        cells.HasRetries ? (int)(cells.OfTask(CellKind.Reopened, task).LastOrDefault()?.Key.Subkey.B ?? 0) : 0;
+
+    /// <summary>True where a round or a correction may make a generation. A handler may return a child.</summary>
+    public static bool MayRiseUnasked(TaskDefinition task) => task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
+
     // Its success may have been replaced on purpose.
     private static bool MayBeRerun(WorkflowCells cells, TaskDefinition task) =>
         cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.Flow.Body is not null || task.RecordsInputs);

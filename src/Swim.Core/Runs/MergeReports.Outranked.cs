@@ -1,0 +1,44 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs;
+
+/// <content>Ends that lost to a later generation which nobody asked for: another round, or the correction of a control task.</content>
+internal static partial class MergeReports
+{
+    /// <summary>The code under which a skip is reported.</summary>
+    public const string Skipped = "SKIPPED";
+
+    private static bool IsSkip(TaskRun run) => run is { Attempt: 0, ErrorCode: Skipped };
+
+    private static bool HasOlderResult(WorkflowCells cells, int task) => cells.StatusOf(task) is { Generation: > 0 and var generation }
+        && cells.ResultsOf(task).Any(cell => RunPayloads.Result(cell).Generation < generation);
+
+    private static bool MayBeOutranked(WorkflowCells cells, TaskDefinition task) =>
+        Generations.MayRiseUnasked(task) && HasOlderResult(cells, task.Index);
+
+    private static IEnumerable<TaskMerge> Outranked(WorkflowCells cells, RunState run) => run.Definition.Tasks
+        .Where(task => Generations.MayRiseUnasked(task) && run[task.Index].IsTerminal())
+        .Select(task => Outranked(cells, run, task.Index)).OfType<TaskMerge>();
+
+    private static TaskMerge? Outranked(WorkflowCells cells, RunState run, int task)
+    {
+        if (cells.StatusOf(task) is not { Generation: > 0 } status) return null;
+        var stands = cells.WinnerOf(task) is { } winner ? ResultOf(winner).Run.Told : FailureOf(status);
+        if (status.Rank == 0) stands = stands with { ErrorCode = Skipped };
+        var asked = LastAsked(cells, run, task);
+        var lost = cells.ResultsOf(task).Select(ResultOf).Concat(cells.OfTask(CellKind.Displaced, task).Select(DisplacedOf))
+            .Where(end => end.Generation >= asked && end.Generation < status.Generation).OrderByDescending(static end => end.Generation)
+            .Select(static end => end.Run.Told).Where(end => !end.IsSuccess || end.ResultHash != stands.ResultHash);
+        List<TaskRun> told = [stands, .. lost.Take(MergeReport.NamedMax - 1)];
+        return told.Count < 2 ? null : new(run.Definition.Tasks[task].Id, status.Generation, WinReason.Rank, IsSameResult(told), told);
+    }
+
+    // The last generation that a retry by hand or 'on_winner_change' has opened. The history or the list of consumers tells of that.
+    private static int LastAsked(WorkflowCells cells, RunState run, int task) => cells.OfTask(CellKind.Inputs, task)
+        .Where(_ => run.Comparisons is not null).Select(cell => Consumer(cells, run, cell)?.Generation + 1 ?? 0)
+        .Append(Generations.LastRetry(cells, task)).Max();
+}
