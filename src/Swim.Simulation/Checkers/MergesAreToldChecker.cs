@@ -61,8 +61,8 @@ internal sealed class MergesAreToldChecker(Workload work) : IChecker, IObserver
     // Ends of a generation that is over are no longer taken in, so only the present one is looked at.
     private string? Check(WorkflowCells cells, TaskDefinition task, Dictionary<NodeId, int> nodes)
     {
-        // No executor runs a control task, and only the last round of a loop is a success.
-        if (task.IsControl || task.Flow.Until is not null) return null;
+        // No node runs a control task or that of a worker, and only the last round of a loop is a success.
+        if (task.IsControl || task.Need.IsForWorker || task.Flow.Until is not null) return null;
         var generation = cells.StatusOf(task.Index)?.Generation ?? 0;
         var ran = _succeeded.GetValueOrDefault((cells.Id, task.Index, generation)) ?? [];
         var told = cells.Merges?.Tasks.FirstOrDefault(merge => merge.Task == task.Id && merge.Generation == generation)?.Runs.Where(static run => run.IsSuccess)

@@ -69,6 +69,7 @@ internal static class Promises
             new FlowLimitsHoldChecker(ledger),
             new RetriesAreRightChecker(ledger),
             new PausesHoldChecker(ledger),
+            new AttemptSettingsHoldChecker(ledger),
             .. others.Where(static one => one is not (OutputsAreRightChecker or DepsSatisfiedChecker or InputsAreWinnersOrFlaggedChecker)),
         ];
     }

@@ -26,6 +26,8 @@ internal static class FlowDocument
     [
         ("id", task.Id), ("run_if", RuleOf(task.RunIf)), ("when", task.When?.Written),
         ("depends_on", task.DependsOn.Count == 0 ? null : Formula.ListOf(task.DependsOn.Select(static id => (JsonNode)id))),
+        ("at_most_once", task.AtMostOnce ? true : null), ("timeout_ms", task.TimeoutMs), ("priority", task.Priority),
+        ("retry", task.MaxAttempts is null ? null : Formula.Fields(("max_attempts", task.MaxAttempts))),
         .. task.Until is null ? [] : RoundsOf(task.Until),
         .. ActionOf(task, task.Value?.Written),
     ];
@@ -36,6 +38,7 @@ internal static class FlowDocument
     private static (string, JsonNode?)[] ActionOf(FlowTask task, JsonNode? value) => (task.Action, task.Body?.Kind) switch
     {
         (FlowAction.Probe, _) => [("tool", "builtin:delay"), ("arguments", Formula.Fields(("ms", task.Ms), ("value", ProbeOf(task))))],
+        (FlowAction.Return, _) => [("tool", ReturningTool.Name), ("arguments", ReturningTool.ArgumentsOf(task))],
         (FlowAction.Fail, _) => [("tool", "flow:fail"), ("arguments", Formula.Fields(("message", "As written."), ("code", "WRITTEN")))],
         (FlowAction.Delay, _) => [("wait_for", Formula.Fields(("delay", Duration(task.Ms))))],
         (FlowAction.Time, _) => [("wait_for", Formula.Fields(("time", Moment(task.Ms))))],

@@ -5,7 +5,7 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Flows;
 
 /// <summary>Draws workflows with all of control flow, nested at random, under each <c>on_winner_change</c>.</summary>
-internal sealed class FlowGenerator(Prng prng)
+internal sealed class FlowGenerator(Prng prng, bool hasWorkers = false)
 {
     /// <summary>The event of waits without a timeout. It is sent for as long as the workflow is open.</summary>
     public const string Tick = "tick";
@@ -17,6 +17,10 @@ internal sealed class FlowGenerator(Prng prng)
     /// <summary>Draws one in the place of <paramref name="other"/>, with the same consistency.</summary>
     public static ExpectedRun Draw(ExpectedRun other, Prng prng) =>
         RunOf(new FlowGenerator(prng).DrawDocument(new FlowPlace(prng, [])), other.IsMajority, prng);
+
+    /// <summary>The same with handlers that return workflows, and with settings for attempts.</summary>
+    public static ExpectedRun DrawForWorkers(ExpectedRun other, Prng prng) =>
+        RunOf(new FlowGenerator(prng, hasWorkers: true).DrawDocument(new FlowPlace(prng, [])), other.IsMajority, prng);
 
     /// <summary>Draws one without any control flow, in which many tasks fail.</summary>
     public static ExpectedRun DrawPlain(ExpectedRun other, Prng prng)
@@ -103,12 +107,12 @@ internal sealed class FlowGenerator(Prng prng)
             Ms = 1_000 + prng.Next(8_000),
             Value = place.HasItem ? new Formula("go-$INDEX", static scope => $"go-{scope.Index}") : Formula.Of("go-0"),
         },
-        _ => New(FlowAction.Probe) with
+        _ => NewTool(FlowAction.Probe, place) with
         {
             Ms = place.Pick(100, 2_000, 5_000),
             Mood = prng.Chance(40) ? ProbeTool.Broken : prng.Chance(650) ? ProbeTool.Moody : ProbeTool.Steady,
             Value = place.DrawValue(),
-            HasSecret = prng.Chance(50),
+            HasSecret = prng.Chance(50) && !place.IsReturned,
         },
     };
 
@@ -116,6 +120,7 @@ internal sealed class FlowGenerator(Prng prng)
     {
         var (task, kind) = (New(FlowAction.Child), place.Pick("foreach", "foreach", "matrix", "replicas", "tasks", "run"));
         var apart = place with { Seen = [], HasItem = false, HasInput = true };
+        if (hasWorkers && prng.Chance(400)) return DrawReturn(place, apart with { IsReturned = true });
         if (kind == "run") return task with { Value = place.DrawValue(), Body = DrawDocument(apart) };
 
         var hasList = kind is "foreach" or "matrix";
@@ -125,6 +130,13 @@ internal sealed class FlowGenerator(Prng prng)
             : new FlowBody(kind, Add([], inside, 1 + prng.Next(kind == "tasks" ? 3 : 2), DrawAction));
         return task with { Value = hasList ? place.DrawList() : null, Body = WithLimits(WithCompletion(body, place)) };
     }
+
+    private FlowTask DrawReturn(FlowPlace place, FlowPlace inside) => NewTool(FlowAction.Return, place) with
+    {
+        Ms = place.Pick(10, 1_000, 6_000),
+        Value = place.DrawValue(),
+        Body = DrawDocument(inside),
+    };
 
     private FlowTask DrawOnly(string id, FlowPlace place, bool hasList)
     {
@@ -156,6 +168,14 @@ internal sealed class FlowGenerator(Prng prng)
     {
         MaxConcurrency = prng.Chance(body.IsLoop ? 400 : 150) ? 1 + prng.Next(2) : null,
         TimeoutMs = prng.Chance(150) ? 1_000 + prng.Next(15_000) : null,
+    };
+
+    private FlowTask NewTool(FlowAction action, FlowPlace place) => !hasWorkers ? New(action) : New(action) with
+    {
+        AtMostOnce = prng.Chance(150),
+        TimeoutMs = prng.Chance(100) ? 1_500 : null,
+        MaxAttempts = prng.Chance(150) ? 2 : null,
+        Priority = place.Pick(null, null, null, "high", "low"),
     };
 
     private FlowTask New(FlowAction action) => new($"t{_tasks++}", action);

@@ -3,6 +3,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 using TaskStatus = Swim.Core.Crdt.TaskStatus;
 
@@ -21,7 +22,7 @@ internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, l
     public bool KeepsChild => Status.State == TaskState.Running && State.Cells.StatusOf(Task) is { Rank: > 0 };
 
     /// <summary>True where an attempt, a wait or a child begins with it.</summary>
-    public bool IsClaim => !KeepsChild && Status.State == (Written.Action == FlowAction.Probe ? TaskState.Claimed : TaskState.Running);
+    public bool IsClaim => !KeepsChild && Status.State == (Written.IsTool ? TaskState.Claimed : TaskState.Running);
 
     /// <summary>Of a status that is an end. A result is written before the status that names it.</summary>
     public FlowEnd End => State.Cells.Find(CellKind.Result, CellPayloads.ResultKey(Task, Status.Detail.Result)) is { } result
@@ -41,6 +42,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
 {
     private readonly Dictionary<WorkflowId, FlowRun> _children = [];
     private readonly Dictionary<(WorkflowId Run, int Task, ulong Token), FlowClaim> _claims = [];
+    private readonly List<SimAttempt> _returned = [];
+    private Subkey _passed;
 
     public Workload Work => work;
 
@@ -76,24 +79,39 @@ internal sealed class FlowLedger(Workload work) : IObserver
         Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
         Status = Writing is null || cell.Key.Kind != CellKind.Status ? null
             : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
+        if (cell.Key.Kind == CellKind.AttemptPassed) _passed = cell.Key.Subkey;
         if (Status is { IsClaim: true }) Note(Status);
         else if (Status is { KeepsChild: true } && ClaimOf(Status.State, Status.Task) is { } claim)
             _claims[(cell.Key.Workflow, Status.Task, cell.Timestamp.Value)] = claim;
+        else if (Status is { Child: not null, Status.State: TaskState.Running }) Note(Status, HandlerOf(Status));
     }
+
+    public void OnFinished(SimAttempt attempt)
+    {
+        if (attempt.End!.Kind == AttemptOutcomeKind.Succeeded) _returned.Add(attempt);
+    }
+
+    // The cell before the status names the attempt that returned the child, and the node through which it was reported.
+    private FlowClaim HandlerOf(FlowWrite write) => ClaimOf(_returned.FindLast(one => one.Id.Workflow == write.State.Run.Id
+        && one.ReportedTo.Exists(to => CellPayloads.AttemptEndKey(one.Id.Task, one.Id.Generation, one.Id.Attempt, to) == _passed))!.Id)!;
 
     private FlowRun? RunOf(WorkflowId id) =>
         _children.GetValueOrDefault(id) ?? (work.Find(id)?.Flow is { } body ? new FlowRun(id, body, [null], new FlowScope()) : null);
 
     private void Note(FlowWrite write)
     {
-        var (run, task, status) = (write.State.Run, write.Task, write.Status);
-        var effect = write.State.EffectOf(task, write.Round);
-        _claims[(run.Id, task, status.Timestamp.Value)] =
-            new(write.Written, write.Scope, write.State.GivenTo(task), effect, status.Generation, write.WallMs);
+        var (given, effect) = (write.State.GivenTo(write.Task), write.State.EffectOf(write.Task, write.Round));
+        Note(write, new FlowClaim(write.Written, write.Scope, given, effect, write.Status.Generation, write.WallMs));
+    }
+
+    private void Note(FlowWrite write, FlowClaim claim)
+    {
+        var (run, task, effect) = (write.State.Run, write.Task, write.State.EffectOf(write.Task, write.Round));
+        _claims[(run.Id, task, write.Status.Timestamp.Value)] = claim;
         if (write is not { Child: { } id, Written.Body: { } body }) return;
 
-        var value = write.Written.Value?.Value(write.Scope);
-        var around = body.Kind == "run" ? write.Scope with { Input = value } : write.Scope;
+        var value = write.Written.Value?.Value(claim.Scope);
+        var around = body.Kind == "run" ? claim.Scope with { Input = value } : claim.Scope;
         var child = new FlowRun(id, body, body.ItemsOf(value), around);
         _children.TryAdd(id, child with { Parent = run, Task = task, Effect = effect, Rounds = $"{run.Rounds}/{write.Round}" });
         work.Adopt(id, run.Id);

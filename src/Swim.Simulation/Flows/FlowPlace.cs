@@ -15,6 +15,9 @@ internal sealed record FlowPlace(Prng Prng, IReadOnlyList<FlowTask> Seen)
     /// <summary>True inside <c>on_failure</c> and <c>finally</c>, at any depth.</summary>
     public bool IsInHandler { get; init; }
 
+    /// <summary>True inside a workflow that a handler returns, at any depth.</summary>
+    public bool IsReturned { get; init; }
+
     public static Formula NotSecond => new("$INDEX != 1", static scope => scope.Index != 1);
 
     public T Pick<T>(params IReadOnlyList<T> choices) => choices[Prng.Next(choices.Count)];

@@ -86,7 +86,7 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
 
     // The first claim settles the rule. But a task with the default rule makes no more attempts or rounds once a dependency has failed.
     private bool NeedsSuccesses(int task) => run[task] is { RunIf: null, Section: 0 } && !run.Body.IsSequential
-        && (run[task].Action == FlowAction.Probe || cells.StatusOf(task)!.State == TaskState.RetryWait);
+        && cells.StatusOf(task) is { State: TaskState.RetryWait } or { Detail.Executor.Value: not 0 };
 
     private FlowEnd? ByPlace(int task)
     {

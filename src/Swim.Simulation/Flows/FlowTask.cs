@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Swim.Simulation.Flows;
 
 /// <summary>What a generated task does.</summary>
-internal enum FlowAction { Probe, Fail, Delay, Time, Event, Child }
+internal enum FlowAction { Probe, Fail, Delay, Time, Event, Child, Return }
 
 /// <summary>A generated task, in the words of its document. Its ID is unique there, but for the one task of a short loop.</summary>
 internal sealed record FlowTask(string Id, FlowAction Action)
@@ -33,6 +33,18 @@ internal sealed record FlowTask(string Id, FlowAction Action)
     public string Mood { get; init; } = ProbeTool.Steady;
 
     public bool HasSecret { get; init; }
+
+    public bool AtMostOnce { get; init; }
+
+    /// <summary>Of one attempt; null for the default.</summary>
+    public int? TimeoutMs { get; init; }
+
+    public int? MaxAttempts { get; init; }
+
+    public string? Priority { get; init; }
+
+    /// <summary>True where an attempt needs a slot.</summary>
+    public bool IsTool => Action is FlowAction.Probe or FlowAction.Return;
 
     public FlowBody? Body { get; init; }
 

@@ -18,6 +18,9 @@ internal static class FlowScenarios
         new("flow-forget", "the same with short retention, and nodes cut off or down for longer", Forget),
         new("retry", "retries, pauses and deletions by hand during a partition", static (prng, nodes) => ByHand(Split(prng, nodes))),
         new("retry-mixed", "the same through every fault", static (prng, nodes) => ByHand(Mixed(prng, nodes))),
+        new("returned", "flow, with workers whose handlers return workflows", static (prng, nodes) => WithWorkers(Split(prng, nodes))),
+        new("returned-mixed", "the same through every fault", static (prng, nodes) => WithWorkers(Mixed(prng, nodes))),
+        new("returned-retry", "the same with retries by hand", static (prng, nodes) => WithWorkers(ByHand(Split(prng, nodes)))),
     ];
 
     private static ScenarioPlan Split(Prng prng, int nodes)
@@ -64,6 +67,14 @@ internal static class FlowScenarios
         // Longer than the run, and so short that the collector comes round to the children of what was deleted.
         Forgetting = new() { Retention = 500 * Second, Grace = 200 * Second, HintTtl = 180 * Second },
         Checkers = static work => Promises.OfFlow(work!, [.. Promises.All(work), new NoResurrectionChecker()]),
+    };
+
+    // Clients read often, so that they see the ends of each side. A lost attempt with 'at_most_once' is awaited for a minute.
+    private static ScenarioPlan WithWorkers(ScenarioPlan plan) => plan with
+    {
+        Workers = 5,
+        Work = plan.Work! with { Rewrite = FlowGenerator.DrawForWorkers, ReadsEvery = Second },
+        Within = 240 * Second,
     };
 
     private static WorkloadPlan WorkOf(int workflows, TimeSpan from, TimeSpan until) =>

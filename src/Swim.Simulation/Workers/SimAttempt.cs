@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Workers;
 
@@ -17,4 +18,7 @@ internal sealed class SimAttempt(AssignToWorker assignment)
 
     /// <summary>Null while it runs.</summary>
     public ResultInput? End { get; set; }
+
+    /// <summary>The nodes to which its end was sent.</summary>
+    public List<NodeId> ReportedTo { get; } = [];
 }

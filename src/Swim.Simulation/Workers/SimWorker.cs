@@ -4,6 +4,7 @@ using Swim.Core.Execution.Workers;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Tools;
+using Swim.Simulation.Flows;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Workers;
@@ -70,7 +71,7 @@ internal sealed class SimWorker
             _cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
         _givesUpAt = _cluster.Elapsed + Silence;
         _stream.Send(SimPool.Hello(_index, Id, _attempts.Keys));
-        foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) _stream.Send(attempt.End!);
+        foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) Report(attempt);
     }
 
     private void Disconnect()
@@ -133,10 +134,18 @@ internal sealed class SimWorker
         var kind = outcome is null ? AttemptOutcomeKind.Stopped
             : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded
             : AttemptOutcomeKind.Failed;
-        attempt.End =
-            new ResultInput(attempt.Assignment.Token, kind, outcome?.OutputJson ?? default, outcome?.Failure ?? TaskFailure.None);
+        var output = outcome?.OutputJson ?? default;
+        if (kind == AttemptOutcomeKind.Succeeded && ReturningTool.OutputOf(attempt.Assignment.Dispatch) is { } workflow) output = workflow;
+        attempt.End = new ResultInput(attempt.Assignment.Token, kind, output, outcome?.Failure ?? TaskFailure.None);
         _cluster.World.Observers.OnFinished(attempt);
-        _stream?.Send(attempt.End);
+        Report(attempt);
+    }
+
+    private void Report(SimAttempt attempt)
+    {
+        if (_stream is null) return;
+        attempt.ReportedTo.Add(_cluster.Nodes[_node % _cluster.Nodes.Count].Id);
+        _stream.Send(attempt.End!);
     }
 
     private void After(TimeSpan delay, Action happen) => _cluster.Post(EventKind.Worker, -1, delay, happen);

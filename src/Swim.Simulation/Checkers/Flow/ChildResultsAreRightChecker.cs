@@ -16,8 +16,12 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
         var end = state[task];
         if (state.Run[task].Body is not { } body || end.State is not (TaskState.Succeeded or TaskState.Failed)) return null;
         var accepts = state.Cells.Definition!.OnWinnerChange == WinnerChangePolicy.Accept;
-        if (end.IsSuccess && accepts && state.Run[task].Until is not null) return null;
-        if (state.Cells.ChildIdOf(task) is not { } id) return end.IsSuccess ? "has succeeded and names no child" : null;
+        if (end.IsSuccess && (accepts || state.Run[task].IsTool) && state.Run[task].Until is not null) return null;
+        // A success from before a retry by hand spares the handler another call. It was judged when it was first written.
+        var mayBeKept = state.Run[task].IsTool && state.Cells.StatusOf(task)!.Generation is var generation
+            && Ledger.ClaimOf(state, task) is { } claim && claim.Generation < generation
+            && state.EffectOf(task, claim.Generation) == state.EffectOf(task, generation);
+        if (state.Cells.ChildIdOf(task) is not { } id) return end.IsSuccess && !mayBeKept ? "has succeeded and names no child" : null;
         if (Ledger.StateOf(state.Cells.Relative(id)) is not { IsOpen: false } child) return $"has ended, and its child {id} has not";
 
         var due = RoundsAreRightChecker.AfterUntil(Ledger, state, task, new FlowCompletion(child).End);
@@ -30,6 +34,7 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
     protected override string? OfWrite(FlowWrite write)
     {
         if (write is not { Child: { } id, End: { State: TaskState.Failed or TaskState.Succeeded } end }) return null;
+        if (end.Code == "LOST" && write.Written.AtMostOnce) return null;
         var round = new FlowCompletion(Ledger.StateOf(write.State.Cells.Relative(id))!).End;
         var due = RoundsAreRightChecker.AfterUntil(Ledger, write.State, write.Task, round);
         return $"{due}" == $"{end}" ? null : $"ends as {end}, and by its child {id} must be {due}";

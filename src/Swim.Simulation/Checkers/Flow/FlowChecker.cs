@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Checkers.Flow;
 
@@ -42,6 +43,12 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
     public void OnTaskStarted(int node, StartTask task) =>
         Note(node, ledger.ClaimOf(task.Attempt) is { } claim ? OfStart(task, claim) : $"{task.Attempt} began without a claim");
 
+    public void OnAssigned(SimAttempt attempt)
+    {
+        var given = attempt.Assignment.Dispatch;
+        OnTaskStarted(-1, new StartTask(given.Attempt, given.Tool, given.Arguments, given.Timeout) { Call = given.Call });
+    }
+
     protected static string? First(IEnumerable<string?> violations) => violations.FirstOrDefault(static wrong => wrong is not null);
 
     protected virtual string? OfAll(Simulator cluster) => First(ledger.Work.Acked.Select(submission =>
@@ -63,6 +70,6 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
 
     private void Note(int node, string? wrong)
     {
-        if (wrong is not null) _violation ??= $"at {ledger.Work.Cluster.Elapsed} on n{node}: {wrong}";
+        if (wrong is not null) _violation ??= $"at {ledger.Work.Cluster.Elapsed} on {(node < 0 ? "a worker" : $"n{node}")}: {wrong}";
     }
 }

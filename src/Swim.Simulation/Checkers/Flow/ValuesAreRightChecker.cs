@@ -35,7 +35,9 @@ internal sealed class ValuesAreRightChecker(FlowLedger ledger) : FlowChecker(led
             return $"is {(isFlagged ? "" : "not ")}flagged: it was given {claim.Given}, and {now} stands";
 
         var policy = Ledger.Work.Find(state.Run.Root)!.Read.OnWinnerChange;
-        var mayStay = policy == WinnerChangePolicy.Accept || (policy == WinnerChangePolicy.Fail && state[task].IsFailure);
+        var fails = policy == WinnerChangePolicy.Fail || claim.Written.AtMostOnce
+            || claim.Written.Body?.AllTasks.Any(static inner => inner.AtMostOnce) == true;
+        var mayStay = policy == WinnerChangePolicy.Accept || (fails && state[task].IsFailure);
         return !isFlagged || mayStay || state.Stops(0) ? null : $"stays under {policy}: it was given {claim.Given}, and {now} stands";
     }
 }
