@@ -214,6 +214,15 @@ internal sealed class KernelCluster
         TellMembers();
     }
 
+    /// <summary>A dead node starts from its log.</summary>
+    public void Restart(int node)
+    {
+        var id = new NodeId((ulong)node);
+        _kernels[id] = new StateKernel(id, Replicas[id] = Recovered(node), new SchedulerCore(MetaOf(id).Slots));
+        _kernels[id].OnRecovered(_logs[id].Count);
+        Revive(node);
+    }
+
     /// <summary>A node announces that it leaves, or takes that back.</summary>
     public void SetLeaving(int node, bool isLeaving)
     {

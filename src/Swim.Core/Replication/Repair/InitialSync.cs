@@ -6,10 +6,14 @@ namespace Swim.Core.Replication.Repair;
 /// <summary>
 /// The buckets that this node owns since the ring changed, or since it started, and may still lack writes of. Until one exchange of
 /// such a bucket with every former and every other home owner that can be reached it takes what comes, and offers, plans and refuses
-/// nothing. A member that says nothing for <see cref="ReplicaSettings.ReadyTimeout"/> is waited for no longer. Other buckets go on meanwhile.
+/// nothing. A member with no first answer within <see cref="ReplicaSettings.ReadyTimeout"/> is waited for no longer. Other buckets go on meanwhile.
 /// </summary>
 internal sealed class InitialSync(ReplicaState state)
 {
+    // For a member that has begun to answer, and after a start with old data. A busy node is slow, and a plan made from half of the
+    // cells runs finished tasks again.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
     private readonly SortedDictionary<NodeId, Wait> _waits = [];
     private readonly SortedDictionary<int, Progress> _buckets = [];
     private readonly List<int> _done = [];
@@ -40,13 +44,18 @@ internal sealed class InitialSync(ReplicaState state)
             if (isGained || (isMine && _buckets.ContainsKey(bucket))) Begin(bucket, previous, asked);
         }
 
+        if (previous is null && _buckets.Keys.Any(bucket => state.Store.Find(bucket) is not null))
+        {
+            foreach (var peer in asked) Heard(peer);
+        }
+
         return asked;
     }
 
     /// <summary>A member goes on answering: it is waited for.</summary>
     public void Heard(NodeId peer)
     {
-        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = state.Now.After(state.Settings.ReadyTimeout);
+        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = state.Now.After(Patience);
     }
 
     /// <summary>All that the member holds of the bucket is here. Nobody gains the system bucket, which every member holds: it is not waited for.</summary>
@@ -114,7 +123,7 @@ internal sealed class InitialSync(ReplicaState state)
         if (peer == state.Self || state.Placement.IsDown(peer)) return;
         if (!_waits.TryGetValue(peer, out var wait)) _waits[peer] = wait = new Wait();
         wait.AgreeByTicks = state.Now.After(state.Settings.Ring.AloneAfter + state.Settings.ReadyTimeout);
-        wait.DeadlineTicks = state.Now.After(state.Settings.ReadyTimeout);
+        wait.DeadlineTicks = Math.Max(wait.DeadlineTicks, state.Now.After(state.Settings.ReadyTimeout));
         if (wait.Buckets.Contains(bucket)) return;
         wait.Buckets.Add(bucket);
         progress.Left++;
