@@ -85,6 +85,7 @@ public sealed class WorkflowHandle
     private async Task<T?> ResultAsync<T>(Func<string, T?> read, CancellationToken cancel)
     {
         var workflow = await ResultAsync(cancel).ConfigureAwait(false);
+        if (workflow.OutputError.Length > 0) throw new InvalidOperationException($"Workflow {Id} has no output. {workflow.OutputError}");
         if (workflow.OutputJson.Length == 0)
             throw new InvalidOperationException($"Workflow {Id} has no output. Define one in its document, as in 'output: $OUTPUT[task]'.");
         try

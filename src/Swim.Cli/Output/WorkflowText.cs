@@ -54,6 +54,7 @@ public static class WorkflowText
         var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
         if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {why}");
         if (workflow.OutputJson.Length > 0) writer.WriteLine(Output(workflow.OutputJson));
+        if (workflow.OutputError.Length > 0) writer.WriteLine(Printable.Line($"no output: {workflow.OutputError}"));
     }
 
     private static string Outcome(Workflow workflow)

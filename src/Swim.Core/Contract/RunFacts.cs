@@ -6,22 +6,30 @@ namespace Swim.Core.Contract;
 /// <summary>What is shown of a workflow from language level 2 on. Each label is <c>name=value</c>.</summary>
 public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
 {
+    // It travels as a label, so that every node of this level can read the message.
+    private const string ErrorLabel = "$output_error=";
+
+    /// <summary>Why a workflow that succeeded has no output although its document defines one; else empty.</summary>
+    public string OutputError { get; init; } = "";
+
     /// <summary>In a list of schedules, the schedule; else null.</summary>
     public ScheduleView? Schedule { get; init; }
 
     internal static RunFacts Read(ref MessagePackReader reader)
     {
         reader.ExpectFields(4);
-        return new RunFacts(reader.ReadTexts(), reader.ReadBoolean(), reader.ReadId() is var parent && parent == default ? null : parent)
+        var labels = reader.ReadTexts().ToLookup(static label => label.StartsWith(ErrorLabel, StringComparison.Ordinal));
+        return new RunFacts([.. labels[false]], reader.ReadBoolean(), reader.ReadId() is var parent && parent == default ? null : parent)
         {
             Schedule = reader.ReadOptional(ScheduleView.Read),
+            OutputError = labels[true].FirstOrDefault(ErrorLabel)[ErrorLabel.Length..],
         };
     }
 
     internal void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(4);
-        writer.WriteTexts(Labels);
+        writer.WriteTexts(OutputError.Length == 0 ? Labels : [.. Labels, ErrorLabel + OutputError]);
         writer.Write(IsPaused);
         writer.WriteId(Parent ?? default);
         writer.WriteOptional(Schedule, static (ref to, view) => view.Write(ref to));

@@ -59,14 +59,17 @@ internal static class WorkflowViews
         var finished = !outcome.IsTerminal() ? 0
             : tasks.Count == definition.Tasks.Count && !definition.HasFlow ? tasks.Max(static task => task.FinishedUnixMs)
                 : DerivedRun.Of(cells).Summary!.FinishedMs;
+        var (output, facts) = (OutputOf(cells, definition, outcome, out var failure), RunSummary.FactsOf(cells, run));
+        if (failure is not null && failure != FlowCodes.NotHereYet && outcome == WorkflowState.Succeeded)
+            facts = (facts ?? new([], false, null)) with { OutputError = $"{failure.Code}: {failure.Message}" };
         return new WorkflowView(
-            cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, OutputOf(cells, definition, outcome), definition.Layers,
+            cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, output, definition.Layers,
             cells.Created.PhysicalMs, finished, durable, cells.SupersededBy)
         {
             SubmittedBy = cells.Submitter?.Name ?? "",
             CancelledBy = cells.Canceller?.Name ?? "",
             Merges = cells.Merges,
-            Facts = RunSummary.FactsOf(cells, run),
+            Facts = facts,
         };
     }
 
@@ -132,14 +135,16 @@ internal static class WorkflowViews
         $"{message.AsSpan(0, char.IsHighSurrogate(message[BeginningLength - 1]) ? BeginningLength - 1 : BeginningLength)}… (ask for this task alone to read on)";
 
     // A reference to a task without an output leaves the output empty: the tasks say why.
-    private static ReadOnlyMemory<byte> OutputOf(WorkflowCells cells, WorkflowDefinition definition, WorkflowState outcome)
+    private static ReadOnlyMemory<byte> OutputOf(
+        WorkflowCells cells, WorkflowDefinition definition, WorkflowState outcome, out TaskFailure? failure)
     {
+        failure = null;
         if (!definition.HasOutput || !outcome.IsTerminal() || definition.Template is not null) return default;
         if (definition.HasFlow)
         {
             var values = new FlowValues { NeedsSuccess = true };
             var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
-            return values.Failure is null ? CanonicalJson.Write(value) : default;
+            return (failure = values.Failure) is null ? CanonicalJson.Write(value) : default;
         }
 
         return ArgumentResolver.TryResolveValue(definition.Output, RunValues.Of(cells), out var output, out _)

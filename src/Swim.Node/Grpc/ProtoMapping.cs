@@ -31,6 +31,7 @@ internal static class ProtoMapping
             Layers = view.Layers,
             Labels = { RunLabels.ToMap(view.Facts?.Labels ?? []) },
             Paused = view.Facts?.IsPaused == true,
+            OutputError = view.Facts?.OutputError ?? "",
             ParentId = view.Facts?.Parent?.ToString() ?? "",
             CreatedUnixMs = view.CreatedUnixMs,
             FinishedUnixMs = view.FinishedUnixMs,

@@ -57,6 +57,7 @@ internal sealed class WatchFeed
         {
             State = shown.State,
             OutputJson = shown.OutputJson,
+            OutputError = shown.OutputError,
             FinishedUnixMs = shown.FinishedUnixMs,
             Durable = shown.Durable,
             SupersededBy = shown.SupersededBy,

@@ -59,7 +59,8 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
 
     public FlowScope ScopeOf(int task, int generation) => ScopeOf(task / run.Width, run.NamedBy(task)) with
     {
-        Round = run[task].Until is null ? run.Around.Round : generation + 1,
+        Round = run[task].Until is null ? run.Around.Round
+            : Enumerable.Range(0, generation + 1).Count(one => RetriesOf(task).All(retry => retry.B != (ulong)one)),
         FailedTask = run[task].Section == 0 ? "" : FirstFailed(),
     };
 

@@ -21,6 +21,9 @@ internal sealed class FlowCluster
 
     public List<StartTask> Starts { get; } = [];
 
+    /// <summary>The argument <c>value</c> of each attempt.</summary>
+    public List<string?> Values { get; } = [];
+
     public WorkflowId Id { get; private set; }
 
     public int Door { get; set; } = 1;
@@ -81,7 +84,13 @@ internal sealed class FlowCluster
     private WorkflowView Get(WorkflowId id, TimeSpan wait) =>
         Assert.IsType<Shown>(Nodes.Ask(Door, new GetCommand("default", id, wait), 200_000)).View;
 
-    private ToolOutcome? Answer(int node, JsonObject arguments) => (arguments["value"] as JsonValue)?.ToString() switch
+    private ToolOutcome? Answer(int node, JsonObject arguments)
+    {
+        Values.Add((arguments["value"] as JsonValue)?.ToString());
+        return Answer(node, Values[^1]);
+    }
+
+    private ToolOutcome? Answer(int node, string? value) => value switch
     {
         "ask" when Ask(node) is { } answer => ToolOutcome.Succeeded(Loose.Tree(answer).ToJsonNode()),
         "ask" or "bad" => ToolOutcome.Failed("BAD", "no", retryable: true),

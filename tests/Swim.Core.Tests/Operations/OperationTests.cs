@@ -86,6 +86,31 @@ public sealed class OperationTests
         Assert.All([2, 3], owner => Assert.Equal(history, Read(cluster, owner, owner - 1)));
     }
 
+    [Theory]
+    [InlineData("false")]
+    [InlineData("`False`")]
+    [InlineData("`no`")]
+    [InlineData("0")]
+    public void The_history_keeps_a_rejection_that_was_retried(string no)
+    {
+        var cluster = new FlowCluster().Submit("{tasks:[{id:a, wait_for:{event:go}}]}");
+        cluster.Signal("go", $"{{approved:{no}}}");
+        cluster.Pass(500).Retry();
+        var reopened = Read(cluster.Pass(500), 1, 100).Single(static entry => entry.Kind == HistoryKind.Reopened);
+        Assert.Matches(@"^after REJECTED at 2023-\S+ \('go' was rejected", reopened.Text);
+    }
+
+    [Fact]
+    public void Each_node_says_why_an_output_is_missing()
+    {
+        var cluster = new FlowCluster().Submit("{labels:{a:b}, tasks:[{id:a, echo(1)}], output:`${{ $OUTPUT[a] / 0 }}`}");
+        for (cluster.Door = 1; cluster.Door <= 3; cluster.Door++)
+        {
+            Assert.StartsWith("EXPRESSION_FAILED: ", cluster.End().Facts!.OutputError, StringComparison.Ordinal);
+            Assert.Equal(["a=b"], cluster.End().Facts!.Labels);
+        }
+    }
+
     private static List<HistoryEntry> Read(FlowCluster cluster, int owner, int limit)
     {
         var (all, hasMore) = (new List<HistoryEntry>(), true);

@@ -8,6 +8,7 @@ namespace Swim.Core.Tests.Operations;
 
 public sealed class RetryTests
 {
+    private const string Page = "echo(`${{ $RUN.round == 2 ? 'ask' : $RUN.round }}`)";
     private const string Chain = "{tasks:[{id:a, echo(1)}, {id:b, depends_on:[a], echo(ask)}, {id:c, echo($OUTPUT[b])}]}";
 
     [Theory]
@@ -32,6 +33,19 @@ public sealed class RetryTests
         foreach (var command in new[] { retry with { IsDryRun = true }, retry, retry })
             Assert.Equal(1, Assert.IsType<Operated>(cluster.Pass(500).Nodes.Ask(2, command)).Count);
         Assert.Equal(["a", "b", "b"], cluster.Pass(500).Started);
+    }
+
+    [Theory]
+    [InlineData(Page)]
+    [InlineData($"tasks:[{{id:p, {Page}}}]")]
+    public void A_retry_repeats_its_round(string action)
+    {
+        var cluster = new FlowCluster().Submit($"{{tasks:[{{id:t, until:`$RUN.round >= 3`, max_rounds:3, {action}}}]}}");
+        cluster.Pass(3_000).Ask = static _ => "2";
+        cluster.Retry();
+        Assert.Equal(WorkflowState.Succeeded, cluster.End().State);
+        Assert.Equal(["1", "ask", "ask", "3"], cluster.Values);
+        Assert.Equal(3, cluster.KeysOf(cluster.Started.First()));
     }
 
     [Theory]

@@ -11,6 +11,10 @@ namespace Swim.Core.Planning.Control;
 /// <summary>Writes the new generations of a retry by hand.</summary>
 internal sealed class Reopener(ReplicaState state)
 {
+    private const int ToldMax = 1_000;
+
+    private int _told;
+
     public void Reopen(IReadOnlyList<Reopening> tasks)
     {
         // Parents first. A workflow that runs keeps its generation, so a cancel from elsewhere still counts.
@@ -43,13 +47,22 @@ internal sealed class Reopener(ReplicaState state)
 
     private void WriteKey(Reopening one, TaskDefinition task, TaskStatus ended)
     {
-        const int CodeBytesMax = 32;
         var (next, hasSucceeded) = (ended.Generation + 1, ended.State == TaskState.Succeeded);
         var key = one.NewKey
             ? next
             : Generations.OfKey(one.Cells, one.Task, one.Cells.ChildIdOf(one.Task) is not null ? ended.Round : ended.Generation);
         var since = one.NewKey || hasSucceeded ? next : Generations.Since(one.Cells, task, ended.Generation);
-        var was = hasSucceeded ? EnumName.Of(ended.State) : CellPayloads.Clip(ended.Detail.Failure.Code, CodeBytesMax);
+        var was = hasSucceeded ? EnumName.Of(ended.State) : FailureOf(one, ended);
         state.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));
+    }
+
+    // A failure without an attempt stands only in the status, which the retry replaces. The history gets it, as far as the record has room.
+    private string FailureOf(Reopening one, TaskStatus ended)
+    {
+        const int CodeBytesMax = 32, MessageBytesMax = 512;
+        var (failure, code) = (ended.Detail.Failure, CellPayloads.Clip(ended.Detail.Failure.Code, CodeBytesMax));
+        return ++_told > ToldMax || one.Cells.EndsOf(one.Task, ended.Generation).Any(end => end.End.Failure == failure)
+            ? code
+            : $"{code} at {MomentText.Of(ended.Timestamp.PhysicalMs)} ({CellPayloads.Clip(failure.Message, MessageBytesMax)})";
     }
 }

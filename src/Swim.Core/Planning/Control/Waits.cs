@@ -72,9 +72,13 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
 
     // With 'until', the document itself says what to make of a refusal.
     private static ControlEnd EndOf(TaskDefinition task, string name, byte[] payload) =>
-        task.Flow.Until is null && Values.Of(payload).At("approved") is { Kind: DocumentKind.Boolean, IsTrue: false }
+        task.Flow.Until is null && Values.Of(payload).At("approved") is { } approved && SaysNo(approved)
             ? ControlEnd.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}")
             : new ControlEnd(payload);
+
+    // Forms and shell scripts send text.
+    private static bool SaysNo(DocumentNode answer) =>
+        answer.Kind == DocumentKind.Boolean ? !answer.IsTrue : answer.Value.Trim().ToUpperInvariant() is "FALSE" or "NO" or "0";
 
     private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd then)
     {

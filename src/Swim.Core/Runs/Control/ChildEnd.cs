@@ -76,6 +76,7 @@ internal sealed class ChildEnd(WorkflowCells child)
     {
         var counts = $"{_elements.All.Succeeded} of {_elements.Count} succeeded, {_elements.All.Failed} failed.{FirstError()}";
         if (child is { Cause: StopCause.Timeout, Run.IsCutShort: true }) return ControlEnd.Failed(FlowCodes.Timeout, counts);
+        if (_group.Completion.Rule == CompletionRule.AtLeast) counts = $"Fewer than 'at_least' have succeeded. {counts}";
         return _group.Completion.Rule == CompletionRule.Majority
             ? ControlEnd.Failed(FlowCodes.NoMajority, $"No output came from more than half of the replicas. {counts}")
             : ControlEnd.Failed(FlowCodes.ChildFailed, counts);

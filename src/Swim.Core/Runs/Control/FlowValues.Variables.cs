@@ -40,9 +40,17 @@ internal sealed partial class FlowValues
         var end = scope.Given.FirstOrDefault(given => given.Task == task, EndOf(cells, task));
         var state = stage is null ? end.State : StateInStage(cells, task, id) ?? end.State;
         if (variable.Name == Variables.State) return Values.Of(EnumName.Of(state));
+        if (state == TaskState.Succeeded && end.State != state) return OfFailedStage(cells.ChildOf(task)!, id);
         var output = stage is null ? OutputOf(cells, end) : OutputOf(cells, end).At(id) ?? Values.Null;
         _lastRead = cells.Run!.Rules![task] == Ending.Failed ? TaskState.Failed : state == end.State ? state : TaskState.Skipped;
         return output;
+    }
+
+    // Who cleans up needs what did succeed.
+    private DocumentNode OfFailedStage(WorkflowCells stage, string id)
+    {
+        _lastRead = TaskState.Succeeded;
+        return OutputOf(stage, EndOf(stage, stage.Definition!.Find(id)!.Index));
     }
 
     private TaskState? StateInStage(WorkflowCells cells, int stage, string id)

@@ -48,6 +48,10 @@ internal static class Generations
     public static int LastRetry(WorkflowCells cells, int task) =>
         cells.HasRetries ? (int)(cells.OfTask(CellKind.Reopened, task).LastOrDefault()?.Key.Subkey.B ?? 0) : 0;
 
+    /// <summary>The round of <c>until</c>, from 1. A retry by hand repeats its round.</summary>
+    public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0
+        : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(one => one <= (ulong)generation));
+
     /// <summary>True where a round or a correction may make a generation. A handler may return a child.</summary>
     public static bool MayRiseUnasked(TaskDefinition task) => task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
 

@@ -26,7 +26,9 @@ internal sealed record ValueScope(WorkflowCells Cells, int? Task)
         : null;
 
     /// <summary>The round of the nearest <c>until</c>, from 1.</summary>
-    public int Round => Task is { } task && Cells.Definition!.Tasks[task].Flow.Until is not null ? Generation + 1 : Outer?.Round ?? 1;
+    public int Round => Task is { } task && Cells.Definition!.Tasks[task].Flow.Until is not null
+        ? Generations.RoundOf(Cells, task, Generation)
+        : Outer?.Round ?? 1;
 
     public DocumentNode Input => Cells.Run!.Memory.Input ??= Values.Of(Cells.Input!.Value);
 }

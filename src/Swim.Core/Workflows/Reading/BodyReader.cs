@@ -40,7 +40,7 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
     private List<TaskDraft>? ReadMain()
     {
         var list = context.Options.IsStored && fields.Has("tasks") ? "tasks" : fields.OneOf(["tasks", "stages"]);
-        context.HasStages |= list == "stages";
+        if (list == "stages") context.Stages = new StageLinks(fields.PlaceOf(list));
         if (list == "stages") return ReadList(list, new GroupReader(context, defaults).ReadStage);
         if (list == "tasks") return ReadList(list, new TaskReader(context, defaults).Read);
         context.Invalid(fields.Place, $"The {(outer is null ? "workflow" : "stage")} has no 'tasks': add a list with at least one task.");

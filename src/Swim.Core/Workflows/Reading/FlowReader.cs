@@ -10,7 +10,7 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
     public TaskFlow Read(TaskDraft task)
     {
         ReadDependsOn();
-        var flow = ReadLoop(ReadRule(task.Flow) with { When = ReadCondition("when", waits) }, task.Id);
+        var flow = ReadLoop(AcrossStages(ReadRule(task.Flow) with { When = ReadCondition("when", waits) }), task.Id);
         if (flow == TaskFlow.Default && !ControlTools.Has(task.Need.Tool)) return TaskFlow.Default;
         context.Need(TaskFlow.Level);
         return flow;
@@ -32,6 +32,16 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
         var rule = ObjectFields.Of(context, field, "run_if", ["at_least"])!;
         if (!rule.Has("at_least")) context.Invalid(field, "'run_if' needs a number here: write { at_least: 2 }.");
         return flow with { Rule = StartRule.AnySucceeded, AtLeast = (int?)rule.Integer("at_least", 1, WorkflowLimits.TasksMax) ?? 1 };
+    }
+
+    private TaskFlow AcrossStages(TaskFlow flow)
+    {
+        if (context.Errors.Count > 0 || !fields.TryGet("depends_on", out var field)) return flow;
+        if (context.Stages?.ConditionOf(flow.Rule, field) is not { } condition) return flow;
+        // The written one may end with a comment.
+        if (flow.When is { } written) condition = $"!{condition} ? false : {written}";
+        ReferenceScan.ReadExpression(context, field, condition, waits);
+        return flow with { When = condition };
     }
 
     private TaskFlow ReadLoop(TaskFlow flow, string? id)

@@ -17,7 +17,9 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// <summary>How many children lie around what is being read.</summary>
     public int Depth { get; set; }
 
-    public bool HasStages { get; set; }
+    public StageLinks? Stages { get; set; }
+
+    public bool HasStages => Stages is not null;
 
     /// <summary>The document's path from the submitted one; empty for that itself.</summary>
     public string File { get; init; } = "";

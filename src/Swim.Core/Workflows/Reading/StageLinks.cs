@@ -1,0 +1,48 @@
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>
+/// <c>depends_on</c> a task of another stage waits for that stage, which may succeed although the task did not. So the task's own state
+/// becomes a condition.
+/// </summary>
+internal sealed class StageLinks
+{
+    private static readonly string[] Lenient = ["when", "run_if", "on_partial_failure"];
+
+    private readonly Dictionary<string, string> _pathOfStage = new(StringComparer.Ordinal);
+
+    public StageLinks(PlacedNode stages)
+    {
+        // Else a stage succeeds only with all its tasks.
+        if (!stages.Node.Items.SelectMany(static stage => TasksOf(stage).Append(stage)).Any(IsLenient)) return;
+        foreach (var stage in Enumerable.Range(0, stages.Node.Items.Count).Select(stages.Item))
+        {
+            foreach (var task in TasksOf(stage.Node).Where(task => IdOf(task) != IdOf(stage.Node))) _pathOfStage[IdOf(task)] = stage.Path;
+        }
+    }
+
+    /// <summary>What a start rule asks of its dependencies in other stages; null for nothing.</summary>
+    public string? ConditionOf(StartRule rule, PlacedNode dependsOn)
+    {
+        var states = dependsOn.Node.Items.Where(item => IsElsewhere(item.Value, dependsOn)).Select(static item => $"$STATE[{item.Value}]");
+        return string.Join(", ", states) is not [_, ..] list ? null : rule switch
+        {
+            StartRule.AllSucceeded => $"[{list}].all(s, s == 'SUCCEEDED')",
+            StartRule.NoneFailed => $"[{list}].all(s, s in ['SUCCEEDED', 'SKIPPED'])",
+            _ => null,
+        };
+    }
+
+    private static bool IsLenient(DocumentNode node) => node.Members.Any(static member => Lenient.Contains(member.Name));
+
+    private static IReadOnlyList<DocumentNode> TasksOf(DocumentNode stage) => FieldOf(stage, "tasks")?.Items ?? [];
+
+    private static string IdOf(DocumentNode node) => FieldOf(node, "id")?.Value ?? "";
+
+    private static DocumentNode? FieldOf(DocumentNode node, string name) => node.Members.FirstOrDefault(one => one.Name == name)?.Value;
+
+    private bool IsElsewhere(string task, PlacedNode from) =>
+        _pathOfStage.TryGetValue(task, out var stage) && !from.Path.StartsWith(stage, StringComparison.Ordinal);
+}
