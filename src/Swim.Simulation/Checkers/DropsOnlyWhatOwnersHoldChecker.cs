@@ -49,7 +49,7 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         foreach (var key in _logs.Keys.Where(key => key.Node == node).ToList()) _logs.Remove(key);
         foreach (var bucket in work.Cluster.Nodes[node].Replica?.Held ?? [])
         {
-            foreach (var cell in bucket.Cells) Take(node, bucket.Number, cell);
+            foreach (var cell in bucket.CellsAndTombstones) Take(node, bucket.Number, cell);
         }
     }
 

@@ -24,6 +24,8 @@ public sealed class ScenarioTests
     [InlineData("retry", 5, 69)]
     [InlineData("retry-mixed", 6, 17)]
     [InlineData("returned", 8, 105)]
+    [InlineData("returned-retry", 4, 5)]
+    [InlineData("returned-retry", 4, 13)]
     [InlineData("returned-retry", 4, 28)]
     public void Control_flow_and_retries_by_hand_end_as_the_oracle_says(string name, int nodes, ulong seed) => Holds(name, nodes, seed);
 
