@@ -141,6 +141,7 @@ internal static class MutantHunt
             : mutant == Mutant.ChildCollectedAlone ? "flow-forget"
             : mutant is >= Mutant.RetryTakesNewKey and <= Mutant.ChildrenIgnorePause ? "retry"
             : OfFlow.Contains(mutant) ? "flow"
+            : mutant is >= Mutant.TickKeyOfNode and <= Mutant.ScheduleStaysWithOwner ? "schedules"
             : OfLevels.Contains(mutant) ? (seed % 2 == 0 ? "upgrade" : "upgrade-split")
             : OfOwnership.Contains(mutant) ? (seed % 2 == 0 ? "leave" : "grow")
             : ScenarioNames[seed % (ulong)ScenarioNames.Length])!;

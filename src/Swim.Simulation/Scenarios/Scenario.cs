@@ -46,6 +46,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         QueueScenario.Scenario,
         .. SchedulingScenarios.All,
         .. FlowScenarios.All,
+        .. ScheduleScenarios.All,
         WorkersScenario.Mixed,
         WorkersScenario.Moves,
         MixedScenario.Scenario,

@@ -1,0 +1,29 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Simulation.Schedules;
+
+namespace Swim.Simulation.Checkers.Schedules;
+
+/// <summary>Outside partitions, no run begins beside another unless the policy is "allow". Only "cancel_running" cancels.</summary>
+internal sealed class OverlapPolicyHoldsChecker(ScheduleLedger ledger) : ScheduleChecker(ledger)
+{
+    public override string Name => "OverlapPolicyHolds";
+
+    protected override string? OfRun(ScheduleHistory schedule, TickRun run) => run.Tick is null ? null : schedule.TickRuns
+        .Where(other => other.Tick != run.Tick && IsOpen(other) && Forbids(schedule, other.BegunMs - ScheduleLedger.PromptMs, run.BegunMs))
+        .Select(static other => $"began though {other} was open").FirstOrDefault();
+
+    protected override IEnumerable<string> OfHistory(ScheduleHistory schedule) =>
+        schedule.Runs.Where(run => run.IsCancelled && !MayBeCancelled(schedule, run)).Select(static run => $"{run} was cancelled");
+
+    private bool IsOpen(TickRun run) => !run.HasEnded && Ledger.CopiesOf(run).ToList() is [_, ..] copies
+        && copies.TrueForAll(static cells => cells.Run?.Outcome.IsTerminal() == false);
+
+    private bool Forbids(ScheduleHistory schedule, long from, long to) => !Troubles.Splits.Touches(from, to)
+        && schedule.Versions(from, to).TrueForAll(static edit => edit is { Saves: true, Timing.Overlap: not OverlapPolicy.Allow });
+
+    private bool MayBeCancelled(ScheduleHistory schedule, TickRun run) => run.Tick is not null
+        && schedule.Versions(run.BegunMs - Troubles.LagMs, run.OpenUntilMs + ScheduleLedger.PromptMs)
+            .Exists(static edit => edit.Timing.Overlap == OverlapPolicy.CancelRunning);
+}

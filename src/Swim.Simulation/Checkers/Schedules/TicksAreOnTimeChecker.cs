@@ -1,0 +1,38 @@
+using Swim.Core.Contract;
+using Swim.Simulation.Schedules;
+
+namespace Swim.Simulation.Checkers.Schedules;
+
+/// <summary>
+/// A tick that need not wait starts within a second after its jitter. That also holds while a node is down, and with "allow" in a
+/// partition, once the fault is noticed.
+/// </summary>
+internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChecker(ledger)
+{
+    public override string Name => "TicksAreOnTime";
+
+    protected override IEnumerable<string> OfHistory(ScheduleHistory schedule) =>
+        from version in schedule.Edits
+        where version.Saves
+        from tick in version.Ticks(version.SettledMs, Ledger.EndMs)
+        let latest = LatestOf(version, tick)
+        where latest <= Ledger.EndMs && !IsOnTime(schedule, version, tick)
+        where schedule.HasOnly(version, tick - Troubles.SkewMs, latest) && !schedule.MayBePaused(tick - Troubles.SkewMs, latest)
+        where !MayWait(schedule, version, tick, latest)
+        select $"tick {tick} had no run by {latest}";
+
+    private static long LatestOf(ScheduleEdit version, long tick) => tick + version.Timing.JitterMs + ScheduleLedger.PromptMs;
+
+    private static bool IsOnTime(ScheduleHistory schedule, ScheduleEdit version, long tick) =>
+        schedule.Runs.Exists(run => run.Tick == tick && run.BegunMs <= LatestOf(version, tick));
+
+    private bool MayWait(ScheduleHistory schedule, ScheduleEdit version, long tick, long latest)
+    {
+        if (version.Timing.Overlap == OverlapPolicy.Allow) return Troubles.Stalls.Touches(tick - Troubles.SkewMs, latest);
+        if (Troubles.All.Touches(tick - Troubles.SkewMs, latest)) return true;
+        var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
+        if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
+        var idleFrom = tick - (keepsUp ? ScheduleLedger.PromptMs : IdleMs);
+        return schedule.TickRuns.Any(run => run.BegunMs <= latest && run.OpenUntilMs >= idleFrom);
+    }
+}

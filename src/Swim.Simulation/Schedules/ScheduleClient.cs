@@ -1,0 +1,99 @@
+using System.Text;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Ring;
+using Swim.Simulation.Time;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Schedules;
+
+/// <summary>Somebody who creates a schedule and may change it later, each time through any node.</summary>
+internal sealed class ScheduleClient(ScheduleLedger ledger, ScheduleHistory schedule, int number)
+{
+    /// <summary>Schedules live in so many buckets, the first ones. Other workflows are collected there.</summary>
+    public const int BucketCount = 8;
+
+    private const int Count = 10;
+
+    // So many are never changed, so that faults leave no doubt about them: one for each overlap policy, and one that runs every tick.
+    private const int Steady = 5;
+
+    private static readonly int[] Periods = [3, 4, 5, 7, 10, 25, 45];
+
+    private readonly Prng _prng = ledger.Cluster.Draw($"schedule {number}");
+
+    public static void Start(ScheduleLedger ledger)
+    {
+        ledger.Schedules.AddRange(Enumerable.Range(0, int.MaxValue).Select(static n => new ScheduleHistory($"s{n}"))
+            .Where(static one => Buckets.BucketOf(one.Command(default).Id.Place) < BucketCount).Take(Count));
+        foreach (var (index, one) in ledger.Schedules.Index()) new ScheduleClient(ledger, one, index).Start();
+    }
+
+    private void Start()
+    {
+        At(5_000 + _prng.Next(3_000), ScheduleAction.Create);
+        for (var at = 9_000L + _prng.Next(20_000); number >= Steady && at < ledger.Troubles.EndMs + 5_000; at += _prng.Next(30_000))
+        {
+            foreach (var (index, action) in DrawActions().Index()) At(at += index * _prng.Next(15_000), action);
+        }
+    }
+
+    private ScheduleAction[] DrawActions() => _prng.Next(6) switch
+    {
+        0 => [ScheduleAction.Pause, ScheduleAction.Resume],
+        1 => [ScheduleAction.Delete, ScheduleAction.Create],
+        2 => [ScheduleAction.Replace, ScheduleAction.Replace],
+        3 => [ScheduleAction.Trigger, ScheduleAction.Trigger],
+        4 => [ScheduleAction.Pause, ScheduleAction.Backfill, ScheduleAction.Resume],
+        _ => [ScheduleAction.Backfill],
+    };
+
+    private void At(long ms, ScheduleAction action)
+    {
+        if (ms < ledger.EndMs - 5_000) ledger.Cluster.Post(EventKind.Client, -1, TimeSpan.FromMilliseconds(ms), () => Ask(action));
+    }
+
+    private void Ask(ScheduleAction action)
+    {
+        if (ledger.Cluster.Nodes.Where(static node => node.Serves).ToList() is not [_, ..] nodes) return;
+        var (now, settled) = (ledger.NowMs, ledger.Troubles.All.AfterGap(ledger.NowMs, ScheduleLedger.PromptMs));
+        var edit = Filled(new ScheduleEdit(schedule.Command(action), now, settled, settled == now + ScheduleLedger.PromptMs));
+        schedule.Edits.Add(edit);
+        nodes[_prng.Next(nodes.Count)].Ask(edit.Command, reply => edit.Reply = reply);
+    }
+
+    private ScheduleEdit Filled(ScheduleEdit edit) => edit switch
+    {
+        { Saves: true } => Saving(edit, number == 0 ? 2 : Periods[_prng.Next(Periods.Length)]),
+        { Action: ScheduleAction.Trigger } => edit with { Command = edit.Command with { RequestId = $"r{edit.AskedMs / 20_000}" } },
+        { Action: ScheduleAction.Backfill } => edit with { Command = edit.Command with { Range = DrawRange() } },
+        _ => edit,
+    };
+
+    private TickRange DrawRange()
+    {
+        var to = ledger.Cluster.TrueMs - (_prng.Chance(400) ? 0 : _prng.Next(200_000));
+        return new TickRange(to - _prng.Next(40_000), to);
+    }
+
+    // Each version has another document, so a run tells which version started it.
+    private ScheduleEdit Saving(ScheduleEdit edit, int period)
+    {
+        var takesMs = _prng.Next(_prng.Chance(400) ? 500 : Math.Min(period, 10) * 2_000);
+        var task = $$"""{"arguments":{"ms":{{takesMs}},"value":{{schedule.Edits.Count}}},"id":"t","tool":"builtin:delay"}""";
+        var command = edit.Command with { Timing = DrawTiming(period), Definition = Encoding.UTF8.GetBytes($$"""{"tasks":[{{task}}]}""") };
+        return edit with { PeriodMs = period * 1_000, Command = command };
+    }
+
+    private ScheduleTiming DrawTiming(int period)
+    {
+        var everyTick = new ScheduleTiming($"@every {period}s", Overlap: OverlapPolicy.Allow, CatchUp: CatchUpPolicy.All);
+        return number == 0 ? everyTick : everyTick with
+        {
+            Overlap = number < Steady ? (OverlapPolicy)(number - 1) : ScheduledRuns.Any<OverlapPolicy>(_prng),
+            CatchUp = ScheduledRuns.Any<CatchUpPolicy>(_prng),
+            JitterMs = _prng.Chance(600) ? 0 : Math.Min(ledger.GraceMs, _prng.Next(_prng.Chance(700) ? period * 1_000 : 60_000)),
+            WindowMs = _prng.Chance(600) ? 0 : ScheduleLedger.MissedMs + _prng.Next(10_000),
+        };
+    }
+}

@@ -1,0 +1,20 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Simulation.Schedules;
+
+/// <summary>A run of a schedule from when a node first stored it. <paramref name="Cause"/> names its tick or trigger.</summary>
+internal sealed record TickRun(WorkflowId Id, string Cause, long? Tick, ScheduleEdit Version, long BegunMs)
+{
+    /// <summary>When a node was last seen to hold it open.</summary>
+    public long OpenUntilMs { get; set; } = BegunMs;
+
+    /// <summary>True once any node has seen its end.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>False where it only lost its key.</summary>
+    public bool IsCancelled { get; set; }
+
+    public bool IsCollected { get; set; }
+
+    public override string ToString() => $"the run for {Tick?.ToString(provider: null) ?? Cause}, begun at {BegunMs},";
+}

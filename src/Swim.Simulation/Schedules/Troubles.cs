@@ -1,0 +1,88 @@
+using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
+
+namespace Swim.Simulation.Schedules;
+
+/// <summary>The faults of a run with schedules, and when they excuse what. Times are milliseconds since its start.</summary>
+internal sealed class Troubles(Prng prng, int nodes)
+{
+    /// <summary>Within so long, nodes notice a fault or its end, and agree again.</summary>
+    private const long SettleMs = 14_000;
+
+    public FaultPlan Faults { get; private set; } = new();
+
+    /// <summary>When anything may be late.</summary>
+    public Spells All { get; } = new();
+
+    /// <summary>When it may be that no node fires. The middle of a partition is not among them.</summary>
+    public Spells Stalls { get; } = new();
+
+    /// <summary>When several nodes may fire without knowing of each other.</summary>
+    public Spells Splits { get; } = new();
+
+    /// <summary>How far a clock may be off.</summary>
+    public long SkewMs { get; private set; } = 100;
+
+    /// <summary>How long a command may be on its way during a fault.</summary>
+    public long LagMs { get; private set; } = 7_000;
+
+    /// <summary>When the last fault has settled.</summary>
+    public long EndMs { get; private set; } = 10_000;
+
+    public Troubles Split(int secondsMin, int secondsMax)
+    {
+        var ((from, to), order) = (Next(secondsMin, secondsMax), prng.Order(nodes));
+        var size = 1 + prng.Next(Math.Max(1, nodes / 2));
+        if (nodes > 1) Faults.Split(Time(from), Time(to - from), order[..size], order[size..]);
+        return Note(from, to, All, Splits).Note(from, from, Stalls).Note(to, to, Stalls);
+    }
+
+    /// <summary>One node is down. Where most remain, all goes on in time meanwhile.</summary>
+    public Troubles Crash(int secondsMin, int secondsMax)
+    {
+        var (from, to) = Next(secondsMin, secondsMax);
+        Down(prng.Next(nodes), from, to);
+        return Note(from, nodes < 3 ? to : from, All, Stalls).Note(to, to, All, Stalls);
+    }
+
+    /// <summary>All nodes are down. They go one by one, so some go while they wait for an answer.</summary>
+    public Troubles Outage(int secondsMin, int secondsMax)
+    {
+        var (from, to) = Next(secondsMin, secondsMax);
+        for (var node = 0; node < nodes; node++) Down(node, from + prng.Next(3_000), to - prng.Next(300));
+        return Note(from, to, All, Stalls);
+    }
+
+    /// <summary>One more node starts only now.</summary>
+    public Troubles Join(int node)
+    {
+        var (at, _) = Next(0, 0);
+        Faults.Add(Time(at), new RestartFault(node));
+        return Note(at, at, All, Stalls, Splits);
+    }
+
+    /// <summary>Every kind of fault, in the place of all others.</summary>
+    public Troubles Mix(TimeSpan from, TimeSpan until)
+    {
+        (Faults, SkewMs, LagMs) = (FaultMix.Draw(prng, nodes, from, until), 8_600, (long)(until - from).TotalMilliseconds);
+        return Note((long)from.TotalMilliseconds, (long)until.TotalMilliseconds + SkewMs, All, Stalls, Splits);
+    }
+
+    private static TimeSpan Time(long ms) => TimeSpan.FromMilliseconds(ms);
+
+    private (long From, long To) Next(int secondsMin, int secondsMax)
+    {
+        var from = EndMs + 5_000 + prng.Next(10_000);
+        return (from, from + (secondsMin * 1_000) + prng.Next(1 + ((secondsMax - secondsMin) * 1_000)));
+    }
+
+    private void Down(int node, long from, long to) =>
+        Faults.Add((Time(from), new CrashFault(node, prng.Chance(500))), (Time(to), new RestartFault(node)));
+
+    private Troubles Note(long from, long to, params Spells[] kinds)
+    {
+        EndMs = to + SettleMs;
+        foreach (var kind in kinds) kind.Add(from, EndMs);
+        return this;
+    }
+}
