@@ -53,7 +53,7 @@ public enum CellKind : byte
     /// <summary>Register: what a schedule submits and when; an empty list once it is deleted. One per schedule.</summary>
     Schedule = 0x0E,
 
-    /// <summary>Register: how far a schedule has come. One per schedule.</summary>
+    /// <summary>Register: how far a schedule has come. One per schedule, and copies with subkey (rank of the owner).</summary>
     ScheduleProgress = 0x0F,
 
     /// <summary>Register: who submitted the workflow, with what grants. At most one per workflow.</summary>

@@ -11,7 +11,7 @@ using Xunit;
 namespace Swim.Core.Tests.Operations;
 
 /// <summary>Times are seconds since the clock's start, which is a multiple of the period of ten.</summary>
-public sealed class ScheduleTests
+public sealed partial class ScheduleTests
 {
     private const long StartMs = 1_700_000_000_000;
 
@@ -134,11 +134,13 @@ public sealed class ScheduleTests
 
     private Reply Do(ScheduleAction action) => _cluster.Ask(_door, Command(action));
 
-    private Reply Save(ScheduleTiming timing, int takesMs = 0) => _cluster.Ask(_door, Command(ScheduleAction.Create) with
+    private Reply Save(ScheduleTiming timing, int takesMs = 0) => _cluster.Ask(_door, Saving(timing, takesMs));
+
+    private static ScheduleCommand Saving(ScheduleTiming timing, int takesMs) => Command(ScheduleAction.Create) with
     {
         Timing = timing,
         Definition = Loose.Canonical($"{{tasks:[{{id:a, after({takesMs}, " + "`${{ $RUN.scheduled_time }}`)}]}"),
-    });
+    };
 
     private IReadOnlyList<WorkflowSummary> List(RunSearch search) => Assert.IsType<Listed>(
         _cluster.Ask(_door, new ListCommand("default", ListPlace.Start, 99, 0, "", "", BucketSet.All()) { Search = search })).Workflows;

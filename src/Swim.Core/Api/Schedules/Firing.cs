@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -18,23 +19,59 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     private readonly long _version = schedule.Cells.Version;
     private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
     private readonly string _namespace = schedule.Cells.Submission!.Namespace;
-    private readonly WorkflowId _last = schedule.Progress.Run;
+    private readonly string _tick = MomentText.Of(due.TickMs);
+    private readonly HlcTimestamp? _noted = NotedAt(schedule.Cells);
+    private readonly Queue<WorkflowId> _earlier = [];
+    private WorkflowId _last = schedule.Progress.Run;
 
     // Somebody may have paused or replaced it meanwhile.
     private bool IsCurrent => state.Store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
 
     public void Begin()
     {
-        if (_overlap == OverlapPolicy.Allow || _last == default || InjectedBugs.Is(Mutant.OverlapIgnored)) Submit();
-        else ask(new GetCommand(_namespace, _last, TimeSpan.Zero) { Page = (0, 0) }, OnLastRun);
+        if (_overlap != OverlapPolicy.Allow && !InjectedBugs.Is(Mutant.OverlapIgnored))
+        {
+            // A backfill may have run this very tick, which does not overlap with itself.
+            var own = WorkflowId.PlaceOf(_namespace, Timetables.KeyOf(schedule.Stored.Name, _tick));
+            foreach (var run in schedule.Unnoted(due).Prepend(_last))
+            {
+                if (run != default && run.Place != own) _earlier.Enqueue(run);
+            }
+        }
+
+        LookAtNext();
     }
 
-    private void OnLastRun(Reply reply)
+    private static HlcTimestamp? NotedAt(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
+
+    // Owners of every release name it in the message, and nowhere else.
+    private static WorkflowId? HolderIn(Refused keyTaken) => keyTaken.Message.Split(' ')
+        .Select(static word => WorkflowId.TryParse(word, out var id) ? id : (WorkflowId?)null).FirstOrDefault(static id => id is not null);
+
+    private void LookAtNext()
+    {
+        if (_earlier.TryDequeue(out var run)) LookAt(run);
+        else Submit();
+    }
+
+    private void LookAt(WorkflowId run) =>
+        ask(new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) }, reply => OnSeen(run, reply));
+
+    // A run that was never noted is rare. Where its owners cannot be reached, the tick does not wait for them.
+    private void OnSeen(WorkflowId run, Reply reply)
     {
         if (!IsCurrent) done(null);
-        else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal) done($"The last run cannot be seen. {refusal.Message}");
-        else if (reply is not Shown { View.State: var last } || last.IsTerminal()) Submit();
-        else if (due.IsInLine || _overlap == OverlapPolicy.Queue) Wait();
+        else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || state.StandsStill))
+            done($"The last run cannot be seen. {refusal.Message}");
+        else if (reply is Shown { View.State: var shown } && !shown.IsTerminal()) OnOverlap(run);
+        else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
+        else LookAtNext();
+    }
+
+    private void OnOverlap(WorkflowId open)
+    {
+        _last = open;
+        if (due.IsInLine || _overlap == OverlapPolicy.Queue) Wait();
         else if (_overlap == OverlapPolicy.Skip) Finish(null);
         else ask(new CancelCommand(_namespace, _last), _ => Wait());
     }
@@ -48,7 +85,7 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
 
     private void Submit()
     {
-        if (schedule.Submission(MomentText.Of(due.TickMs)) is not { } submit) done("Its document has not arrived on this node yet.");
+        if (schedule.Submission(_tick) is not { } submit) done("Its document has not arrived on this node yet.");
         else ask(submit, OnSubmitted);
         if (InjectedBugs.Is(Mutant.TickNotedFirst)) Write(schedule.After(due, _last));
     }
@@ -57,15 +94,16 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     private void OnSubmitted(Reply reply)
     {
         if (reply is Refused { Reason: not RefusalReason.AlreadyExists } refusal) done($"{refusal.Code}: {refusal.Message}");
-        else Finish((reply as Submitted)?.Id ?? _last);
+        else Finish((reply is Refused taken ? HolderIn(taken) : (reply as Submitted)?.Id) ?? _last);
     }
 
+    // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.
     private void Finish(WorkflowId? run)
     {
-        if (ScheduleState.Of(state, schedule.Cells.Id)?.Progress == schedule.Progress) Write(schedule.After(due, run));
+        if (state.Store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
+            Write(schedule.After(due, run) with { Run = run ?? _last });
         done(null);
     }
 
-    private void Write(ScheduleProgress progress) =>
-        state.Write(new CellKey(schedule.Cells.Id, CellKind.ScheduleProgress, default), CellPayloads.Write(progress.Write));
+    private void Write(ScheduleProgress progress) => ProgressCells.Write(state, schedule.Cells, progress, due.IsBackfill);
 }

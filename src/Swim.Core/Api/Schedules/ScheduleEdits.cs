@@ -52,6 +52,7 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         var stored =
             new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
         if (state.Store.Find(command.Id)?.Submission is null) WriteHead();
+        else if (_old is null) BeginAnew();
         Write(CellKind.Schedule, CellPayloads.Write(stored.Write));
         return null;
     }
@@ -65,6 +66,14 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     private void WriteHead() => Write(
         CellKind.Definition,
         CellPayloads.Encode(new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(NoWorkflow.ToArray()), Blob.Of(default))));
+
+    // The other side of a partition may have written any of these after the deletion.
+    private void BeginAnew()
+    {
+        Write(CellKind.Paused, CellPayloads.Write(static (ref writer) => writer.Write(false)));
+        Write(CellKind.Backfill, CellPayloads.Write(default(TickRange).Write));
+        Write(CellKind.ScheduleProgress, CellPayloads.Write(default(ScheduleProgress).Write));
+    }
 
     // Ticks count from the resume on, so resuming what runs must write nothing.
     private void SetPause(bool isPaused)

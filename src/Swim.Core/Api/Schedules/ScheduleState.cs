@@ -12,7 +12,7 @@ internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, b
 /// <summary>What follows from the cells of a schedule at one moment.</summary>
 internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, StoredSchedule stored)
 {
-    /// <summary>A tick that is later than this was missed. A takeover is quicker.</summary>
+    /// <summary>A tick that is later than this after its longest jitter was missed. A takeover is quicker.</summary>
     public const long LateMs = 30_000;
 
     private readonly Cell? _pause = cells.Find(CellKind.Paused, default);
@@ -23,7 +23,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     public StoredSchedule Stored => stored;
 
     public ScheduleProgress Progress { get; } =
-        cells.Find(CellKind.ScheduleProgress, default) is { } cell ? CellPayloads.Read(cell, ScheduleProgress.Read) : default;
+        ProgressCells.Read(cells, stored.SinceMs, cells.Find(CellKind.Backfill, default)?.Timestamp.Value);
 
     public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
 
@@ -31,6 +31,8 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     public Timetable? Ticks => field ??= state.Settings.TimetableOf(stored.Timing.Cron, stored.Timing.Zone);
 
     private long NowMs => state.Now.WallMs;
+
+    private long FromMs => Math.Max(Math.Max(Progress.TickMs, stored.SinceMs), _pause?.Timestamp.PhysicalMs ?? 0);
 
     // What is left of the backfill; zero for nothing.
     private TickRange Backfill
@@ -69,6 +71,15 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
             : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!(due.TickMs) <= NowMs };
     }
 
+    /// <summary>The runs of other ticks that were next in turn. An owner may have submitted one and not come to note it.</summary>
+    public IEnumerable<WorkflowId> Unnoted(DueTick due)
+    {
+        if (Ticks!(FromMs) is { } next && next != due.TickMs && !IsPaused && StartOf(next) <= NowMs && RunOf(next) is { } regular)
+            yield return regular;
+        if (!due.IsBackfill && Backfill is var past && past != default && RunOf(Ticks(past.AfterMs)!.Value) is { } backfilled)
+            yield return backfilled;
+    }
+
     /// <summary>Null while a part of the document is on its way.</summary>
     public SubmitCommand? Submission(string tick)
     {
@@ -81,34 +92,44 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
         { By = stored.By == StoredSchedule.Nobody ? null : stored.By };
     }
 
+    private WorkflowId? RunOf(long tick) => Submission(MomentText.Of(tick))?.Id;
+
+    // Ticks go in order, so one may wait for the jitter of an earlier one. That does not make it missed.
     private DueTick? NextRegular()
     {
-        var timing = stored.Timing;
-        // The key of an older tick may be free again, and would give it a second run.
-        var graceMs = (long)state.Settings.Forgetting.Grace.TotalMilliseconds;
-        var oldest = NowMs - timing.JitterMs - (timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs)));
-        var from = Math.Max(Math.Max(Progress.TickMs, stored.SinceMs), _pause?.Timestamp.PhysicalMs ?? 0);
-        if (Ticks?.Invoke(InjectedBugs.Is(Mutant.CatchUpWithoutWindow) ? from : Math.Max(from, oldest)) is not { } tick) return null;
-        if (NowMs - StartOf(tick) <= LateMs || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue)) return At(tick, false);
+        var (timing, missedBefore) = (stored.Timing, NowMs - stored.Timing.JitterMs - LateMs);
+        if (FirstInWindow(FromMs) is not { } tick) return null;
+        if (tick >= missedBefore || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue)) return At(tick, false);
         return timing.CatchUp switch
         {
             CatchUpPolicy.All => At(tick, isInLine: true),
             CatchUpPolicy.Latest => At(Latest(tick), isInLine: false),
-            _ => Ticks.After(Math.Max(tick, NowMs - timing.JitterMs - LateMs)).Select(one => (DueTick?)At(one, false))
-                .FirstOrDefault(one => NowMs - one!.Value.AtMs <= LateMs),
+            _ => FirstInWindow(missedBefore - 1) is { } fresh ? At(fresh, isInLine: false) : null,
         };
     }
 
-    // By halving: a day has many seconds.
+    private long? FirstInWindow(long afterMs)
+    {
+        if (InjectedBugs.Is(Mutant.CatchUpWithoutWindow)) return Ticks?.Invoke(afterMs);
+        var (timing, graceMs) = (stored.Timing, (long)state.Settings.Forgetting.Grace.TotalMilliseconds);
+        var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs));
+        var tick = Ticks?.Invoke(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
+
+        // A run that was deleted at once keeps its key only for the grace period.
+        while (tick is { } old && NowMs - StartOf(old) >= graceMs) tick = Ticks!(old);
+        return tick;
+    }
+
+    // The last that would have started by now. By halving: a day has many seconds.
     private long Latest(long missed)
     {
         for (var step = NowMs - missed; step >= 0;)
         {
-            if (Ticks!(missed + step) is { } later && later <= NowMs) missed = later;
+            if (Ticks!(missed + step) is { } later && later <= NowMs - stored.Timing.JitterMs) missed = later;
             else step = step == 0 ? -1 : step / 2;
         }
 
-        return missed;
+        return Ticks!.After(missed).TakeWhile(tick => StartOf(tick) <= NowMs).LastOrDefault(missed);
     }
 
     private DueTick At(long tick, bool isInLine) => new(tick, StartOf(tick), isInLine);
