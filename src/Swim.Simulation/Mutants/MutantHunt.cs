@@ -141,13 +141,16 @@ internal static class MutantHunt
             : mutant == Mutant.ChildCollectedAlone ? "flow-forget"
             : mutant is >= Mutant.RetryTakesNewKey and <= Mutant.ChildrenIgnorePause ? "retry"
             : OfFlow.Contains(mutant) ? "flow"
-            : mutant is >= Mutant.TickKeyOfNode and <= Mutant.ScheduleStaysWithOwner ? "schedules"
+            : IsOfSchedules(mutant) ? "schedules"
             : OfLevels.Contains(mutant) ? (seed % 2 == 0 ? "upgrade" : "upgrade-split")
             : OfOwnership.Contains(mutant) ? (seed % 2 == 0 ? "leave" : "grow")
             : ScenarioNames[seed % (ulong)ScenarioNames.Length])!;
 
+    private static bool IsOfSchedules(Mutant mutant) => mutant is >= Mutant.TickKeyOfNode and <= Mutant.ScheduleStaysWithOwner;
+
     // Among few nodes, asking all of them costs little.
-    private static int NodesOf(Mutant mutant, ulong seed) => mutant == Mutant.AsksEverybody ? 40 : 5 + (int)(seed % 4);
+    private static int NodesOf(Mutant mutant, ulong seed) =>
+        mutant == Mutant.AsksEverybody ? 40 : IsOfSchedules(mutant) ? 3 : 5 + (int)(seed % 4);
 }
 
 /// <summary>What became of one planted bug.</summary>

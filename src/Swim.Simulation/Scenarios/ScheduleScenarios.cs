@@ -28,12 +28,13 @@ internal static class ScheduleScenarios
     }
 
     private static ScenarioPlan Mixed(Prng prng, int nodes) =>
-        PlanOf(new Troubles(prng, nodes).Mix(15 * Second, 50 * Second), 0) with { HealAt = 50 * Second };
+        PlanOf(new Troubles(prng, nodes).Mix(15 * Second, 50 * Second), 0) with { HealAt = 50 * Second, Within = 120 * Second };
 
+    // Tombstones are dropped only after a grace period in which all nodes were heard.
     private static ScenarioPlan Forget(Prng prng, int nodes)
     {
         var joining = nodes > 3 ? 1 : 0;
-        return PlanOf(new Troubles(prng, nodes - joining).Outage(45, 140).Split(40, 140).Join(nodes - 1), 24) with
+        return PlanOf(new Troubles(prng, nodes - joining).Outage(70, 140).Calm(45).Split(20, 110).Join(nodes - 1), 24) with
         {
             Joining = joining,
             Forgetting = new() { Retention = 85 * Second, Grace = 40 * Second, HintTtl = 5 * Second },
@@ -49,6 +50,7 @@ internal static class ScheduleScenarios
             Work = new WorkloadPlan(neighbours, 3 * Second, 8 * Second, 1) { Buckets = ScheduleClient.BucketCount },
             Clients = work => ScheduleClient.Start(ledger = new ScheduleLedger(work.Cluster, troubles)),
             HealAt = TimeSpan.FromMilliseconds(troubles.EndMs),
+            Within = 60 * Second,
             Checkers = work => CheckersOf(work!, ledger!),
         };
     }

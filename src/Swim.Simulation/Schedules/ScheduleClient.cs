@@ -1,7 +1,6 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Ring;
 using Swim.Simulation.Time;
 using Swim.Simulation.Workloads;
 

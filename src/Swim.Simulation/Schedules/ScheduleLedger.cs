@@ -59,7 +59,7 @@ internal sealed class ScheduleLedger(Simulator cluster, Troubles troubles) : IOb
         var copies = CopiesOf(run).ToList();
         var ends = copies.FindAll(static cells => cells.Run?.Outcome.IsTerminal() == true);
         run.HasEnded |= ends.Count > 0;
-        run.IsCancelled |= ends.Exists(static cells => cells is { Run.Outcome: WorkflowState.Cancelled, SupersededBy: null });
+        run.IsCancelled |= ends.Exists(static cells => cells.Run!.Outcome == WorkflowState.Cancelled);
         if (ends.Count < copies.Count) run.OpenUntilMs = NowMs;
         return ends.Count == 0 || ends.Count < copies.Count || troubles.All.Touches(NowMs, NowMs);
     }

@@ -11,7 +11,6 @@ internal sealed record TickRun(WorkflowId Id, string Cause, long? Tick, Schedule
     /// <summary>True once any node has seen its end.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>False where it only lost its key.</summary>
     public bool IsCancelled { get; set; }
 
     public bool IsCollected { get; set; }

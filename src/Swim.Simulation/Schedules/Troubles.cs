@@ -53,6 +53,12 @@ internal sealed class Troubles(Prng prng, int nodes)
         return Note(from, to, All, Stalls);
     }
 
+    public Troubles Calm(int seconds)
+    {
+        EndMs += seconds * 1_000;
+        return this;
+    }
+
     /// <summary>One more node starts only now.</summary>
     public Troubles Join(int node)
     {

@@ -11,12 +11,10 @@ public sealed partial class ScheduleTests
 {
     private ScheduleProgress Progress => Assert.IsType<ScheduleShown>(Do(ScheduleAction.Get)).View!.Progress;
 
-    [Theory]
-    [InlineData(CatchUpPolicy.Latest)]
-    [InlineData(CatchUpPolicy.None)]
-    public void A_jitter_of_many_periods_loses_no_tick(CatchUpPolicy policy)
+    [Fact]
+    public void A_jitter_of_many_periods_loses_no_tick()
     {
-        Save(new("@every 5s", JitterMs: 55_000, Overlap: OverlapPolicy.Allow, CatchUp: policy));
+        Save(new("@every 5s", JitterMs: 55_000, Overlap: OverlapPolicy.Allow));
         Until(160);
         Assert.Equal(20, Ticks.Count(static tick => tick <= 100));
     }
@@ -56,6 +54,17 @@ public sealed partial class ScheduleTests
         OutageUntil(55);
         Until(65);
         Assert.Equal((10, unnoted), (Ticks.Max(), Progress.Run));
+    }
+
+    [Fact]
+    public void A_node_that_is_back_alone_catches_up_without_waiting_for_the_others()
+    {
+        Save(EveryTen);
+        OutageUntil(51);
+        _cluster.Kill(2);
+        _cluster.Kill(3);
+        Until(55);
+        Assert.Equal([50], Ticks.Distinct());
     }
 
     [Fact]

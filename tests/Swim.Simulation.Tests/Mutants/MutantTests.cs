@@ -72,6 +72,12 @@ public sealed class MutantTests
     [InlineData("RequestsCountTwice", 1, "RetriesAreRight")]
     [InlineData("ResumeUndoesCancel", 1, "PausesHold")]
     [InlineData("ChildrenIgnorePause", 1, "PausesHold")]
+    [InlineData("TickKeyOfNode", 1, "OneRunForATick")]
+    [InlineData("TickNotedFirst", 1, "OverlapPolicyHolds")]
+    [InlineData("OverlapIgnored", 1, "OverlapPolicyHolds")]
+    [InlineData("PausedScheduleFires", 1, "OnlyDueTicksRun")]
+    [InlineData("CatchUpWithoutWindow", 1, "OnlyDueTicksRun")]
+    [InlineData("ScheduleStaysWithOwner", 1, "TicksAreOnTime")]
     public void A_planted_bug_is_seen_by_the_checker_of_its_promise(string name, ulong seed, string checker) =>
         Assert.Contains(checker, MutantHunt.Broken(MutantHunt.Find(name)!.Value, seed).Select(static broken => broken.Key));
 

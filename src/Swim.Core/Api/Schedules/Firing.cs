@@ -33,7 +33,7 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
         {
             // A backfill may have run this very tick, which does not overlap with itself.
             var own = WorkflowId.PlaceOf(_namespace, Timetables.KeyOf(schedule.Stored.Name, _tick));
-            foreach (var run in schedule.Unnoted(due).Prepend(_last))
+            foreach (var run in schedule.Unnoted(due).Where(HasMostOwners).Prepend(_last))
             {
                 if (run != default && run.Place != own) _earlier.Enqueue(run);
             }
@@ -47,6 +47,13 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     // Owners of every release name it in the message, and nowhere else.
     private static WorkflowId? HolderIn(Refused keyTaken) => keyTaken.Message.Split(' ')
         .Select(static word => WorkflowId.TryParse(word, out var id) ? id : (WorkflowId?)null).FirstOrDefault(static id => id is not null);
+
+    // Only most of its owners together can say that a run does not exist.
+    private bool HasMostOwners(WorkflowId run)
+    {
+        var homes = state.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
+        return 2 * homes.Count(state.Placement.IsDown) < homes.Length;
+    }
 
     private void LookAtNext()
     {

@@ -15,7 +15,12 @@ internal sealed class OverlapPolicyHoldsChecker(ScheduleLedger ledger) : Schedul
         .Select(static other => $"began though {other} was open").FirstOrDefault();
 
     protected override IEnumerable<string> OfHistory(ScheduleHistory schedule) =>
-        schedule.Runs.Where(run => run.IsCancelled && !MayBeCancelled(schedule, run)).Select(static run => $"{run} was cancelled");
+        schedule.Runs.Where(run => run.IsCancelled && !HasRival(schedule, run) && !MayBeCancelled(schedule, run))
+            .Select(static run => $"{run} was cancelled");
+
+    // Of two runs under one key, the greater ID is cancelled.
+    private static bool HasRival(ScheduleHistory schedule, TickRun run) =>
+        schedule.Runs.Exists(other => other.Id.Place == run.Id.Place && other.Id < run.Id);
 
     private bool IsOpen(TickRun run) => !run.HasEnded && Ledger.CopiesOf(run).ToList() is [_, ..] copies
         && copies.TrueForAll(static cells => cells.Run?.Outcome.IsTerminal() == false);

@@ -1,0 +1,23 @@
+using Swim.Core.Cells;
+using Swim.Simulation.Scenarios;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Scenarios;
+
+public sealed class ScheduleScenarioTests
+{
+    [Theory]
+    [InlineData("schedules", 15)]
+    [InlineData("schedules-mixed", 1)]
+    public void Each_tick_runs_as_the_oracle_says(string name, ulong seed) =>
+        Assert.Empty(ScenarioRunner.Run(Scenario.Find(name)!, 3, seed).Broken);
+
+    [Fact]
+    public void Schedules_go_on_in_buckets_that_have_dropped_tombstones()
+    {
+        Simulator? cluster = null;
+        Assert.Empty(ScenarioRunner.Run(Scenario.Find("schedules-forget")!, 4, 13, one => cluster = one).Broken);
+        Assert.Contains(cluster!.Nodes[^1].Replica!.Held, static bucket => bucket.Forgotten.Floor.Value > 0
+            && bucket.Workflows.Any(static cells => cells.Find(CellKind.Schedule, default) is not null));
+    }
+}
