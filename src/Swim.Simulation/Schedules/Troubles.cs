@@ -34,7 +34,9 @@ internal sealed class Troubles(Prng prng, int nodes)
         var ((from, to), order) = (Next(secondsMin, secondsMax), prng.Order(nodes));
         var size = 1 + prng.Next(Math.Max(1, nodes / 2));
         if (nodes > 1) Faults.Split(Time(from), Time(to - from), order[..size], order[size..]);
-        return Note(from, to, All, Splits).Note(from, from, Stalls).Note(to, to, Stalls);
+
+        // A side finds the nodes that it has lost one by one.
+        return Note(from, to, All, Splits).Note(from, Math.Min(to, from + (nodes * 2_000)), Stalls).Note(to, to, Stalls);
     }
 
     /// <summary>One node is down. Where most remain, all goes on in time meanwhile.</summary>
