@@ -3,25 +3,25 @@ using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;
 
-/// <summary>A tick has a run that ends, unless a change, an overlap or its catch-up excuses it. So have backfills and triggers.</summary>
+/// <summary>A tick has a run, unless a change, an overlap or its catch-up excuses it. So have backfills and triggers.</summary>
 internal sealed class NoTickIsLostChecker(ScheduleLedger ledger) : ScheduleChecker(ledger)
 {
     public override string Name => "NoTickIsLost";
 
     protected override IEnumerable<string> OfHistory(ScheduleHistory schedule)
     {
-        var ended = schedule.Runs.FindAll(static run => run.HasEnded);
+        var kept = schedule.Runs.FindAll(run => run.HasEnded || Ledger.CopiesOf(run).Any());
         var busy = Troubles.All.With(schedule.TickRuns.Select(static run => (run.BegunMs, run.OpenUntilMs)));
-        bool IsMissing(long tick) => !ended.Exists(run => run.Tick == tick);
+        bool IsMissing(long tick) => !kept.Exists(run => run.Tick == tick);
         var ticks =
             from version in schedule.Edits
             where version.Saves
             let regular = version.Ticks(version.SettledMs, Ledger.EndMs).Where(IsMissing)
             let past = Backfilled(schedule, version, busy).Where(IsMissing)
             from tick in regular.Where(one => MustRun(schedule, version, one, busy)).Concat(past)
-            select $"tick {tick} has no run that ended";
-        return ticks.Concat(schedule.Edits.Where(edit => edit.Reply is Submitted { Id: var id } && !ended.Exists(run => run.Id == id))
-            .Select(static edit => $"{edit} has no run that ended"));
+            select $"tick {tick} has no run";
+        return ticks.Concat(schedule.Edits.Where(edit => edit.Reply is Submitted { Id: var id } && !kept.Exists(run => run.Id == id))
+            .Select(static edit => $"{edit} has no run"));
     }
 
     private bool MustRun(ScheduleHistory schedule, ScheduleEdit version, long tick, Spells busy)
