@@ -77,8 +77,6 @@ public sealed class RefusalTests(LiveNode node) : IClassFixture<LiveNode>
         { "tasks: []", "application/yaml", "Origin", "http://elsewhere.example", 403, "PERMISSION_DENIED", "origin" },
         { "tasks: []", "application/yaml", "Origin", "null", 403, "PERMISSION_DENIED", "origin" },
         { new string('[', 20_000), "application/json", "", "", 413, "RESOURCE_EXHAUSTED", "64" },
-        { "x: " + new string('x', 2_000_000), "application/yaml", "", "", 413, "RESOURCE_EXHAUSTED", "bytes" },
-        { "x: " + new string('x', 42_000_000), "application/yaml", "", "", 413, "RESOURCE_EXHAUSTED", "41943040" },
         { "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]\nconsistency: quorum", "application/yaml", "", "", 501, "UNIMPLEMENTED", "$.consistency" },
     };
 
@@ -101,6 +99,13 @@ public sealed class RefusalTests(LiveNode node) : IClassFixture<LiveNode>
         await AssertProblemAsync(answer, status, code, says);
         Assert.Equal(before, await StateAsync());
     }
+
+    // By their length: the test runner copies the data of a theory many times.
+    [Theory]
+    [InlineData(2_000_000, "bytes")]
+    [InlineData(42_000_000, "41943040")]
+    public Task A_body_that_is_too_long_is_refused(int length, string says) => A_wrong_body_or_header_is_refused_and_changes_nothing(
+        "x: ".PadRight(length, 'x'), "application/yaml", "", "", 413, "RESOURCE_EXHAUSTED", says);
 
     [Fact]
     public async Task A_problem_has_the_fields_of_the_error_that_grpc_clients_get()
