@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf.Reflection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
+using Swim.Node.Security.Access;
 
 namespace Swim.Node.Http;
 
@@ -12,6 +13,7 @@ internal sealed class OpenApi
 {
     // Problem is a message of the API already.
     private const string ProblemName = "HttpProblem";
+    private const string TokenMeaning = "A token of 'swim token user'. A node with --tls on needs it. Send it only by https.";
     private static readonly string[] OfTheBody = ["document", "format"];
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
     private readonly OpenApiSchemas _schemas = new();
@@ -20,8 +22,23 @@ internal sealed class OpenApi
     {
     }
 
-    /// <summary>The description as JSON text.</summary>
-    public static string Write(IReadOnlyList<HttpRoute> routes, string server = "/")
+    /// <summary>The description of a node's own port, as JSON text.</summary>
+    public static string Write(IReadOnlyList<HttpRoute> routes)
+    {
+        var document = DocumentOf(routes, "/");
+        var bearer = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = TokenMeaning };
+        document["components"]!["securitySchemes"] = new JsonObject { ["token"] = bearer };
+        // The empty one makes it optional: one description fits nodes with and without TLS.
+        document["security"] = new JsonArray(new JsonObject { ["token"] = new JsonArray() }, new JsonObject());
+        foreach (var probe in routes.Where(static route => MethodRule.Of(route.Name).Audience == Audience.Probes))
+            document["paths"]![probe.Pattern]!["get"]!["security"] = new JsonArray();
+        return document.ToJsonString(Readable) + "\n";
+    }
+
+    /// <summary>The same for routes in an application, which has its own way to log in.</summary>
+    public static string Write(IReadOnlyList<HttpRoute> routes, string server) => DocumentOf(routes, server).ToJsonString(Readable) + "\n";
+
+    private static JsonObject DocumentOf(IReadOnlyList<HttpRoute> routes, string server)
     {
         var description = new OpenApi();
         var paths = new JsonObject(routes.GroupBy(static route => route.Pattern).Select(path => KeyValuePair.Create(path.Key, (JsonNode?)description.PathOf(path))));
@@ -38,7 +55,7 @@ internal sealed class OpenApi
             ["servers"] = new JsonArray(new JsonObject { ["url"] = server }),
             ["paths"] = paths,
             ["components"] = new JsonObject { ["schemas"] = description._schemas.ToJson() },
-        }.ToJsonString(Readable) + "\n";
+        };
     }
 
     private JsonObject PathOf(IEnumerable<HttpRoute> routes) => new(routes.Select(route => KeyValuePair.Create(route.Method.ToLowerInvariant(), (JsonNode?)OperationOf(route))));

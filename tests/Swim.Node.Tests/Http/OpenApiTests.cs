@@ -46,6 +46,16 @@ public sealed partial class OpenApiTests(LiveNode node) : IClassFixture<LiveNode
     }
 
     [Fact]
+    public async Task All_but_the_probes_take_a_bearer_token()
+    {
+        var document = await node.GetAsync("/openapi.json");
+        Assert.Equal("bearer", (string)document["components"]!["securitySchemes"]!["token"]!["scheme"]!);
+        Assert.Equal("""[{"token":[]},{}]""", document["security"]!.ToJsonString());
+        var open = Operations(document).Where(static one => one.Operation["security"] is JsonArray { Count: 0 });
+        Assert.Equal(["/livez", "/readyz", "/startupz"], open.Select(static one => one.Path));
+    }
+
+    [Fact]
     public async Task Fields_are_described_in_the_words_of_the_proto_files()
     {
         var schemas = (await node.GetAsync("/openapi.json"))["components"]!["schemas"]!;
