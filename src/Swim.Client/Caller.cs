@@ -23,7 +23,7 @@ internal sealed class Caller : IDisposable
         _options = options;
         _backoff = new Backoff(options.BackoffMin, options.BackoffMax);
         Log = loggers.CreateLogger<SwimClient>();
-        _pool = new ServerPool(options.Servers, Credential.Of(options), loggers);
+        _pool = new ServerPool(options.Servers, Credential.Of(options), loggers) { OnClearText = options.OnClearText };
     }
 
     /// <summary>What is worth telling the program's operator.</summary>

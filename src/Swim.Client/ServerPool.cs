@@ -15,6 +15,9 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     private int _current;
     private bool _isDisposed;
 
+    /// <inheritdoc cref="SwimClientOptions.OnClearText"/>
+    public Action<ServerAddress>? OnClearText { get; init; }
+
     /// <summary>How many servers there are.</summary>
     public int Count => _channels.Length;
 
@@ -66,19 +69,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     {
         var channel = GrpcChannel.ForAddress(server.Uri, new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler
-            {
-                ConnectTimeout = credential is null ? ConnectTimeout : TlsDial.Patience,
-                ConnectCallback = (context, cancel) => credential is null
-                    ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel)
-                    : TlsDial.For(credential.Token).ConnectAsync(context.DnsEndPoint, cancel),
-                // http_proxy is for web pages; no such proxy passes HTTP/2 in clear text on.
-                UseProxy = false,
-                // A server allows a hundred calls on one connection; more of them would queue behind the long ones.
-                EnableMultipleHttp2Connections = true,
-                KeepAlivePingDelay = TimeSpan.FromSeconds(10),
-                KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
-            },
+            HttpHandler = OnClearText is { } tell ? new TlsOrClearHandler(NewHandler(), NewHandler(), () => tell(server)) : NewHandler(),
             DisposeHttpClient = true,
             InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
             MaxReconnectBackoff = TimeSpan.FromSeconds(1),
@@ -87,6 +78,20 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
         });
         return new Channel(channel, credential is null ? channel.CreateCallInvoker() : channel.Intercept(credential.AddTo));
     }
+
+    private SocketsHttpHandler NewHandler() => new()
+    {
+        ConnectTimeout = credential is null ? ConnectTimeout : TlsDial.Patience,
+        ConnectCallback = (context, cancel) => credential is null
+            ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel)
+            : TlsDial.For(credential.Token).ConnectAsync(context.DnsEndPoint, cancel),
+        // http_proxy is for web pages; no such proxy passes HTTP/2 in clear text on.
+        UseProxy = false,
+        // A server allows a hundred calls on one connection; more of them would queue behind the long ones.
+        EnableMultipleHttp2Connections = true,
+        KeepAlivePingDelay = TimeSpan.FromSeconds(10),
+        KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
+    };
 
     private sealed record Channel(GrpcChannel Grpc, CallInvoker Invoker);
 }

@@ -31,6 +31,9 @@ public sealed record SwimClientOptions
     /// <summary>Gives the token for each call, and must be quick. It counts before the other two.</summary>
     public Func<string>? TokenProvider { get; set; }
 
+    /// <summary>If set, a server that has no TLS is called in clear text, without the token, and this is told.</summary>
+    internal Action<ServerAddress>? OnClearText { get; init; }
+
     /// <summary>The default of <see cref="Servers"/>.</summary>
     internal static IReadOnlyList<ServerAddress> ThisMachine { get; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
 

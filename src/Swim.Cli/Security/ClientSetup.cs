@@ -10,6 +10,7 @@ namespace Swim.Cli.Security;
 internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connection, Terminal terminal)
 {
     private readonly LocalKeys _keys = new(parsed, terminal.Environment);
+    private readonly HashSet<ServerAddress> _warned = [];
 
     /// <param name="servers">Unless null, instead of those that the command line means.</param>
     /// <param name="cancel">Ends the look at the servers.</param>
@@ -19,7 +20,7 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         var isElsewhere = servers is not null || connection.NamesServers(parsed);
         var (saved, variable) = (Saved(), Credential.Of(terminal.Environment));
         if (variable is not null && (saved is null || !connection.NamesContext(parsed))) return With(options, variable);
-        if (saved is null) return await ByKeysAsync(options, cancel).ConfigureAwait(false);
+        if (saved is null) return ByKeys(options);
         // Who is logged in to one cluster can still use 'swim dev'.
         var isOpen = isElsewhere && options.Servers.All(IsLoopback) && await AreOpenAsync(options.Servers, cancel).ConfigureAwait(false);
         return isOpen ? options : With(options, saved);
@@ -36,17 +37,21 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         return options with { Servers = options.ServersInUse };
     }
 
-    // A cluster without TLS may have a keys file too, for its UDP packets.
-    private async Task<SwimClientOptions> ByKeysAsync(SwimClientOptions options, CancellationToken cancel)
+    // Nodes without TLS may have a keys file too, for their UDP packets.
+    private SwimClientOptions ByKeys(SwimClientOptions options)
     {
         if (!_keys.CanBeRead) return options;
         var hasNode = ReferenceEquals(options.Servers, SwimClientOptions.ThisMachine) && File.Exists(_keys.Files.Contact);
         if (hasNode) options.Servers = [LocalNode.Find(terminal.Environment)];
-        if (!await AreOpenAsync(options.Servers, cancel).ConfigureAwait(false)) return options with { TokenProvider = _keys.AdminTokens() };
-        if (!options.Servers.All(IsLoopback))
-            await terminal.Error.WriteLineAsync(
-                $"swim: no TLS at {string.Join(", ", options.Servers)}; using clear text").ConfigureAwait(false);
-        return options;
+        return options with { TokenProvider = _keys.AdminTokens(), OnClearText = Warn };
+    }
+
+    private void Warn(ServerAddress server)
+    {
+        lock (_warned)
+        {
+            if (!IsLoopback(server) && _warned.Add(server)) terminal.Error.WriteLine($"swim: no TLS at {server}; using clear text");
+        }
     }
 
     private static bool IsLoopback(ServerAddress server) =>
@@ -69,13 +74,11 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         late.CancelAfter(TlsDial.Patience);
         try
         {
-            var dial = new TlsDial("any", static _ => true, DateTimeOffset.UtcNow);
-            using var stream = await dial.ConnectAsync(new DnsEndPoint(server.Host, server.Port), late.Token).ConfigureAwait(false);
-            return true;
+            return await TlsDial.HasTlsAsync(new DnsEndPoint(server.Host, server.Port), late.Token).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HandshakeException or SocketException or OperationCanceledException)
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
         {
-            return (failure as HandshakeException)?.HasCertificate;
+            return null;
         }
     }
 }

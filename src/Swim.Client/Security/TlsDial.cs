@@ -42,6 +42,21 @@ internal sealed record TlsDial(string Key, Func<string, bool> IsTrusted, DateTim
         }
     }
 
+    /// <summary>True if the other end shows any certificate. Nothing is sent but the handshake.</summary>
+    public static async Task<bool> HasTlsAsync(DnsEndPoint target, CancellationToken cancel)
+    {
+        try
+        {
+            var dial = new TlsDial("any", static _ => true, DateTimeOffset.UtcNow);
+            using var stream = await dial.ConnectAsync(target, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (HandshakeException failure)
+        {
+            return failure.HasCertificate;
+        }
+    }
+
     /// <exception cref="HandshakeException">The other end is reached, but does not prove itself.</exception>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint target, CancellationToken cancel) =>
         await SecureAsync(await ConnectTcpAsync(target, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
@@ -78,7 +93,7 @@ internal sealed record TlsDial(string Key, Func<string, bool> IsTrusted, DateTim
 
 /// <summary>The other end did not prove that it is a node of the cluster. The message is the end of a sentence.</summary>
 internal sealed class HandshakeException(string? certificateFault, Exception inner) : IOException(
-    certificateFault is null ? "it does not answer by TLS: it runs without --tls, is stopping, or that is not its gRPC port"
+    certificateFault is null ? "it does not answer by TLS: it runs without --tls, is starting or stopping, or that is not its gRPC port"
         : $"its certificate {certificateFault}", inner)
 {
     /// <summary>True if it speaks TLS.</summary>

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using Swim.Cli;
 using Swim.Client.Security;
+using Swim.Node.Configuration;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -43,6 +44,16 @@ public sealed class LoginTests
         await using var cluster = await StartAsync(1, static options => options with { Tls = null });
         Assert.Contains("n0", await SwimAsync(("SWIM_KEYS_FILE", cluster.Folder["keys0"]), 0, "members", "-s", $"{cluster.Address()}"));
         Assert.Equal("TLS_FAILED", await RefusalAsync(cluster.Client(Token()).MembersAsync()));
+    }
+
+    [Fact]
+    public async Task With_the_keys_each_node_is_called_in_the_way_that_it_takes()
+    {
+        await using var cluster = await StartAsync(2, static node => node with { Tls = node.Name == "n0" ? TlsMode.Offer : null });
+        var keys = ("SWIM_KEYS_FILE", cluster.Folder["keys0"]);
+        Assert.Matches("tls +offer", await SwimAsync(keys, 0, "status", "-s", $"{cluster.Address(0)},{cluster.Address(1)}"));
+        Assert.DoesNotMatch("tls +offer", await SwimAsync(keys, 0, "status", "-s", $"{cluster.Address(1)},{cluster.Address(0)}"));
+        await SwimAsync(keys, 0, "drain", "n1", "-s", $"{cluster.Address(0)}");
     }
 
     [Fact]

@@ -1,0 +1,57 @@
+using System.Net;
+
+namespace Swim.Client.Security;
+
+/// <summary>
+/// Calls one node by TLS if it has that, else in clear text and without the token. Each new connection finds out which: while a cluster
+/// moves to TLS its nodes differ, and each changes when it restarts.
+/// </summary>
+internal sealed class TlsOrClearHandler : HttpMessageHandler
+{
+    private readonly HttpMessageInvoker _tls, _clear;
+    private readonly Action _onClearText;
+    private volatile bool _isClear;
+
+    public TlsOrClearHandler(SocketsHttpHandler tls, SocketsHttpHandler clear, Action onClearText)
+    {
+        clear.ConnectCallback = (context, cancel) => ConnectClearAsync(context.DnsEndPoint, cancel);
+        (_tls, _clear, _onClearText) = (new(tls), new(clear), onClearText);
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var (wasClear, token) = (_isClear, request.Headers.Authorization);
+        try
+        {
+            return await ByAsync(wasClear).ConfigureAwait(false);
+        }
+        catch (HttpRequestException fault) when (fault.InnerException is HasTlsException or HandshakeException { HasCertificate: false })
+        {
+            // No connection was opened, so nothing of the request has been sent.
+            return await ByAsync(_isClear = !wasClear).ConfigureAwait(false);
+        }
+
+        Task<HttpResponseMessage> ByAsync(bool isClear)
+        {
+            request.Headers.Authorization = isClear ? null : token;
+            return (isClear ? _clear : _tls).SendAsync(request, cancellationToken);
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        _tls.Dispose();
+        _clear.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private async ValueTask<Stream> ConnectClearAsync(DnsEndPoint target, CancellationToken cancel)
+    {
+        if (await TlsDial.HasTlsAsync(target, cancel).ConfigureAwait(false)) throw new HasTlsException();
+        var connection = await TlsDial.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
+        _onClearText();
+        return connection;
+    }
+
+    private sealed class HasTlsException : IOException;
+}
