@@ -30,7 +30,8 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
     private Reply Retry(RetryCommand command)
     {
         var choice = new RetryChoice(cells, command);
-        var tools = _root.Tree().SelectMany(static one => GuardedTools.Of(one.Definition!.Template ?? one.Definition));
+        var tools = _root.Tree().Select(static one => one.Definition!.Template ?? one.Definition)
+            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition)));
         if ((choice.Choose() ?? WhyNotAllowed(command.By, tools)) is { } refusal) return refusal;
         // What they were decided on is copied, in the one record.
         var copied = choice.Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
@@ -47,8 +48,21 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
     /// <summary>Who starts the programs of somebody else needs the grants for them.</summary>
     public static Refused? WhyNotAllowed(Principal? by, IEnumerable<string> tools) =>
         by?.Grants is { } grants && tools.FirstOrDefault(tool => !grants.MayUse(tool)) is { } missing
-            ? Refuse("PERMISSION_DENIED", $"The workflow uses {missing}, and the token of {by.Name} has no grant for that.")
+            ? Refuse("PERMISSION_DENIED", $"The workflow can use {missing}, and the token of {by.Name} has no grant for that.")
             : null;
+
+    /// <summary>The same for the runs of a schedule, which have the grants of whoever saved it.</summary>
+    public static Refused? WhyNotAllowed(Principal by, StoredSchedule stored, ReplicaState state, WorkflowId schedule)
+    {
+        var definition = state.Store.Find(schedule)?.BytesOf(stored.Definition) is { } bytes ? state.Store.Read(bytes) : null;
+        return WhyNotAllowed(by, stored.Tools.Concat(PrivateHttpOf(stored.By, definition)));
+    }
+
+    // Addresses are made at run time, so every request counts. So does a document that has not arrived whole.
+    private static IEnumerable<string> PrivateHttpOf(Principal? owner, WorkflowDefinition? definition) =>
+        (definition is null || GuardedTools.HasHttp(definition)) && owner?.Grants.MayUse(Grants.PrivateHttp) == true
+            ? [Grants.PrivateHttp]
+            : [];
 
     private Reply Pause(PauseCommand command)
     {

@@ -3,6 +3,7 @@ using Swim.Core.Membership;
 using Swim.Core.Pools;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Documents;
 using Swim.Node.Hosting;
 using Swim.Node.Schemas;
 
@@ -17,21 +18,35 @@ internal sealed class PoolCheck(NodeParts parts)
     private IEnumerable<WorkerGroup> Groups =>
         parts.State.Pools.GroupsOn(node => parts.Membership.Members.Members.GetValueOrDefault(node) is { IsLive: true });
 
-    /// <summary>True where a worker has the tool, or had it a moment ago.</summary>
-    public bool IsServed(string tool) => Groups.Any(group => group.Has(tool));
-
-    /// <summary>For the arguments of one document.</summary>
-    public ArgumentCheck NewArgumentCheck() => new(Groups);
+    /// <summary>Reads a document by the rules of this cluster. One with unknown tasks is read again, for their places.</summary>
+    public async Task<WorkflowReading> ReadAsync(
+        string document, string format, IReadOnlyDictionary<string, string>? included, ReaderOptions options, CancellationToken cancel)
+    {
+        options = options with
+        {
+            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
+            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
+            IsServed = IsServed,
+            SchemaFaults = new ArgumentCheck(Groups).FaultsIn,
+        };
+        var reading = WorkflowDocument.Read(document, format, options, included);
+        if (!reading.TryGet(out var definition)) return reading;
+        var unknown = await UnknownAsync(definition, cancel).ConfigureAwait(false);
+        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown }, included);
+    }
 
     /// <summary>What its tasks would wait for.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition) =>
         NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax).Distinct();
 
+    // True where a worker has the tool, or had it a moment ago.
+    private bool IsServed(string tool) => Groups.Any(group => group.Has(tool));
+
     /// <summary>
     /// The tools that their pools do not have, and those of unknown MCP servers, each with its message. Before one is refused, all
     /// reachable nodes are asked: a new version may have connected to one of them just now.
     /// </summary>
-    public async Task<Dictionary<string, string>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
+    private async Task<Dictionary<string, string>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
     {
         var doubted = NeedsOf(definition).DistinctBy(static need => need.Tool)
             .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)))

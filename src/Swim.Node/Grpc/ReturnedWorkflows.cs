@@ -6,14 +6,13 @@ using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
-using Swim.Node.Configuration;
-using Swim.Node.Documents;
 using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
 
 namespace Swim.Node.Grpc;
 
 /// <summary>Checks the workflows that the handlers of one worker return, as a submission is checked.</summary>
-internal sealed class ReturnedWorkflows(NodeParts parts)
+internal sealed class ReturnedWorkflows(NodeParts parts, ApiCall? worker)
 {
     private readonly PoolCheck _pools = new(parts);
     private bool _hasLevel;
@@ -34,29 +33,21 @@ internal sealed class ReturnedWorkflows(NodeParts parts)
         const int BytesMax = WorkflowLimits.ResultBytesMax;
         var input = child.InputJson.Length == 0 ? null : JsonDocumentReader.Read(Encoding.UTF8.GetBytes(child.InputJson));
         if (input?.Error is { } error) return ([], $"input_json: {error}");
-        var reading = await CheckAsync(child.Document, new(input is not null, input?.Root!.ToJsonNode()), cancel).ConfigureAwait(false);
+        var options = new ReaderOptions { Input = new(input is not null, input?.Root!.ToJsonNode()) };
+        var reading = await _pools.ReadAsync(child.Document, "", null, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) return ([], string.Join(' ', reading.Errors));
-        // A program can read the cluster's keys, and a worker's token must not lead to those.
-        if (parts.Options.Tls == TlsMode.On && GuardedTools.Of(definition).Contains(ToolCatalog.Shell))
-            return ([], "With --tls on it cannot use shell:exec: put that task into the submitted document.");
+        if (WhyNotAllowed(definition) is { } lack) return ([], lack);
         var output = ReturnedWorkflow.Encode(CanonicalWorkflow.Write(definition), input is null ? [] : CanonicalJson.Write(input.Root!));
         return (output, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
     }
 
-    private async Task<WorkflowReading> CheckAsync(string document, RunInput input, CancellationToken cancel)
+    // The planner asks for the submitter's grants. Those alone would let a worker do whatever any submitter may.
+    private string? WhyNotAllowed(WorkflowDefinition definition)
     {
-        var options = new ReaderOptions
-        {
-            Input = input,
-            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
-            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
-            IsServed = _pools.IsServed,
-            SchemaFaults = _pools.NewArgumentCheck().FaultsIn,
-        };
-        var reading = WorkflowDocument.Read(document, "", options);
-        if (!reading.TryGet(out var definition)) return reading;
-        var unknown = await _pools.UnknownAsync(definition, cancel).ConfigureAwait(false);
-        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, "", options with { UnknownTools = unknown });
+        if (worker is null || GuardedTools.LackedByWorker(worker.Grants, definition).FirstOrDefault() is not { } grant) return null;
+        var denial = worker.Lacks($"the grant {grant} for the worker");
+        parts.Security!.Gate.NoteRefusal(worker, denial);
+        return denial.Message;
     }
 
     // The parent may be of a lower level.

@@ -9,8 +9,6 @@ namespace Swim.Node.Grpc;
 /// <summary>The API's workers: checks and translates, for workers outside and for the handlers in this process alike.</summary>
 internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
 {
-    private readonly ReturnedWorkflows _returned = new(parts);
-
     /// <summary>Room for the largest output, however its JSON is escaped.</summary>
     public const int MessageBytesMax = 8 << 20;
 
@@ -72,7 +70,8 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
         {
             var hello = await HelloAsync(messages, over).ConfigureAwait(false) with { IsInProcess = isInProcess };
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
-            var why = await parts.State.Connections.ServeAsync(hello, InputsAsync(messages), WriteAsync, over).ConfigureAwait(false);
+            var inputs = InputsAsync(messages, new ReturnedWorkflows(parts, call));
+            var why = await parts.State.Connections.ServeAsync(hello, inputs, WriteAsync, over).ConfigureAwait(false);
             if (why is not null) throw ApiErrors.Of(why);
         }
         catch (Exception fault) when (fault is OperationCanceledException or IOException)
@@ -100,12 +99,12 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
         return faults.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(faults));
     }
 
-    private async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages)
+    private async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages, ReturnedWorkflows returned)
     {
         while (await messages.MoveNextAsync().ConfigureAwait(false))
         {
             if (messages.Current is { Workflow: { } child, Token: var token })
-                yield return await _returned.ReadAsync(WorkerMapping.TokenOf(token), child, parts.Stopping).ConfigureAwait(false);
+                yield return await returned.ReadAsync(WorkerMapping.TokenOf(token), child, parts.Stopping).ConfigureAwait(false);
             else if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
         }
     }

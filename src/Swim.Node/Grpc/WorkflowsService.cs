@@ -6,8 +6,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
-using Swim.Core.Workflows.Tools;
-using Swim.Node.Documents;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
 using Swim.V1;
@@ -57,7 +55,8 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         var input = ReadInput(request.InputJson);
         var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
         var options = new ReaderOptions { Input = input };
-        var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
+        var reading = await _pools.ReadAsync(request.Document, request.Format, request.Documents, options, context.CancellationToken)
+            .ConfigureAwait(false);
         if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
         ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
         if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
@@ -116,7 +115,8 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
     {
         // What the input will be is not known yet: paths into it are not looked at.
         var options = new ReaderOptions { ErrorsMax = ProblemsMax };
-        var reading = await ReadAsync(request.Document, request.Format, request.Documents, options, context).ConfigureAwait(false);
+        var reading = await _pools.ReadAsync(request.Document, request.Format, request.Documents, options, context.CancellationToken)
+            .ConfigureAwait(false);
         var problems = reading.TryGet(out var definition)
             ? CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(definition), []) is { } tooLarge ? [tooLarge] : []
             : reading.Errors;
@@ -168,23 +168,6 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
             : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
     }
 
-    // By the rules of this cluster. A document with unknown tasks is read again, for their places.
-    private async Task<WorkflowReading> ReadAsync(
-        string document, string format, IReadOnlyDictionary<string, string> included, ReaderOptions options, ServerCallContext context)
-    {
-        options = options with
-        {
-            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
-            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
-            IsServed = _pools.IsServed,
-            SchemaFaults = _pools.NewArgumentCheck().FaultsIn,
-        };
-        var reading = WorkflowDocument.Read(document, format, options, included);
-        if (!reading.TryGet(out var definition)) return reading;
-        var unknown = await _pools.UnknownAsync(definition, context.CancellationToken).ConfigureAwait(false);
-        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown }, included);
-    }
-
     // As W3C Trace Context says: a parent that is malformed is none, and a state that is too long is dropped.
     private static string TraceOf(Metadata headers)
     {
@@ -216,6 +199,8 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
             return await parts.State.AskAsync(command, deadline.Token).ConfigureAwait(false) switch
             {
                 T reply => reply,
+                Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
+                    throw call.Deny(Denial.Forbidden(refused.Message)),
                 Refused refused => throw ApiErrors.Of(refused),
                 _ => throw ApiErrors.Busy(),
             };

@@ -16,6 +16,9 @@ namespace Swim.Node.Security;
 internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog log) : IAsyncDisposable
 {
     public static readonly TimeSpan JoinTokenLife = TimeSpan.FromHours(1);
+
+    // The last two are for returned workflows. To withhold them would guard nothing: these processes run as the node's user.
+    private const string PoolGrants = "serve=* http:private secret:*";
     private static readonly TimeSpan OwnTokenLife = TimeSpan.FromDays(7);
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
     private readonly SecurityFiles _files = new(options.DataDirectory);
@@ -91,7 +94,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
     {
         var (trust, token) = (Tls.Trust, new ClusterToken(ClusterToken.User, OwnTokenId, Tls.Trust.Made + OwnTokenLife));
         _ownToken = trust.Primary.Sign(token with { Name = "application", Grants = "admin" });
-        _workerToken = trust.Primary.Sign(token with { Id = ClusterToken.NewId(), Name = "pools", Grants = "serve=*" });
+        _workerToken = trust.Primary.Sign(token with { Id = ClusterToken.NewId(), Name = "pools", Grants = PoolGrants });
         WriteFiles();
     }
 

@@ -19,7 +19,14 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     /// <summary>Before the answer leaves.</summary>
     public void End(ApiCall call, bool hasBegun)
     {
-        if (hasBegun || (call.Denied is not null && HasRoom(call.Address))) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
+        if (hasBegun) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
+        else if (call.Denied is { } denial) Refuse(call, denial);
+    }
+
+    /// <summary>Only counts it if the address has had too many.</summary>
+    public void Refuse(ApiCall call, Denial denial)
+    {
+        if (HasRoom(call.Address)) Write(call, denial.Code);
     }
 
     /// <summary>Every second: counts the refusals that got no line of their own.</summary>

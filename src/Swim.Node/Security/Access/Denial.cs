@@ -10,6 +10,8 @@ namespace Swim.Node.Security.Access;
 /// <summary>Why a call is not served, for whoever made it.</summary>
 internal sealed record Denial(StatusCode Status, string Code, string Message)
 {
+    public const string ForbiddenCode = "PERMISSION_DENIED";
+
     public static readonly Denial InTheClear = new(StatusCode.Unauthenticated, "TLS_REQUIRED",
         "This node takes only TLS. Get a token ('swim token user' on a node), then use 'swim login', SWIM_TOKEN, or https "
         + "with the root of 'swim ca'. On the node's machine, set SWIM_DATA to its data directory. A node needs --tls or --join.");
@@ -26,7 +28,7 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
 
     public static Denial Unproven(string code, string message) => new(StatusCode.Unauthenticated, code, message);
 
-    public static Denial Forbidden(string message) => new(StatusCode.PermissionDenied, "PERMISSION_DENIED", message);
+    public static Denial Forbidden(string message) => new(StatusCode.PermissionDenied, ForbiddenCode, message);
 
     public RpcException ToException() =>
         ApiErrors.Of(Status, Code, Message, Status is StatusCode.Unavailable or StatusCode.ResourceExhausted, RetryAfter);

@@ -45,6 +45,13 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
         return ServeAsync(call, next);
     }
 
+    /// <summary>For one message of a stream that goes on.</summary>
+    public void NoteRefusal(ApiCall call, Denial denial)
+    {
+        Count(denial);
+        audit?.Refuse(call, denial);
+    }
+
     /// <summary>Every second.</summary>
     public void Tend()
     {
@@ -52,6 +59,8 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
         if (parts.Options.Tls != TlsMode.On) _open.ForEach(NoteIfUnproven);
         else if (_open.EndLapsed(Callers.HasLapsed) is > 0 and var ended) parts.Counters.Add("calls_cut_off", ended);
     }
+
+    private void Count(Denial denial) => parts.Counters.Add($"denied_{denial.Code.ToLowerInvariant()}");
 
     private void NoteIfUnproven(ApiCall call)
     {
@@ -71,7 +80,7 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
         Task End()
         {
             if (Interlocked.Exchange(ref hasEnded, true)) return Task.CompletedTask;
-            if (call.Denied is { } denied) parts.Counters.Add($"denied_{denied.Code.ToLowerInvariant()}");
+            if (call.Denied is { } denied) Count(denied);
             audit?.End(call, hasBegun);
             return Task.CompletedTask;
         }
