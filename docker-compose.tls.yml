@@ -1,6 +1,7 @@
 # Closes the cluster of docker-compose.cluster.yml: every node gets the same keys file as a secret, readable by the nodes' group.
 #   (umask 027; head -c 32 /dev/urandom | base64 > swim-keys) && sudo chgrp 1654 swim-keys
 #   docker-compose -f docker-compose.cluster.yml -f docker-compose.tls.yml up -d --build
+# After a few seconds, when the nodes are healthy:
 #   swim token user me --may admin --keys-file swim-keys | swim login -
 
 x-closed: &closed
@@ -8,6 +9,10 @@ x-closed: &closed
     SWIM_TLS: "on"
     SWIM_KEYS_FILE: /run/secrets/swim-keys
   secrets: [swim-keys]
+  # The check of the image, with time for a handshake on a busy machine.
+  healthcheck:
+    test: [CMD, dotnet, /app/swim.dll, health, --local, --timeout, 15s]
+    timeout: 20s
 
 services:
   n0: *closed
