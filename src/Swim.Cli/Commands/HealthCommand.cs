@@ -1,4 +1,8 @@
 using System.CommandLine;
+using Grpc.Core;
+using Grpc.Health.V1;
+using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Client;
 
 namespace Swim.Cli.Commands;
 
@@ -18,8 +22,23 @@ internal static class HealthCommand
 
     private static async Task<int> AskAsync(CommandRun run, CancellationToken limit)
     {
-        var status = await run.AskAsync(run.Client.StatusAsync(limit)).ConfigureAwait(false);
+        var status = await run.AskAsync(StatusAsync(run, limit)).ConfigureAwait(false);
         run.Print(status, static (text, node) => text.WriteLine(node.Ready ? "ready" : "not ready"));
         return status.Ready ? ExitCode.Ok : ExitCode.Unreachable;
+    }
+
+    // A closed node shows its status only to readers, but tells everybody whether it is ready.
+    private static async Task<V1.GetStatusResponse> StatusAsync(CommandRun run, CancellationToken limit)
+    {
+        try
+        {
+            return await run.Client.StatusAsync(limit).ConfigureAwait(false);
+        }
+        catch (SwimException refusal) when (refusal.Status is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
+        {
+            using var caller = new Caller(run.Options, NullLoggerFactory.Instance);
+            var asking = caller.CallAsync(static (node, call) => new Health.HealthClient(node).CheckAsync(new(), call), default, limit);
+            return new() { Ready = (await asking.ConfigureAwait(false)).Status == HealthCheckResponse.Types.ServingStatus.Serving };
+        }
     }
 }

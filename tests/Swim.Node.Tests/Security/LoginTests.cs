@@ -47,6 +47,17 @@ public sealed class LoginTests
     }
 
     [Fact]
+    public async Task A_health_check_needs_no_token_and_no_role()
+    {
+        await using var cluster = await StartAsync(1);
+        foreach (var token in new[] { "", Token("serve=shop") })
+            Assert.Equal("ready", await SwimAsync(("SWIM_TOKEN", token), 0, "health", "-s", $"{cluster.Address()}"));
+        // Its seed is of another cluster, so it never joins.
+        await cluster.StartNodeAsync(1, static options => options with { Cluster = "other" });
+        Assert.Empty(await SwimAsync(("SWIM_TOKEN", ""), 3, "health", "-s", $"{cluster.Address(1)}"));
+    }
+
+    [Fact]
     public async Task With_the_keys_each_node_is_called_in_the_way_that_it_takes()
     {
         await using var cluster = await StartAsync(2, static node => node with { Tls = node.Name == "n0" ? TlsMode.Offer : null });
@@ -63,6 +74,7 @@ public sealed class LoginTests
         var (browser, token) = (cluster.Http(), Unsigned("submit@a"));
         var id = (await cluster.Client(Token()).SubmitAsync(new() { Document = Echo, Namespace = "a" })).WorkflowId;
         Assert.Contains("Log in", await browser.GetStringAsync("/"));
+        Assert.Contains("Log in", await browser.GetStringAsync("/login"));
         Assert.Equal(HttpStatusCode.Forbidden, (await LoginAsync(Second.Sign(token))).StatusCode);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, (await LoginAsync(new string('a', 5_000))).StatusCode);
         var cookie = (await LoginAsync(First.Sign(token))).Headers.GetValues("Set-Cookie").Single();

@@ -79,6 +79,19 @@ public sealed partial class RoleTests
     }
 
     [Fact]
+    public async Task Every_request_about_schedules_is_refused_in_another_namespace()
+    {
+        await using var cluster = await StartAsync(1);
+        var http = cluster.Http(Token("submit@a"));
+        foreach (var (method, space) in V1.Schedules.Descriptor.Methods.SelectMany(static method => new[] { (method, "a"), (method, "b") }))
+        {
+            var request = method.InputType.Parser.ParseJson($$"""{ "namespace": "{{space}}" }""");
+            var code = await GrpcAsync(cluster, http, $"/swim.v1.Schedules/{method.Name}", request);
+            Assert.Equal((method.Name, space == "b"), (method.Name, code == Denials[0]));
+        }
+    }
+
+    [Fact]
     public async Task A_certificate_opens_only_what_nodes_ask_of_each_other_and_only_under_its_own_ID()
     {
         await using var cluster = await StartAsync(1);

@@ -21,6 +21,7 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
     public void Map(WebApplication web) => HttpApi.Map(web,
     [
         new(HttpMethods.Get, "/", "GetPage", "The overview, or the login form.") { Handle = ShowAsync },
+        new(HttpMethods.Get, "/login", "GetPage", "The login form.") { Handle = static http => FormAsync(http.Features.Get<ApiCall>()!) },
         new(HttpMethods.Post, "/login", "Login", "Sets the cookie.") { Handle = LoginAsync },
         new(HttpMethods.Post, "/logout", "Logout", "Deletes the cookie.") { Handle = static http => GoHomeAsync(http, "", TimeSpan.Zero) },
     ]);
