@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
@@ -84,8 +85,22 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
         string[] whole =
             [secret, InJson(secret), InJson(InJson(secret)), Uri.EscapeDataString(secret), JsonValue.Create(secret).ToJsonString()[1..^1]];
         var parts = secret.Split('\n', StringSplitOptions.TrimEntries).Concat(InBase64(Encoding.UTF8.GetBytes(secret)));
-        return whole.Concat(parts.Where(static part => part.Length >= DistinctLength));
+        var inUrls = InUrls(secret).Where(form => form.Length >= Math.Min(DistinctLength, secret.Length));
+        return whole.Concat(inUrls).Concat(parts.Where(static part => part.Length >= DistinctLength));
     }
+
+    // As the HTTP tools send it in a path and in a query, as a server reads that query, and as forms write it.
+    private static string[] InUrls(string secret)
+    {
+        var sent = secret.Split('#')[0].TrimEnd();
+        var read = WebUtility.UrlDecode(sent);
+        return [AsSent("/x", sent), AsSent("/?x", sent), read, InJson(read), WebUtility.UrlEncode(secret)];
+    }
+
+    private static string AsSent(string before, string text) =>
+        Uri.TryCreate($"http://host{before}{text}", UriKind.Absolute, out var url) && url.PathAndQuery.Length > before.Length
+            ? url.PathAndQuery[before.Length..]
+            : "";
 
     // It may begin at any of three places within a group.
     private static IEnumerable<string> InBase64(byte[] bytes) =>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows.Tools;
@@ -63,13 +64,16 @@ internal static class ArgumentTypes
     public static ArgumentFault? Check(ToolParameter parameter, JsonNode? value, bool allowReferences, JsonNode? written = null)
     {
         if (allowReferences && IsReference(value)) return null;
-        if (!Fits(parameter.Type, value)) return new ArgumentFault(parameter.Name, null, Message(parameter.Name, parameter.Type, value, written));
+        JsonNode? Shown(JsonNode? found) => allowReferences && IsText(found) ? ValueTemplate.ToShown(found!.GetValue<string>()) : found;
+        if (!Fits(parameter.Type, value))
+            return new ArgumentFault(parameter.Name, null, Message(parameter.Name, parameter.Type, Shown(value), written));
         if (ElementOf(parameter.Type) is not { } type) return null;
         foreach (var (name, element) in ElementsOf(value))
         {
             if (Fits(type, element) || (allowReferences && IsReference(element))) continue;
             var place = value is JsonArray ? $"{parameter.Name}[{name}]" : parameter.Name + DocumentPath.Member(name);
-            return new ArgumentFault(parameter.Name, name, Message(place, type, element, ElementsOf(written).FirstOrDefault(other => other.Name == name).Value ?? written));
+            var source = ElementsOf(written).FirstOrDefault(other => other.Name == name).Value ?? written;
+            return new ArgumentFault(parameter.Name, name, Message(place, type, Shown(element), source));
         }
         return null;
     }
@@ -151,7 +155,10 @@ internal static class ArgumentTypes
     {
         var found = ValueShape.KindOf(value);
         if (value is JsonArray { Count: 0 }) found = "an empty list";
-        if (value is JsonValue && found is "a string" or "a number") found += $", {DocumentPath.Shorten(value.ToJsonString())}";
+        // Only a mark stands in the place of a secret yet.
+        var hasSecret = ValueTemplate.ReferencesIn(written).Any(static reference => reference.Task is [Variables.Secret, ..]);
+        if (!hasSecret && value is JsonValue && found is "a string" or "a number")
+            found += $", {DocumentPath.Shorten(value.ToJsonString())}";
         var says = written is not null && IsText(written) && ValueTemplate.IsIn(written.GetValue<string>())
             ? $"{DocumentPath.Shorten(ValueTemplate.ToShown(written.GetValue<string>()))} gives"
             : "this is";
