@@ -38,6 +38,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
 
     private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
+        filter.RefuseEmpty(parsed);
         var action = parsed.GetRequiredValue(_action);
         var list = await FindAsync(run, filter.Request(parsed, TimeProvider.System), action, cancel).ConfigureAwait(false);
         var (code, given) = (CodeOf(action, list), parsed.GetValue(_confirm));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swim.Core.Workflows;
 
 namespace Swim.Cli.Commands;
 
@@ -11,8 +12,18 @@ internal static class LabelOption
     public static Dictionary<string, string> Read(string[]? given)
     {
         var labels = new Dictionary<string, string>();
-        foreach (var pair in (given ?? []).Select(static label => label.Split('=', 2)))
+        foreach (var pair in (given ?? []).Select(static label => Checked(label).Split('=', 2)))
             labels[pair[0]] = pair.Length == 2 ? pair[1] : throw new BadInputException($"--label '{pair[0]}' needs NAME=VALUE.");
         return labels;
+    }
+
+    /// <summary>Refuses a name that no label can have, and several labels in one option.</summary>
+    public static string Checked(string label)
+    {
+        if (label.Split(',').Skip(1).Any(static part => part.Split('=') is [var name, _, ..] && RunLabels.IsName(name.Trim())))
+            throw new BadInputException($"--label '{label}' has several labels: repeat --label for each.");
+        return RunLabels.IsName(label.Split('=')[0])
+            ? label
+            : throw new BadInputException($"--label '{label}' needs NAME=VALUE, with a name of letters, digits and _-./");
     }
 }

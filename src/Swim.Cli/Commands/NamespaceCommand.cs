@@ -42,7 +42,7 @@ internal static class NamespaceCommand
     }
 
     private static Option<int> Count(string name, string what) =>
-        new(name) { Description = what, HelpName = "N", CustomParser = WholeNumber.Read };
+        new(name) { Description = $"{what} 0 means no limit.", HelpName = "N", CustomParser = WholeNumber.Read };
 
     private static void Write(TextWriter writer, ListNamespacesResponse list)
     {

@@ -43,14 +43,32 @@ internal sealed class WorkflowFilter
         : throw new BadInputException(
             $"--state '{given}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(given, States.Keys)}");
 
-    public ListWorkflowsRequest Request(ParseResult parsed, TimeProvider clock) => new()
+    /// <summary>A variable that a script did not set must not choose all workflows.</summary>
+    public void RefuseEmpty(ParseResult parsed)
+    {
+        foreach (var option in new Option[] { _states, _name, _id, _labels, _error, _since, _until, _space })
+        {
+            if (parsed.GetResult(option) is { Implicit: false, Tokens: var given }
+                && (given.Count == 0 || given.Any(static token => string.IsNullOrWhiteSpace(token.Value.Replace(',', ' ')))))
+                throw new BadInputException($"{option.Name} is empty, so nothing was done. Give it a value, or leave it out.");
+        }
+    }
+
+    public ListWorkflowsRequest Request(ParseResult parsed, TimeProvider clock)
+    {
+        var request = Read(parsed, clock);
+        if (request.UntilUnixMs == 0 || request.SinceUnixMs <= request.UntilUnixMs) return request;
+        throw new BadInputException($"--since {parsed.GetValue(_since)} is later than --until {parsed.GetValue(_until)}: swap them.");
+    }
+
+    private ListWorkflowsRequest Read(ParseResult parsed, TimeProvider clock) => new()
     {
         Namespace = parsed.GetValue(_space),
         NamePrefix = parsed.GetValue(_name),
         IdPrefix = parsed.GetValue(_id),
         States = { StatesOf(parsed).Distinct() },
         Paused = parsed.GetValue(_paused),
-        Labels = { parsed.GetValue(_labels) ?? [] },
+        Labels = { (parsed.GetValue(_labels) ?? []).Select(LabelOption.Checked) },
         Error = parsed.GetValue(_error) ?? "",
         SinceUnixMs = TimeOf(parsed, _since, clock),
         UntilUnixMs = TimeOf(parsed, _until, clock),
@@ -58,7 +76,10 @@ internal sealed class WorkflowFilter
 
     private IEnumerable<WorkflowState> StatesOf(ParseResult parsed) => (parsed.GetValue(_states) ?? [])
         .SelectMany(static given => given.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-        .Select(StateOf).Concat(parsed.GetValue(_failed) ? [WorkflowState.Failed, WorkflowState.Partial] : []);
+        .Select(static given => given.Equals("paused", StringComparison.OrdinalIgnoreCase)
+            ? throw new BadInputException("A paused workflow has the state RUNNING: use --paused.")
+            : StateOf(given))
+        .Concat(parsed.GetValue(_failed) ? [WorkflowState.Failed, WorkflowState.Partial] : []);
 
     // The year comes first: 03/04 is another day in each country. Without an offset it is UTC, as lists show it.
     private static long TimeOf(ParseResult parsed, Option<string> option, TimeProvider clock)

@@ -40,6 +40,7 @@ public static class RunLabels
     internal static JsonObject? ToJson(IReadOnlyList<string> labels) =>
         labels.Count == 0 ? null : new(ToMap(labels).Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
 
-    private static bool IsName(string name) =>
+    /// <summary>True where a label can have that name.</summary>
+    public static bool IsName(string name) =>
         name.Length > 0 && name.All(static unit => char.IsLetterOrDigit(unit) || "_-./".Contains(unit));
 }
