@@ -40,7 +40,7 @@ internal static class SubmitCommand
         var submitted = await StoreAsync(run, request, cancel).ConfigureAwait(false);
         if (submitted.Existing) await run.Terminal.Error.WriteLineAsync("swim: A workflow with this key already exists; nothing new was stored.").ConfigureAwait(false);
         foreach (var warning in submitted.Warnings)
-            await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: A task will wait. {warning}")).ConfigureAwait(false);
+            await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: warning: {warning}")).ConfigureAwait(false);
         var asked = request.Ack == AckLevel.Unspecified ? AckLevel.K : request.Ack;
         if (submitted.Acked < asked)
         {

@@ -35,9 +35,10 @@ internal sealed class PoolCheck(NodeParts parts)
         return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown }, included);
     }
 
-    /// <summary>What its tasks would wait for.</summary>
+    /// <summary>What its tasks would wait for, and what is probably a slip.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition) =>
-        NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax).Distinct();
+        NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
+            .Select(static missing => $"{missing} A task will wait.").Concat(WorkflowWarnings.Of(definition).Take(NamedMax)).Distinct();
 
     // True where a worker has the tool, or had it a moment ago.
     private bool IsServed(string tool) => Groups.Any(group => group.Has(tool));

@@ -77,7 +77,7 @@ public sealed class WorkerTests
         using var client = cluster.Client(0);
         var submitted =
             await client.SubmitAsync(new SubmitWorkflowRequest { Document = TestApp.One("billing:charge", "capabilities: [gpu]") });
-        Assert.Equal(["No worker serves the pool 'billing'."], submitted.Warnings);
+        Assert.Equal(["No worker serves the pool 'billing'. A task will wait."], submitted.Warnings);
         await UntilExplainedAsync("No worker serves the pool 'billing'");
 
         await using var older =

@@ -82,14 +82,14 @@ public sealed class SubmittedReferencesTests
         Assert.Equal(2, Read("backup-${{ $OUTPUT[text] }}.tar.gz").Definition!.Level);
 
     [Theory]
-    [InlineData("backup-$OUTPUT[text].tar.gz", "$OUTPUT[text] is a string. If '.tar.gz' is text, join it to the value with builtin:concat: values: [\"backup-\", \"$OUTPUT[text]\", \".tar.gz\"].")]
-    [InlineData("$OUTPUT[run].stdout-1.log", "values: [\"$OUTPUT[run].stdout\", \"-1.log\"]")]
+    [InlineData("backup-$OUTPUT[text].tar.gz", "is a string. If '.tar.gz' is text, write \"${{ $OUTPUT[text] }}.tar.gz\".")]
+    [InlineData("$OUTPUT[run].stdout-1.log", "${{ $OUTPUT[run].stdout }}-1.log")]
     [InlineData("$OUTPUT[run].exit_code.x", "$OUTPUT[run].exit_code is a number")]
     [InlineData("$OUTPUT[run].stdoutt", "$OUTPUT[run] has exit_code, stdout, stderr, stdout_base64, stderr_base64. Did you mean 'stdout'?")]
     [InlineData("$OUTPUT[echo].y", "$OUTPUT[echo] has x, list, maße, host.")]
     [InlineData("$OUTPUT[echo].list[1]", "$OUTPUT[echo].list is a list. Correct the path.")]
-    [InlineData("$OUTPUT[echo].host.example.com", "values: [\"$OUTPUT[echo].host\", \".example.com\"]")]
-    [InlineData("$INPUT.host.example.com", "values: [\"$INPUT.host\", \".example.com\"]")]
+    [InlineData("$OUTPUT[echo].host.example.com", "${{ $OUTPUT[echo].host }}.example.com")]
+    [InlineData("$INPUT.host.example.com", "${{ $INPUT.host }}.example.com")]
     [InlineData("$OUTPUT[echo].maße.x", "$OUTPUT[echo].maße is a list")]
     [InlineData("$OUTPUT[run.stdout]", "Did you mean '$OUTPUT[run].stdout'?")]
     [InlineData("$INPUT.hots", "Did you mean 'host'?")]

@@ -24,6 +24,7 @@ public sealed partial class SchemaTests
         "which is not in the document", "is taken by", "waits for itself", "or more dependencies", "In the expression", "needs an input",
         "'run' names another", "The matrix has no list", "'retention' must be more", "is less than 'backoff_ms'", "another spelling",
         "'at_most_once' forbids", "when the fallback applies", "its parent's consistency", "References are not replaced",
+        "not an expression",
     ];
 
     [Fact]

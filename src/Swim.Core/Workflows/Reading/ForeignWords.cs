@@ -79,6 +79,18 @@ internal static class ForeignWords
             _ => OfScheduling,
         }).GetValueOrDefault(word.ToLowerInvariant().Replace('-', '_'));
 
+    /// <summary>The same for the value of a field, given by its letters alone.</summary>
+    public static string? ValueAdvice(string field, string letters) => (field, letters.ToLowerInvariant()) switch
+    {
+        ("complete", "any" or "one" or "race" or "fastest") => NearestName.Asking("first"),
+        ("complete", "quorum") => NearestName.Asking("majority"),
+        ("run_if", "always" or "always()" or "done") => NearestName.Asking("all_done"),
+        ("run_if", "failure" or "failure()" or "failed" or "onfailure" or "onefailed") => NearestName.Asking("any_failed"),
+        ("run_if", "success" or "success()" or "allsuccess") => NearestName.Asking("all_succeeded"),
+        ("run_if", "onesuccess") => NearestName.Asking("any_succeeded"),
+        _ => null,
+    };
+
     private static Dictionary<string, string> Table(params (string Ours, string Note, string Theirs)[] rows) =>
         (from row in rows
          from word in row.Theirs.Split(' ')

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Expressions.Functions;
 
 namespace Swim.Core.Workflows.Reading;
 
@@ -26,6 +27,8 @@ internal sealed class GroupSettings(ReadingContext context, ObjectFields fields,
         if (parallelism is Parallelism.Full or Parallelism.Sequential)
             fields.Refuse(["max_concurrency"], "goes with 'parallelism: limited': change one of them.");
         if (kind == GroupKind.Tasks) fields.OneOf(["output", "aggregate"]);
+        if (!context.Options.IsStored && fields.TryGet("aggregate", out var word) && FunctionTable.Find(word.Node.Value) is { } function)
+            ReferenceScan.RefuseBare(context, word, $"{function.Name}($RESULTS)");
         return new TaskGroup(kind)
         {
             Completion = fields.TryGet("complete", out var field) ? ReadCompletion(field, kind) : default,

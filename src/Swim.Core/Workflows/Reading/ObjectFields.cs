@@ -113,8 +113,8 @@ internal sealed class ObjectFields
         if (letters.All(char.IsAsciiLetter) && Enum.TryParse<T>(letters, ignoreCase: true, out var choice)) return choice;
         var found = field.Kind == DocumentKind.Text ? $"'{DocumentPath.Shorten(field.Node.Value)}'" : field.Node.Describe();
         var words = Enum.GetValues<T>().Select(EnumName.Lower);
-        _context.Invalid(field,
-            $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{others}.{NearestName.Suggest(field.Node.Value, words)}");
+        var meant = ForeignWords.ValueAdvice(name, letters) ?? NearestName.Suggest(field.Node.Value, words);
+        _context.Invalid(field, $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{others}.{meant}");
         return null;
     }
 

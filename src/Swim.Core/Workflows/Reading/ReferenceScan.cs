@@ -37,12 +37,22 @@ internal static class ReferenceScan
         context.Need(TaskFlow.Level);
         var expression = Expression.Parse(text, out var fault);
         if (expression is null) context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
+        else if (!context.Options.IsStored && new ExpressionSlips(text).Faults().FirstOrDefault() is { } slip)
+            context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {slip}");
         foreach (var (name, task) in expression?.Variables ?? [])
         {
             if (!context.Options.IsStored && context.Scope.WhyNot(name) is { } why) context.Invalid(place, why);
             else if (task is not null) found.Add(new TaskWait(task, place, IsReference: true, IsForState: name == Variables.State));
         }
     }
+
+    /// <summary>Reports an expression that lacks its braces.</summary>
+    public static void RefuseBare(ReadingContext context, PlacedNode place, string meant) =>
+        context.Invalid(place, $"This would be text, not an expression: write \"${{{{ {DocumentPath.Shorten(meant.Trim())} }}}}\".");
+
+    // Without a call it may be meant as text: "$GROUP.failed/$GROUP.total".
+    private static bool IsBareCall(string text) => text.Zip(text.Skip(1)).Any(static two => char.IsLetter(two.First) && two.Second == '(')
+        && Expression.Parse(text, out _) is { Variables.Count: > 0 };
 
     private static void ReadExtended(ReadingContext context, PlacedNode place, ValueReference reference, List<TaskWait> found)
     {
@@ -55,6 +65,12 @@ internal static class ReferenceScan
     private static string ReadText(ReadingContext context, PlacedNode place, List<TaskWait> found)
     {
         var text = place.Node.Value;
+        if (context.Scope.HasFlag(Scope.Results) && !context.Options.IsStored && IsBareCall(text))
+        {
+            RefuseBare(context, place, text);
+            return text;
+        }
+
         if (context.Known is { } known)
         {
             if (SubmittedText.ToStored(text, known, context.Scope, out var wrong) is not { } stored)
@@ -75,7 +91,7 @@ internal static class ReferenceScan
             // Each message shows the whole text.
             if (context.IsFull) break;
             if (reference.IsExtended) ReadExtended(context, place, reference, found);
-            else Check(context, place, template, reference);
+            else Check(context, place, reference);
         }
 
         found.AddRange(template.References.Where(static reference => !reference.IsInput && !reference.IsExtended)
@@ -83,7 +99,7 @@ internal static class ReferenceScan
         return text;
     }
 
-    private static void Check(ReadingContext context, PlacedNode place, ValueTemplate template, ValueReference reference)
+    private static void Check(ReadingContext context, PlacedNode place, ValueReference reference)
     {
         if (context.Known is not { } known) return;
         if (known.IsJsonOfTool(reference)) context.Need(TaskFlow.Level);
@@ -92,6 +108,7 @@ internal static class ReferenceScan
             : ". Add 'input' to the task that runs it.";
         if (reference.IsInput && context.Options.Input is { IsGiven: false })
             context.Invalid(place, $"{reference.ToShown()} needs an input{advice}");
-        else if (known.Follow(reference) is { IsThere: false } end) context.Invalid(place, PathFault.Describe(place.Node.Value, template, reference, end));
+        else if (known.Follow(reference) is { IsThere: false } end)
+            context.Invalid(place, PathFault.Describe(place.Node.Value, reference, end));
     }
 }

@@ -95,6 +95,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         if (action is not (null or "tool")) fields.Refuse(["arguments"], "goes with 'tool'; 'run' takes 'input'.");
         if (action == "tasks") return;
         if (action == "wait_for") fields.Refuse(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
+        else if (action != "run" && fields.Has("until"))
+            fields.Refuse(["timeout"], "does not limit 'until': set 'max_rounds', or put the task in a group ('tasks') with this timeout.");
         else if (action != "run") fields.Refuse(["timeout"], "limits a workflow or a group, not an attempt. Did you mean 'timeout_ms'?");
         fields.Refuse(["max_concurrency"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks'. Did you mean 'concurrency'?");
         fields.Refuse(

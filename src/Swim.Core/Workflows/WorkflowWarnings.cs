@@ -1,0 +1,83 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Reading;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>What a valid document says, and its author probably did not mean.</summary>
+public static partial class WorkflowWarnings
+{
+    /// <summary>For a definition as it was read from a submitted document: the stored form has lost how numbers were written.</summary>
+    public static IEnumerable<string> Of(WorkflowDefinition definition) => definition.Tasks.SelectMany(task =>
+        Of(definition, task).Select(doubt => $"Task '{task.Id}': {doubt}").Concat(task.Flow.Body is { } body ? Of(body) : []));
+
+    private static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task) => !around.HasFlow
+        ? Secrets(task)
+        : Secrets(task).Concat(Items(task)).Concat(Numbers(task)).Concat(Aggregate(task)).Concat(Quoted(task)).Concat(States(around, task));
+
+    private static IEnumerable<string> Secrets(TaskDefinition task) => Matches(ForeignSecret(), task.Arguments)
+        .Select(static found => $"'{found.Value}' is text. For the secret, write $SECRET[{found.Groups["name"].Value}].");
+
+    // A script that is given the element may have a variable of that name.
+    private static IEnumerable<string> Items(TaskDefinition loop) =>
+        loop.Flow.Body is { Group.Kind: GroupKind.Each } body && !body.AllTasks.Any(UsesItem)
+            ? body.AllTasks.SelectMany(static task => Matches(ForeignItem(), task.Arguments))
+                .Select(static found => $"'{found.Value}' is text. For the element, write $ITEM; for its number, $INDEX.")
+            : [];
+
+    private static bool UsesItem(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments).SelectMany(Variables.In)
+        .Any(static variable => variable.Name is Variables.Item or Variables.Index);
+
+    // Version 3.10 is not 3.1, but the price is.
+    private static IEnumerable<string> Numbers(TaskDefinition task) => task.IsControl && task.Arguments["foreach"] is JsonArray items
+        ? items.Where(static item => item?.GetValueKind() == JsonValueKind.Number).Select(static item => item!.ToJsonString())
+            .Where(static written => JsonNumber.TextOf(written) != written).Take(1).Select(static written =>
+                $"{DocumentPath.Shorten(written)} in 'foreach' becomes {DocumentPath.Shorten(JsonNumber.TextOf(written))}. "
+                + "To keep it as it is, put it in quotes.")
+        : [];
+
+    private static IEnumerable<string> Aggregate(TaskDefinition task) => TextsIn(task.Flow.Body?.Group?.Aggregate?.Json as JsonValue)
+        .Where(static text => !ValueTemplate.IsIn(text)).Select(static text =>
+            $"'aggregate' gives the text '{DocumentPath.Shorten(text)}'. To compute it, write an expression: ${{{{ sum($RESULTS) }}}}.");
+
+    private static IEnumerable<string> Quoted(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments)
+        .Select(static reference => reference.Task is [Variables.Formula, .. var text] ? text : null)
+        .Concat([task.Flow.When, task.Flow.Until]).OfType<string>().SelectMany(static text => new ExpressionSlips(text).Doubts());
+
+    private static IEnumerable<string> States(WorkflowDefinition around, TaskDefinition task) =>
+        from test in task.Flow.When is { } condition ? new ExpressionSlips(condition).StateTests() : []
+        where IsRuledOut(test, task.Flow.Rule) && around.Find(test.Task) is { } other && !task.Flow.Watched.Contains(other.Index)
+        select $"$STATE[{test.Task}] {(test.IsEqual ? "==" : "!=")} '{test.State}' is never true, since 'depends_on' then skips the task. "
+            + $"Remove '{test.Task}' from it, or add run_if: all_done.";
+
+    private static bool IsRuledOut(StateTest test, StartRule rule) => rule switch
+    {
+        StartRule.AllSucceeded => test.IsEqual != (test.State == "SUCCEEDED"),
+        StartRule.NoneFailed => test is { IsEqual: true, State: "FAILED" or "CANCELLED" },
+        _ => false,
+    };
+
+    private static IEnumerable<Match> Matches(Regex pattern, JsonNode value) =>
+        TextsIn(value).Select(text => pattern.Match(text)).Where(static found => found.Success);
+
+    private static IEnumerable<string> TextsIn(JsonNode? value) => value switch
+    {
+        JsonObject members => members.SelectMany(static member => TextsIn(member.Value)),
+        JsonArray items => items.SelectMany(TextsIn),
+        _ => value?.GetValueKind() == JsonValueKind.String ? [value.GetValue<string>()] : [],
+    };
+
+    [GeneratedRegex("""
+        (?:\$\{\{?|\{\{) \s{0,4} (?i:secrets?) [.\[]['"]? (?<name>[\w.-]{1,128}) ['"]?\]? \s{0,4} \}\}?
+        | \$(?:SECRETS|[Ss]ecrets?) \[ (?<name>[\w.-]{1,128}) \]
+        | \$SECRETS? \. (?<name>[\w-]{1,128})
+        """, RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex ForeignSecret();
+
+    [GeneratedRegex(@"(?:\$\{|\{\{)\s{0,4}(?i:item|index|matrix)(?:\.[\w.-]{1,128})?\s{0,4}\}\}?", RegexOptions.CultureInvariant)]
+    private static partial Regex ForeignItem();
+}
