@@ -14,7 +14,7 @@ internal static class LogsCommand
     {
         var command = new Command("logs", "Shows the log and the output of an attempt of a task.");
         var id = new WorkflowIdArgument(command);
-        var task = new Argument<string>("TASK") { Description = "The task's ID in the document." };
+        var task = new Argument<string>("TASK") { Description = "The task's ID, or its path as swim history shows it." };
         var attempt =
             new Option<int>("--attempt") { Description = "From 1. Default: the latest.", HelpName = "N", CustomParser = WholeNumber.Read };
         var follow =

@@ -36,15 +36,18 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
                     RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
         }
 
-        var tasks = run.Definition.Tasks.Where(task => command.Task.Length == 0 ? IsWaiting(cells, task) : task.Id == command.Task)
-            .ToList();
-        if (command.Task.Length > 0 && tasks.Count == 0)
-            return new Refused(RefusalReason.NotFound, "TASK_NOT_FOUND", "The workflow has no task with this name. 'swim get' shows its tasks.");
+        if (command.Task.Length == 0) return Answer(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))]);
+        var search = new TaskSearch(cells, command.Task);
+        return search.Only is { } found ? Answer(cells, found.Cells, [found.Task]) : search.Refusal();
+    }
+
+    private Explained Answer(WorkflowCells asked, WorkflowCells cells, List<TaskDefinition> tasks)
+    {
         var first = tasks.Take(Explained.TasksMax).ToList();
         var ahead = planner.Waiting.Queue.AheadOf(first.Select(task => new TaskRef(cells.Id, task.Index)));
         var shown = first.ConvertAll(
-            task => Explain(cells, run, task, ahead.TryGetValue(new(cells.Id, task.Index), out var n) ? n : null));
-        return new Explained(cells.Id, run.Outcome, state.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
+            task => Explain(cells, cells.Run!, task, ahead.TryGetValue(new(cells.Id, task.Index), out var n) ? n : null));
+        return new Explained(asked.Id, asked.Run!.Outcome, state.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
     }
 
     private static bool IsWaiting(WorkflowCells cells, TaskDefinition task) =>

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Runs;
 
@@ -7,10 +8,10 @@ namespace Swim.Core.Runs;
 internal static class LogViews
 {
     /// <summary>The answer to a command about a workflow whose definition has arrived.</summary>
-    public static Reply Of(WorkflowCells cells, LogsCommand command)
+    public static Reply Of(WorkflowCells top, LogsCommand command)
     {
-        if (cells.Definition!.Find(command.Task) is not { } task)
-            return new Refused(RefusalReason.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{command.Task}'. 'swim get' shows its tasks.");
+        var search = new TaskSearch(top, command.Task);
+        if (search.Only is not var (cells, task)) return search.Refusal();
         var room = new ViewRoom(int.MaxValue, int.MaxValue, 0);
         var view = WorkflowViews.TaskOf(cells, cells.Run!, task, ref room);
         var attempt = new AttemptId(cells.Id, task.Index, view.Generation, command.Attempt == 0 ? view.Attempt : command.Attempt, 0);

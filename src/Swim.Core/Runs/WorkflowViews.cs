@@ -74,17 +74,19 @@ internal static class WorkflowViews
     }
 
     /// <summary>The same with one task alone, and that with its output however large; no task where none has that name.</summary>
-    public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, string taskId)
+    private static Reply OfTask(WorkflowCells cells, RunState run, AckLevel durable, string path)
     {
+        var search = new TaskSearch(cells, path);
+        if (search.IsAmbiguous) return search.Refusal();
         var left = new ViewRoom(int.MaxValue, int.MaxValue, AttemptView.OfTaskBytesMax);
-        var view = Of(cells, run, durable, count: 0);
-        return view with { Tasks = run.Definition.Find(taskId) is { } task ? [TaskOf(cells, run, task, ref left)] : [], Output = default };
+        var view = Of(cells, run, durable, count: 0) with { Output = default };
+        return new Shown(search.Only is var (home, task) ? view with { Tasks = [TaskOf(home, home.Run!, task, ref left)] } : view);
     }
 
     /// <summary>The one task or the page that a command asks for, at the cost of those alone; null where it asks for all tasks.</summary>
-    public static Shown? PartOf(WorkflowCells cells, RunState run, AckLevel durable, GetCommand get)
+    public static Reply? PartOf(WorkflowCells cells, RunState run, AckLevel durable, GetCommand get)
     {
-        if (get.Task.Length > 0) return new Shown(Of(cells, run, durable, get.Task));
+        if (get.Task.Length > 0) return OfTask(cells, run, durable, get.Task);
         if (get.Page is not var (from, count) || (from == 0 && count >= run.Definition.Tasks.Count)) return null;
         return new Shown(Of(cells, run, durable, from, count)) { Page = (from, run.Definition.Tasks.Count) };
     }

@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs.Control;
 
@@ -24,25 +23,23 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     public Refused? Choose()
     {
         if (command.Task.Length == 0) AddFailed(target);
-        else if (Find() is var (cells, task)) AddNamed(cells, task);
-        if (_chosen.Count == 0)
-            Refuse("NOTHING_TO_RETRY",
-                command.Task.Length == 0 ? "No task has failed. To run one again, name it." : "The task has not run.");
+        else AddFound(new TaskSearch(target, command.Task));
+        if (_chosen.Count == 0 && _refusal is null)
+            Refuse("NOTHING_TO_RETRY", command.Task.Length == 0 ? WhyNoneFailed() : "The task has not run.");
         return _refusal;
     }
 
-    private (WorkflowCells Cells, int Task)? Find()
+    private static bool HasFailures(RunState run) => run.CountOf(TaskState.Failed) + run.CountOf(TaskState.Cancelled) > 0;
+
+    private string WhyNoneFailed() =>
+        target.Tree().Skip(1).FirstOrDefault(static child => HasFailures(child.Run!)) is { Parent: { } parent, Lineage.Task: var task }
+            ? $"All failures were tolerated. To retry them, name their loop, group or stage: --task {parent.PathOf(task)}"
+            : "No task has failed. To run one again, name it.";
+
+    private void AddFound(TaskSearch search)
     {
-        if (target.Definition!.Find(command.Task) is { } own) return (target, own.Index);
-        var name = command.Task.Split('/')[^1];
-        var found = target.Tree().Select(cells => (Cells: cells, Task: cells.Definition!.Find(name)?.Index ?? -1))
-            .Where(one => one.Task >= 0 && $"/{one.Cells.PathOf(one.Task)}".EndsWith($"/{command.Task}", StringComparison.Ordinal)).Take(2)
-            .ToList();
-        if (found is [var only]) return only;
-        if (found is [var first, _]) Refuse("TASK_AMBIGUOUS", $"Several children have that task: write {first.Cells.PathOf(first.Task)}.");
-        var meant = NearestName.Suggest(name, target.Definition.AllTasks.Select(static task => task.Id));
-        Refuse("TASK_NOT_FOUND", $"The workflow has no task '{command.Task}'.{meant}");
-        return null;
+        if (search.Only is var (cells, task)) AddNamed(cells, task.Index);
+        else _refusal = search.Refusal() with { Reason = RefusalReason.FailedPrecondition };
     }
 
     private void AddNamed(WorkflowCells cells, int task)

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Runs.History;
 
@@ -17,7 +18,16 @@ internal static class HistoryPages
     // A page stays below the 4 MiB that stock clients take.
     private const int CharactersMax = 1_000_000;
 
-    public static HistoryShown Of(WorkflowCells cells, HistoryCommand command)
+    public static Reply Of(WorkflowCells cells, HistoryCommand command)
+    {
+        var page = PageOf(cells, command);
+        var isEmpty = page.Entries.Count == 0 && command.After == default;
+        if (!isEmpty || command.Task.Length == 0) return page;
+        var search = new TaskSearch(cells, command.Task);
+        return search.Only is null ? search.Refusal() : page;
+    }
+
+    private static HistoryShown PageOf(WorkflowCells cells, HistoryCommand command)
     {
         var (entries, characters) = (new List<HistoryEntry>(), 0);
         foreach (var mark in MarksOf(cells).SkipWhile(mark => mark.Timestamp <= command.After))

@@ -1,0 +1,72 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>A task, and the workflow or child that has it.</summary>
+internal sealed record FoundTask(WorkflowCells Cells, TaskDefinition Task)
+{
+    public string Path => Cells.PathOf(Task.Index);
+}
+
+/// <summary>
+/// Finds the task that somebody names, in a workflow and its children: by its path, or by an end of it that fits no other task. A whole
+/// path costs one step for each part.
+/// </summary>
+internal sealed class TaskSearch
+{
+    private const int NamedMax = 5;
+
+    private readonly WorkflowCells _top;
+    private readonly string _path;
+    private readonly string _id;
+    private readonly List<FoundTask> _found;
+
+    public TaskSearch(WorkflowCells top, string path)
+    {
+        (_top, _path, _id) = (top, path, path[(path.LastIndexOf('/') + 1)..]);
+        _found = Follow() is { } direct ? [direct] : [.. top.Tree().SelectMany(ById).Take(NamedMax + 1)];
+        Only = _found is [var only] ? only : null;
+        if (_found.Count == 0) _found = [.. top.Tree().SelectMany(Elements).Take(NamedMax + 1)];
+    }
+
+    /// <summary>Null where none fits, or several.</summary>
+    public FoundTask? Only { get; }
+
+    public bool IsAmbiguous => Only is null && _found.Count > 0;
+
+    /// <summary>Why <see cref="Only"/> is null.</summary>
+    public Refused Refusal() => IsAmbiguous
+        ? new(RefusalReason.FailedPrecondition, "TASK_AMBIGUOUS", $"'{_path}' does not say which task. Name one of: {Candidates()}.")
+        : new(RefusalReason.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{_path}'.{Advice()}");
+
+    private FoundTask? Follow()
+    {
+        var cells = _top;
+        foreach (var id in _path.Split('/')[..^1]) cells = cells?.Definition!.Find(id) is { } outer ? cells.ChildOf(outer.Index) : null;
+        return cells?.Definition!.Find(_id) is { } task ? new(cells, task) : null;
+    }
+
+    private IEnumerable<FoundTask> ById(WorkflowCells cells) =>
+        cells.Definition!.Find(_id) is { } task && IsOnPath(cells) ? [new(cells, task)] : [];
+
+    // The document calls them all by one ID, without a number.
+    private IEnumerable<FoundTask> Elements(WorkflowCells cells) => cells.Definition!.Template?.Find(_id) is not null && IsOnPath(cells)
+        ? cells.Definition.Tasks.Where(task => cells.Definition.WrittenIdOf(task.Index) == _id).Select(task => new FoundTask(cells, task))
+        : [];
+
+    private bool IsOnPath(WorkflowCells cells) =>
+        $"/{cells.Parent?.PathOf(cells.Lineage!.Task)}/{_id}".EndsWith($"/{_path}", StringComparison.Ordinal);
+
+    private string Candidates() =>
+        string.Join(", ", _found.Take(NamedMax).Select(static one => one.Path)) + (_found.Count > NamedMax ? " and more" : "");
+
+    private string Advice()
+    {
+        var ids = _top.Definition!.AllTasks.Select(static task => task.Id);
+        if (ids.Contains(_path)) return " The loop, group or stage around it has not started it.";
+        return !ids.Contains(_id) && NearestName.Suggest(_id, ids) is [_, ..] meant ? meant : " 'swim history' shows the paths of tasks.";
+    }
+}
