@@ -36,6 +36,26 @@ public sealed class StartAgainTests
         Assert.Equal((HttpStatusCode.Forbidden, "PERMISSION_DENIED"), (answer.StatusCode, $"{cluster.Audit()[^1]["result"]}"));
     }
 
+    [Fact]
+    public async Task Starting_a_schedule_needs_http_private_if_its_saver_had_it_and_there_are_requests()
+    {
+        await using var cluster = await StartAsync(1);
+        await using var inner = await HttpServer.StartAsync(static context => context.Response.WriteAsync("inside"));
+        var (granted, plain) = (cluster.Client(Token("submit http:private")), cluster.Client(Token("submit")));
+        await SaveAsync(granted, "inner", Fetch(inner));
+        await SaveAsync(granted, "echo", Echo);
+        await SaveAsync(plain, "own", Fetch(inner));
+
+        await plain.PauseScheduleAsync(new() { Name = "inner" });
+        await AssertDeniedAsync(cluster, plain.ResumeScheduleAsync(new() { Name = "inner" }), "http:private");
+        await AssertDeniedAsync(cluster, plain.TriggerScheduleAsync(new() { Name = "inner" }), "http:private");
+        var from = $"{DateTime.UtcNow.AddDays(-2):yyyy-MM-dd}";
+        await AssertDeniedAsync(cluster, plain.BackfillScheduleAsync(new() { Name = "inner", From = from }), "http:private");
+        await granted.TriggerScheduleAsync(new() { Name = "inner" });
+        await plain.TriggerScheduleAsync(new() { Name = "echo" });
+        await plain.TriggerScheduleAsync(new() { Name = "own" });
+    }
+
     private static string Fetch(HttpServer server) => $"tasks: [{{ id: a, tool: 'http:get', arguments: {{ url: '{server.Url()}' }} }}]";
 
     private static Task<V1.Schedule> SaveAsync(SwimClient client, string name, string document) =>

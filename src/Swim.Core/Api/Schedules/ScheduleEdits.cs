@@ -34,7 +34,7 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     // These start the programs of whoever saved it.
     private Refused? WhyNotAllowed(StoredSchedule stored) =>
         command is { By: { } by, Action: ScheduleAction.Trigger or ScheduleAction.Backfill or ScheduleAction.Resume }
-            ? Operations.WhyNotAllowed(by, stored.Tools)
+            ? Operations.WhyNotAllowed(by, stored, state, command.Id)
             : null;
 
     private Refused? Save()

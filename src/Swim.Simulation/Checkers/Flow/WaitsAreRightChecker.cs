@@ -37,7 +37,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         if (!state.Cells.StatusOf(task)!.IsControl) return null;
         // What has met 'until' stands. So does a timeout in the last round, against an event that does not meet it.
         var due = DueOf(state, task, claim);
-        var rounds = claim.Round + 1 - (int)(state.Cells.OfTask(CellKind.Reopened, task).LastOrDefault()?.Key.Subkey.B ?? 0);
+        var rounds = state.Cells.StatusOf(task)!.Generation + 1
+            - (int)(state.Cells.OfTask(CellKind.Reopened, task).LastOrDefault()?.Key.Subkey.B ?? 0);
         var isLast = state[task].IsSuccess || (due.IsFailure && rounds % FlowTask.RoundsMax == 0);
         return claim.Written.Until is not null && isLast ? null : Compare(state[task], due);
     }
