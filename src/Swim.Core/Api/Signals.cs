@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 
@@ -28,7 +29,8 @@ internal static class Signals
 
     private static Refused? WhyNot(WorkflowCells root) => root switch
     {
-        { IsOpen: false } =>
+        // A merge may open a child again after its parent has ended.
+        { IsOpen: false } when !root.Tree().Any(static cells => cells.IsOpen) =>
             new(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED",
                 $"The workflow has ended ({EnumName.Of(root.Run!.Outcome)}): nothing waits."),
         { EventCount: >= EventValue.CountMax } =>

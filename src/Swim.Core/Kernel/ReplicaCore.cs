@@ -263,7 +263,7 @@ public sealed partial class ReplicaCore
         _lost.Tend();
         _lists.Tend();
         _table.Tend(_state.Now);
-        _collector.Tend();
+        _collector.Tend(_duties.IsComplete);
         _cap.Tend();
         _handoff.Tend();
         _rounds.Tend();

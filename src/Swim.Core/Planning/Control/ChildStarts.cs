@@ -34,8 +34,7 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
         var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
         var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
-        var stamp = state.Clock.Tick(state.Now);
-        controls.Begin(scope, stamp, ControlStatus.OfChild(id, round), given);
+        controls.Begin(scope, ControlStatus.OfChild(id, round), given);
         if (parent.Relative(id) is null) state.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
         state.Store.Budget.Spend(tasks * CallBudget.OfItem);
         agenda.Soon(id);

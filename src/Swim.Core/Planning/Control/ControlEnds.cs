@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -17,9 +18,10 @@ namespace Swim.Core.Planning.Control;
 internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds rounds, TaskEnds ends)
 {
     /// <summary>Claims the task, without executor or votes. Unless <paramref name="given"/> says otherwise, on the winners.</summary>
-    public void Begin(ValueScope scope, HlcTimestamp stamp, TaskStatusDetail follows, IReadOnlyList<TaskInput>? given = null)
+    public void Begin(ValueScope scope, TaskStatusDetail follows, IReadOnlyList<TaskInput>? given = null)
     {
         var (cells, task) = (scope.Cells, scope.Task!.Value);
+        var stamp = NextToken(cells, task);
         var detail = follows with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
         var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, state.Self, detail);
         state.WriteStatus(cells.Id, task, stamp, status);
@@ -42,6 +44,11 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
         if (!isSettled) agenda.Later(cells.Id, task.Index);
         return isSettled;
     }
+
+    // Its inputs are found by the token alone, and a timer wakes both sides of a partition in the same millisecond.
+    private HlcTimestamp NextToken(WorkflowCells cells, int task) => cells.Definition!.Tasks[task].RecordsInputs
+        ? new HlcTimestamp(MajorityTokens.Next(state.Clock, state.Now, state.Self, [.. state.Placement.Map.HomeOwners(cells.Bucket)]))
+        : state.Clock.Tick(state.Now);
 
     private bool End(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {

@@ -22,8 +22,7 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
             values.Fail(ToolFailureCode.InvalidArgument, fault);
         var after = Events.LastUsed(scope.Cells, scope.Task!.Value, scope.Generation);
         if (values.Failure is { } failure) controls.Refuse(scope, failure);
-        else controls.Begin(
-            scope, state.Clock.Tick(state.Now), ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, state.Now.WallMs)));
+        else controls.Begin(scope, ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, state.Now.WallMs)));
     }
 
     /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>

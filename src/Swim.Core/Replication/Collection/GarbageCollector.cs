@@ -52,7 +52,7 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
 
     /// <summary>Time has passed: looks at the next few buckets.</summary>
-    public void Tend()
+    public void Tend(Func<int, bool> isComplete)
     {
         if (!readiness.IsReady) return;
         var horizon = state.Horizon = _horizon.Value;
@@ -62,7 +62,7 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
         {
             if (state.Store.Find(_next) is { } bucket)
             {
-                if (state.PlansSomeOf(_next)) left -= Collect(bucket, horizon, left);
+                if (state.PlansSomeOf(_next) && isComplete(_next)) left -= Collect(bucket, horizon, left);
                 Drop(bucket, horizon);
                 retirement.Tend(bucket);
             }
