@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
@@ -46,14 +47,15 @@ internal sealed class OutcomeMovesUpOnlyChecker(Workload work) : IChecker, IObse
             if (cells.StatusOf(task) is not { } status) continue;
             var key = (node.Index, cells.Id, task);
             if (_ends.TryGetValue(key, out var before) && ReferenceEquals(before.Life, cells)
-                && Contradiction(MayReopen(definition, task) || _retried.Contains((cells.Id, task)), before.Status, status)
+                && Contradiction(MayReopen(definition, task) || status.IsControl
+                    || _retried.Contains((cells.Id, task)), before.Status, status)
                     is { } wrong)
                 _violation ??= $"task {task} of {cells.Id} {wrong} on n{node.Index}";
             if (status.State.IsTerminal()) _ends[key] = (cells, status);
         }
     }
 
-    // A round is a generation, and so is the correction of a control task.
+    // A round is a generation, and so is the correction of a control task, or of one that follows a returned child.
     private static bool MayReopen(WorkflowDefinition definition, int task) =>
         definition.OnWinnerChange != WinnerChangePolicy.Accept
         || definition.Tasks[task] is { IsControl: true } or { Flow.Until: not null };

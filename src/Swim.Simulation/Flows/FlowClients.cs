@@ -1,7 +1,9 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows.Documents;
-using Swim.Simulation.Checkers;
 using Swim.Simulation.Time;
 using Swim.Simulation.Workloads;
 
@@ -32,10 +34,12 @@ internal sealed partial class FlowClients(Workload work, Submission submission)
 
     private void Tick(int number)
     {
-        if (work.Cluster.UpNodes.Any(node => Owners.State(node, submission.Id)?.Outcome.IsTerminal() == false))
+        if (work.Cluster.UpNodes.Any(node => IsOpen(node.Replica?.Find(submission.Id))))
             Signal(FlowGenerator.Tick, number);
         if (number < TicksMax) work.Cluster.Post(EventKind.Client, -1, TimeSpan.FromSeconds(3), () => Tick(number + 1));
     }
+
+    private static bool IsOpen(WorkflowCells? root) => root?.Run is not null && root.Tree().Any(static cells => cells.IsOpen);
 
     private void Signal(string name, int id)
     {

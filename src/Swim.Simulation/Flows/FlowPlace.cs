@@ -60,7 +60,7 @@ internal sealed record FlowPlace(Prng Prng, IReadOnlyList<FlowTask> Seen)
         : new Formula("$RUN.round >= 2", static scope => scope.Round >= 2);
 
     private Formula OutputOf(FlowTask task) => task.Body is { Kind: "stage" } stage && Pick(stage.Tasks).Id is var id
-        ? Formula.OfOutput(task.Id, $"$OUTPUT[{id}]", output => output?[id])
+        ? Formula.OutputInStage(task.Id, id)
         : Formula.Output(task.Id);
 
     private string? DrawProbe() =>

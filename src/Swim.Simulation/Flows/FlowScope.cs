@@ -9,6 +9,9 @@ internal sealed record FlowScope
 {
     public ImmutableDictionary<string, FlowEnd> Ends { get; init; } = ImmutableDictionary<string, FlowEnd>.Empty;
 
+    /// <summary>The outputs of the tasks in stages. They count where the stage has none.</summary>
+    public IReadOnlyDictionary<string, JsonNode?> InStages { get; init; } = ImmutableDictionary<string, JsonNode?>.Empty;
+
     public JsonNode? Item { get; init; }
 
     public int Index { get; init; }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 
 namespace Swim.Simulation.Flows;
 
@@ -66,11 +67,18 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
 
     public FlowScope ScopeOf(int element, IEnumerable<int> seen) => seen.Aggregate(
         run.Body.Kind is "foreach" or "matrix" ? run.Around with { Item = run.Items[element], Index = element } : run.Around,
-        (scope, task) => scope.With(run[task].Id, this[task]));
+        (scope, task) => scope.With(run[task].Id, this[task]), scope => scope with { InStages = InStages().ToDictionary() });
 
     public string NameOf(int task) => $"{run[task].Id} (task {task} of {run.Id})";
 
     private IEnumerable<Subkey> RetriesOf(int task) => cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey);
+
+    private IEnumerable<(string Task, JsonNode? Output)> InStages() => (Parent?.InStages() ?? []).Concat(
+        from stage in run.Tasks
+        let child = run[stage].Body?.Kind == "stage" ? cells.ChildOf(stage) : null
+        where child is not null
+        from inner in run[stage].Body!.Tasks.Index()
+        select (inner.Item.Id, child.ResultOf(inner.Index) is { } json ? JsonNode.Parse(json.Span) : null));
 
     private string FirstFailed() => Main.Where(task => this[task].State is TaskState.Failed or TaskState.Cancelled)
         .OrderBy(task => cells.StatusOf(task)!.Timestamp).Select(task => run[task].Id).FirstOrDefault("");

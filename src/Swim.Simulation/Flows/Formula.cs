@@ -35,6 +35,12 @@ internal sealed record Formula(JsonNode Written, Func<FlowScope, JsonNode?> Valu
 
     public static Formula Output(string task) => OfOutput(task, $"$OUTPUT[{task}]", static output => output);
 
+    public static Formula OutputInStage(string stage, string task) =>
+        new($"$OUTPUT[{task}]", scope => scope.Ends[stage].Output is { } all ? all[task] : scope.InStages.GetValueOrDefault(task))
+        {
+            Names = [(stage, false)],
+        };
+
     public static Formula HasSucceeded(string task) =>
         new($"${{{{ $STATE[{task}] == 'SUCCEEDED' }}}}", scope => scope.Ends[task].IsSuccess) { Names = [(task, true)] };
 
