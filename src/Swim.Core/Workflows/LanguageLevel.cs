@@ -7,9 +7,10 @@ namespace Swim.Core.Workflows;
 public static class LanguageLevel
 {
     /// <summary>
-    /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants.
+    /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
+    /// 3 adds cells and commands, and nothing to documents.
     /// </summary>
-    public const int Spoken = 2;
+    public const int Spoken = 3;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;
