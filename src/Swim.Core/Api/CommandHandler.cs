@@ -25,7 +25,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     private readonly SortedDictionary<long, Relay> _relays = [];
     private readonly List<(Origin Origin, Command Command)> _deferred = [];
     private readonly SubmitWaits _submits = new(state, acks);
-    private readonly SortedDictionary<WorkflowId, List<GetWait>> _gets = [];
+    private readonly WaitsByWorkflow<GetWait> _gets = new();
     private readonly SortedDictionary<WorkflowId, long> _endedAt = [];
     private readonly FollowerLooks _looks = new(state);
     private long _requests;
@@ -91,17 +91,27 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         if (_gets.Count == 0 && _submits.Count == 0) return;
         foreach (var workflow in changed)
         {
-            if (_gets.TryGetValue(workflow, out var waits)) Review(workflow, waits);
+            if (_gets.Of(workflow) is { } waits) Review(workflow, waits);
             _submits.Review(workflow);
         }
+    }
+
+    /// <summary>An owner has confirmed writes of the bucket.</summary>
+    public void OnAcked(int bucket)
+    {
+        if (_gets.Count == 0 && _submits.Count == 0) return;
+        var awaited = _gets.InBucket(bucket);
+        awaited.AddRange(_submits.InBucket(bucket));
+        awaited.SortOnce();
+        Review(awaited);
     }
 
     /// <summary>The bucket is about to be dropped, which every home owner holds: who waits for a change of it has to ask one of those.</summary>
     public void OnDrop(int bucket)
     {
-        foreach (var workflow in _gets.Keys.Where(workflow => Buckets.BucketOf(workflow.Place) == bucket).ToList())
+        foreach (var workflow in _gets.InBucket(bucket))
         {
-            foreach (var wait in _gets[workflow]) Reply(wait.Origin, NotOwner);
+            foreach (var wait in _gets.Of(workflow)!) Reply(wait.Origin, NotOwner);
             _gets.Remove(workflow);
         }
 
@@ -113,7 +123,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     public void Tend()
     {
         if (!state.StandsStill) _submits.Tend();
-        foreach (var (workflow, waits) in _gets.ToList()) Review(workflow, waits);
+        foreach (var workflow in _gets.All()) Review(workflow, _gets.Of(workflow)!);
         _looks.Tend();
         Accounts.Tend();
 
@@ -245,9 +255,8 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
             return;
         }
 
-        if (!_gets.TryGetValue(get.Id, out var waits)) _gets[get.Id] = waits = [];
-        waits.Add(new GetWait(origin, state.Now.After(get.Wait), get));
-        Review(get.Id, waits);
+        _gets.Add(get.Id, new GetWait(origin, state.Now.After(get.Wait), get));
+        Review(get.Id, _gets.Of(get.Id)!);
     }
 
     private Reply Logs(LogsCommand logs) =>

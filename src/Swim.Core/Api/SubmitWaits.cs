@@ -32,7 +32,7 @@ internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writ
 /// </summary>
 internal sealed class SubmitWaits(ReplicaState state, ReplicationAcks acks)
 {
-    private readonly SortedDictionary<WorkflowId, List<SubmitWait>> _waits = [];
+    private readonly WaitsByWorkflow<SubmitWait> _waits = new();
 
     /// <summary>Workflows that somebody waits for.</summary>
     public int Count => _waits.Count;
@@ -40,31 +40,33 @@ internal sealed class SubmitWaits(ReplicaState state, ReplicationAcks acks)
     /// <summary>One more, which is answered at once where its writes have spread already.</summary>
     public void Add(SubmitWait wait)
     {
-        if (!_waits.TryGetValue(wait.Id, out var waits)) _waits[wait.Id] = waits = [];
-        waits.Add(wait);
+        _waits.Add(wait.Id, wait);
         Review(wait.Id);
     }
 
     /// <summary>The workflow changed, or spread further.</summary>
     public void Review(WorkflowId workflow)
     {
-        if (!_waits.TryGetValue(workflow, out var waits)) return;
+        if (_waits.Of(workflow) is not { } waits) return;
         waits.RemoveAll(TryAnswer);
         if (waits.Count == 0) _waits.Remove(workflow);
     }
 
+    /// <summary>The workflows of a bucket that somebody waits for.</summary>
+    public List<WorkflowId> InBucket(int bucket) => _waits.InBucket(bucket);
+
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        foreach (var workflow in _waits.Keys.ToList()) Review(workflow);
+        foreach (var workflow in _waits.All()) Review(workflow);
     }
 
     /// <summary>The bucket is about to be dropped, which every home owner holds.</summary>
     public void OnDrop(int bucket)
     {
-        foreach (var workflow in _waits.Keys.Where(workflow => Buckets.BucketOf(workflow.Place) == bucket).ToList())
+        foreach (var workflow in _waits.InBucket(bucket))
         {
-            foreach (var wait in _waits[workflow]) Reply(wait, wait.AnswerAt(AckLevel.All));
+            foreach (var wait in _waits.Of(workflow)!) Reply(wait, wait.AnswerAt(AckLevel.All));
             _waits.Remove(workflow);
         }
     }

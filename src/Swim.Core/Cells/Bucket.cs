@@ -13,6 +13,7 @@ public sealed class Bucket
     private readonly SortedDictionary<WorkflowId, WorkflowCells> _workflows = [];
     private readonly Dictionary<ulong, WorkflowCells> _byPlace = [];
     private CellPages _pages;
+    private (long Cells, long Context, ulong Hash) _signature = (-1, -1, 0);
 
     /// <summary>An empty bucket that shares no memory with others.</summary>
     public Bucket(int number) : this(number, new PageSource())
@@ -75,9 +76,12 @@ public sealed class Bucket
     /// <summary>A signature of cells and writes seen: equal when there is nothing to repair.</summary>
     public ulong Signature()
     {
+        // A gap in the context can close without a new cell.
+        if (_signature.Cells == Version && _signature.Context == Context.Version) return _signature.Hash;
         var hash = StableHash.Of((ulong)Digest, (ulong)(Digest >> 64), (ulong)CellCount);
         foreach (var (writerId, seq) in Context.Vector) hash = StableHash.Of(writerId, seq, hash);
         foreach (var dot in Context.Cloud) hash = StableHash.Of(dot.Writer, dot.Seq, hash + 1);
+        _signature = (Version, Context.Version, hash);
         return hash;
     }
 

@@ -43,6 +43,9 @@ public sealed class DotContext
     /// <summary>How many writers there are without those of whom only writes beyond a gap were seen.</summary>
     public int WriterCount => _vector.Count;
 
+    /// <summary>Rises whenever what was seen may have changed.</summary>
+    internal long Version { get; private set; }
+
     /// <summary>True when nothing was seen.</summary>
     public bool IsEmpty => _vector.Count == 0 && _cloud.Count == 0;
 
@@ -67,6 +70,7 @@ public sealed class DotContext
         Invariant.Holds(Highest(writerId) == SeenUpTo(writerId), "a writer's own writes have no gap");
         var dot = new Dot(writerId, SeenUpTo(writerId) + 1);
         _vector[writerId] = dot.Seq;
+        Version++;
         return dot;
     }
 
@@ -75,6 +79,7 @@ public sealed class DotContext
     {
         _vector.Clear();
         _cloud.Clear();
+        Version++;
     }
 
     /// <summary>
@@ -83,6 +88,7 @@ public sealed class DotContext
     public bool Retire(ulong writerId, ulong upTo)
     {
         if (Highest(writerId) > upTo) return false;
+        Version++;
         return (_cloud.RemoveWhere(dot => dot.Writer == writerId) > 0) | _vector.Remove(writerId);
     }
 
@@ -105,6 +111,7 @@ public sealed class DotContext
     {
         var seen = SeenUpTo(writerId);
         if (to < from || to <= seen || to > SeqMax || (seen == 0 && _vector.Count >= WritersMax)) return false;
+        Version++;
         var isInflated = true;
         if (from <= seen + 1) _vector[writerId] = to;
         else isInflated = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(writerId, from, to);

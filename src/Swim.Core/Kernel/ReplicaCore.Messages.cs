@@ -22,6 +22,7 @@ public sealed partial class ReplicaCore
     {
         _views.Note(from, message);
         if (message is RepairGroups or RepairDigests or RepairCells or RepairSymbols) _initialSync.Heard(from);
+        if (message is ClockOff { ByMs: ClockOff.StandsStill }) OnFull(from);
         switch (message)
         {
             case PeerBatch m: foreach (var part in m.Messages) Dispatch(from, part); break;
@@ -33,7 +34,7 @@ public sealed partial class ReplicaCore
             case ClockTell m: if (_clock.OnTell(from, m)) OnClocks(); break;
             case ClockOff m: if (_clock.OnOff(from, m)) OnClocks(); break;
             case ClockAhead m: _clock.OnAhead(from, m); break;
-            case PushAck m: _acks.OnAck(from, m.Bucket, m.Writer, m.SeenUpTo); _planner.Majority.OnAcked(m.Bucket); _commands.Review(_runs.AllOf(m.Bucket)); _system.Review(); break;
+            case PushAck m: OnAck(from, m); break;
             case RepairOpen m: if (m is { Asked: not null, Groups: null }) _acks.Doubt(from, m.Asked); _repairer.OnOpen(from, m); break;
             case RepairGroups m: _repairer.OnGroups(from, m); break;
             case RepairDigests m: _repairer.OnDigests(from, m); break;
@@ -76,6 +77,21 @@ public sealed partial class ReplicaCore
         while (_handoff.TryTakeDropped(out var bucket)) OnDropped(bucket);
         while (_repairer.TryTakeSupplied(out var supplied)) _handoff.OnToldAll(supplied.Peer, supplied.Bucket);
         while (_repairer.TryTakeEnded(out var ended)) OnExchanged(ended);
+    }
+
+    // It answers no exchange until it has room again, so it is not waited for as a slow member is.
+    private void OnFull(NodeId peer)
+    {
+        _initialSync.OnFull(peer);
+        _readiness.OnFull(peer);
+    }
+
+    private void OnAck(NodeId from, PushAck ack)
+    {
+        _acks.OnAck(from, ack.Bucket, ack.Writer, ack.SeenUpTo);
+        _planner.Majority.OnAcked(ack.Bucket);
+        _commands.OnAcked(ack.Bucket);
+        _system.Review();
     }
 
     private void OnHeld(NodeId from, AttemptsHeld held)

@@ -119,9 +119,9 @@ public sealed partial class ReplicaCore
         _state.Placement = placement = placement.WithOff(_clock.Off);
         FlapNotices.Tell(previous, placement, outbox);
         _planner.OnPlacement();
-        // Until it has exchanged state with somebody it is as if it had just started, whomever it hears of next.
-        var begins = previous is null || (!_readiness.HasExchanged && previous.Map != placement.Map);
         var (returned, strangers) = _peers.OnPlacement(placement);
+        // Until it has exchanged state with somebody it is as if it had just started, whomever it hears of next.
+        var begins = previous is null || (!_readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
         var awaited = begins ? placement.LivePeers.ToList() : returned;
         if (previous is null) _clock.Begin();
         if (previous is null) StartWriting(placement, awaited.Count);
@@ -185,17 +185,17 @@ public sealed partial class ReplicaCore
 
     private void Begin(Now now, Outbox outbox)
     {
-        var stoodStill = _state.Placement is not null && now.Since(_state.Now.Ticks) >= StandstillMin;
+        var away = _state.Placement is null ? TimeSpan.Zero : now.Since(_state.Now.Ticks);
         (_state.Now, _state.Outbox) = (now, outbox);
-        if (stoodStill) AskAfterStandstill();
+        if (away >= StandstillMin) AskAfterStandstill(away);
     }
 
     // Others may have planned in its place, and what waits to be read is as old: first it hears where they are.
-    private void AskAfterStandstill()
+    private void AskAfterStandstill(TimeSpan away)
     {
         var peers = _state.Placement.LivePeers.ToList();
         foreach (var peer in peers) _repairer.OpenAnew(peer);
-        _readiness.Await(peers);
+        _readiness.Await(peers, InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? default : away);
     }
 
     private void End(Outbox outbox)

@@ -17,9 +17,6 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
     /// <summary>Those of a bucket, each to be looked at as a whole.</summary>
     public List<WorkflowId> Of(int bucket) => ToLookAt(runs.OpenOf(bucket));
 
-    /// <summary>Whatever is held of a bucket, ended or not.</summary>
-    public IEnumerable<WorkflowId> AllOf(int bucket) => state.Store.Find(bucket)?.Workflows.Select(static workflow => workflow.Id) ?? [];
-
     // One that has ended has nothing to plan, and only a write opens it again, which has it planned anyhow.
     private List<WorkflowId> ToLookAt(IEnumerable<WorkflowId> open)
     {

@@ -37,4 +37,12 @@ public static class Buckets
     internal static int Read(ref MessagePackReader reader) => reader.ReadInt32() is >= 0 and < CountOfAll and var bucket
         ? bucket
         : throw new MessagePackSerializationException("No bucket has this number.");
+
+    /// <summary>The workflows of one bucket, as a view of the set.</summary>
+    internal static IEnumerable<WorkflowId> InBucket(this SortedSet<WorkflowId> workflows, int bucket)
+    {
+        if (workflows.Count == 0 || bucket >= Count) return [];
+        var first = (ulong)bucket << (64 - Bits);
+        return workflows.GetViewBetween(new WorkflowId(first, 0), new WorkflowId(first | (ulong.MaxValue >> Bits), ulong.MaxValue));
+    }
 }

@@ -359,6 +359,9 @@ internal enum Mutant : byte
 
     /// <summary>An owner that did not plan a schedule at its tick never takes it over.</summary>
     ScheduleStaysWithOwner,
+
+    /// <summary>A node that returns plans from its old data once the others have been silent for a second.</summary>
+    SlowMemberNotAwaited,
 }
 
 /// <summary>

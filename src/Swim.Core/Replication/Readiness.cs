@@ -8,6 +8,11 @@ namespace Swim.Core.Replication;
 /// </summary>
 internal sealed class Readiness(ReplicaState state)
 {
+    /// <summary>
+    /// How long a node with old data waits for a member that is up and silent. One whose state loop stands still is taken for dead sooner.
+    /// </summary>
+    public static readonly TimeSpan SlowMemberPatience = TimeSpan.FromMinutes(1);
+
     private readonly SortedSet<NodeId> _awaited = [];
     private long _deadline;
     private bool _started;
@@ -48,13 +53,21 @@ internal sealed class Readiness(ReplicaState state)
     /// </summary>
     public bool IsStrangerTo(NodeId asker) => !HasExchanged && asker != state.Self && state.Placement.Find(asker) is null;
 
-    /// <summary>Begins, or adds to, the wait for these peers.</summary>
-    public void Await(IReadOnlyCollection<NodeId> peers)
+    /// <summary>Begins, or adds to, the wait for these peers. The longer this node was <paramref name="away"/>, the longer it waits.</summary>
+    public void Await(IReadOnlyCollection<NodeId> peers, TimeSpan away = default)
     {
         _started = true;
         if (peers.Count == 0) return;
+        if (_awaited.Count == 0) _deadline = 0;
         _awaited.UnionWith(peers);
-        _deadline = state.Now.After(state.Settings.ReadyTimeout);
+        var patience = Math.Clamp(away.Ticks, state.Settings.ReadyTimeout.Ticks, SlowMemberPatience.Ticks);
+        _deadline = Math.Max(_deadline, state.Now.Ticks + patience);
+    }
+
+    /// <summary>A member says that its disk is full.</summary>
+    public void OnFull(NodeId peer)
+    {
+        if (_awaited.Count == 1 && _awaited.Min == peer) _deadline = Math.Min(_deadline, state.Now.After(state.Settings.ReadyTimeout));
     }
 
     /// <summary>Nobody else is known: nothing to wait for.</summary>

@@ -48,10 +48,7 @@ internal sealed class RunTable
     public IEnumerable<WorkflowId> OpenOf(int bucket)
     {
         Look();
-        var first = (ulong)bucket << (64 - Buckets.Bits);
-        return _open.Count == 0
-            ? []
-            : _open.GetViewBetween(new WorkflowId(first, 0), new WorkflowId(first | (ulong.MaxValue >> Buckets.Bits), ulong.MaxValue));
+        return _open.InBucket(bucket);
     }
 
     /// <summary>The runs behind a place in the order of lists.</summary>

@@ -133,6 +133,7 @@ internal static class MutantHunt
             : OfMajority.Contains(mutant) ? "majority"
             : mutant == Mutant.AloneCountsForTwo ? "alone"
             : mutant == Mutant.SilenceIsLoss ? "silent"
+            : mutant == Mutant.SlowMemberNotAwaited ? "slow"
             : mutant == Mutant.RollbackUnseen ? "backup"
             : mutant == Mutant.NoStreamProbes ? "no-udp"
             : OfWorkers.Contains(mutant) ? "worker-moves"

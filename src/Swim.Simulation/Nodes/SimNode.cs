@@ -249,6 +249,9 @@ public sealed class SimNode : IReceiver
         if (_process is not null) _process.Life.ResumesAtTicks = _world!.Timeline.Ticks + duration.Ticks;
     }
 
+    /// <summary>Has the state loop of its process take each frame so much later.</summary>
+    public void SlowLoop(TimeSpan delay) => _process?.State.FrameDelay = delay;
+
     /// <summary>True when a client could reach it now.</summary>
     public bool Serves => IsReady && _process!.Life.ResumesAtTicks <= _world!.Timeline.Ticks;
 

@@ -33,6 +33,7 @@ internal sealed class StateHost
     private readonly List<Action<WorkerOutput>> _workers = [];
     private long _lastAsked;
     private long _membersDueTicks;
+    private long _framesDueTicks;
     private MembersSnapshot _members = MembersSnapshot.Empty;
 
     /// <summary>Prepares a life: recovers from the log on the node's disk.</summary>
@@ -97,8 +98,18 @@ internal sealed class StateHost
         _world.Timeline.At(_membersDueTicks, new SimEvent(EventKind.Members, _setup.Index, _life, default, happen));
     }
 
+    /// <summary>How long each frame waits for the loop.</summary>
+    public TimeSpan FrameDelay { get; set; }
+
     /// <summary>A frame came.</summary>
     public void OnFrame(NodeId from, ReadOnlyMemory<byte> frame)
+    {
+        _framesDueTicks = Math.Max(_framesDueTicks, _world.Timeline.Ticks + FrameDelay.Ticks);
+        if (_framesDueTicks == _world.Timeline.Ticks) Take(from, frame);
+        else _world.Timeline.At(_framesDueTicks, new SimEvent(EventKind.Frame, _setup.Index, _life, default, () => Take(from, frame)));
+    }
+
+    private void Take(NodeId from, ReadOnlyMemory<byte> frame)
     {
         if (PeerCodec.TryDecode(frame, out var message)) _kernel.OnMessage(_clock.Now, from, message!);
         else Malformed++;

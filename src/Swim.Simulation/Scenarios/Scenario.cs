@@ -19,6 +19,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         CrashScenario.Scenario,
         LostScenario.Scenario,
         SilentScenario.Scenario,
+        SlowScenario.Scenario,
         SplitScenario.Scenario,
         AloneScenario.Scenario,
         LongSplitScenario.Hour,

@@ -4,6 +4,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Crdt;
+using Xunit;
 
 namespace Swim.Core.Tests.Cells;
 
@@ -18,6 +19,20 @@ public sealed class BucketProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLa
         for (var index = 0; index < history.Steps.Count; index++) bucket.Merge(Write(history.Steps[index], index));
         var again = CellLattice.Merged(bucket.CellsAndTombstones);
         return bucket.Digest == again.Digest && bucket.CellCount == again.CellCount && bucket.CellCount == bucket.Cells.Count();
+    }
+
+    [Fact]
+    public void The_signature_follows_a_gap_that_closes_without_a_cell()
+    {
+        var (asked, fresh) = (new Bucket(0), new Bucket(0));
+        asked.Context.AddRange(7, 3, 4);
+        var withGap = asked.Signature();
+        asked.Context.AddRange(7, 1, 2);
+        fresh.Context.AddRange(7, 1, 4);
+        Assert.NotEqual(withGap, asked.Signature());
+        Assert.Equal(fresh.Signature(), asked.Signature());
+        asked.Context.Retire(7, 4);
+        Assert.Equal(new Bucket(0).Signature(), asked.Signature());
     }
 
     [Property]

@@ -1,6 +1,7 @@
 using Swim.Core.Replication;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Tests.Control;
+using Swim.Core.Tests.Kernel;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication;
@@ -19,6 +20,44 @@ public sealed class SlowCatchUpTests
             PeerBatch.PartsOf(message).Any(part => part is RepairCells || (evenToBegin && part is RepairDigests or RepairGroups));
         cluster.Nodes.Restart(node);
         cluster.Pass(4_000).Nodes.IsLost = static (_, _, _) => false;
-        Assert.Equal(["b"], cluster.Pass(4_000).Started);
+        Assert.Equal(["b"], cluster.Pass(10_000).Started);
     });
+
+    [Fact]
+    public void One_that_starts_alone_waits_for_the_slow_ones_that_it_finds_later() => Assert.All([1, 2, 3], node =>
+    {
+        var cluster = new FlowCluster { Door = (node % 3) + 1 }
+            .Submit("{tasks:[{id:a, wait_for:{delay:2s}}, {id:b, depends_on:[a], echo(1)}]}").Pass(500);
+        cluster.Nodes.Kill(node);
+        cluster.Pass(5_000).Nodes.Cut(node);
+        cluster.Nodes.Restart(node);
+        // As when its worker has not connected yet.
+        cluster.Nodes.SetDraining(node, true);
+        cluster.Pass(2_000).Nodes.IsLost = static (_, _, message) =>
+            PeerBatch.PartsOf(message).Any(static part => part is RepairCells or RepairDigests or RepairGroups);
+        cluster.Nodes.Heal();
+        cluster.Nodes.SetDraining(node, false);
+        cluster.Pass(20_000).Nodes.IsLost = static (_, _, _) => false;
+        Assert.Equal(["b"], cluster.Pass(20_000).Started);
+    });
+
+    [Fact]
+    public void A_member_that_does_not_answer_is_asked_ever_less_often_and_soon_again_once_it_does()
+    {
+        var nodes = new KernelCluster(2);
+        var (opened, isSilent) = (0, true);
+        nodes.RunFor(3_000);
+        nodes.IsLost = (from, _, message) =>
+        {
+            if (from.Value == 1) opened += PeerBatch.PartsOf(message).Count(static part => part is RepairOpen);
+            return isSilent;
+        };
+        nodes.RunFor(60_000);
+        Assert.InRange(opened, 5, 8);
+        isSilent = false;
+        nodes.RunFor(20_000);
+        opened = 0;
+        nodes.RunFor(15_000);
+        Assert.InRange(opened, 7, 15);
+    }
 }

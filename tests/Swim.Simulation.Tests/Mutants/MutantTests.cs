@@ -78,6 +78,7 @@ public sealed class MutantTests
     [InlineData("PausedScheduleFires", 1, "OnlyDueTicksRun")]
     [InlineData("CatchUpWithoutWindow", 1, "OnlyDueTicksRun")]
     [InlineData("ScheduleStaysWithOwner", 1, "TicksAreOnTime")]
+    [InlineData("SlowMemberNotAwaited", 4, "FinishedTasksStayFinished")]
     public void A_planted_bug_is_seen_by_the_checker_of_its_promise(string name, ulong seed, string checker) =>
         Assert.Contains(checker, MutantHunt.Broken(MutantHunt.Find(name)!.Value, seed).Select(static broken => broken.Key));
 

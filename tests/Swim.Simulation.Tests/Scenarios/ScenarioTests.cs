@@ -179,6 +179,13 @@ public sealed class ScenarioTests
     [InlineData(7)]
     public void Where_nodes_stand_still_and_go_on_no_answer_changes_and_nothing_runs_twice_that_may_not(ulong seed) => Holds("silent", 6, seed);
 
+    /// <summary>With a fixed time for repair and little patience, each of these ran a finished task again.</summary>
+    [Theory]
+    [InlineData(4)]
+    [InlineData(6)]
+    [InlineData(11)]
+    public void A_node_that_returns_among_slow_ones_runs_nothing_that_they_finished(ulong seed) => Holds("slow", 3, seed);
+
     [Theory]
     [InlineData(5, 2)]
     [InlineData(5, 5)]

@@ -12,7 +12,7 @@ internal sealed class InitialSync(ReplicaState state)
 {
     // For a member that has begun to answer, and after a start with old data. A busy node is slow, and a plan made from half of the
     // cells runs finished tasks again.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Patience = Readiness.SlowMemberPatience;
 
     private readonly SortedDictionary<NodeId, Wait> _waits = [];
     private readonly SortedDictionary<int, Progress> _buckets = [];
@@ -55,7 +55,15 @@ internal sealed class InitialSync(ReplicaState state)
     /// <summary>A member goes on answering: it is waited for.</summary>
     public void Heard(NodeId peer)
     {
-        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = state.Now.After(Patience);
+        var patience = InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? state.Settings.ReadyTimeout : Patience;
+        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = state.Now.After(patience);
+    }
+
+    /// <summary>A member says that its disk is full.</summary>
+    public void OnFull(NodeId peer)
+    {
+        if (_waits.TryGetValue(peer, out var wait))
+            wait.DeadlineTicks = Math.Min(wait.DeadlineTicks, state.Now.After(state.Settings.ReadyTimeout));
     }
 
     /// <summary>All that the member holds of the bucket is here. Nobody gains the system bucket, which every member holds: it is not waited for.</summary>

@@ -23,11 +23,11 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     public const int BrokenMax = 64;
 
     private const int FirstSymbols = 2;
-    private static readonly TimeSpan StallTimeout = TimeSpan.FromMilliseconds(500);
 
     // An answer that is on its way is here by then, mostly.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(50);
     private readonly SharedBuckets _shared = new(state);
+    private readonly StallTimeouts _timeouts = new();
     private readonly SortedDictionary<NodeId, RepairExchange> _open = [];
     private readonly SortedDictionary<(NodeId Peer, int Bucket), BucketRepair> _broken = [];
     private readonly Queue<EndedExchange> _ended = [];
@@ -86,7 +86,9 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         {
             var isDown = state.Placement.IsDown(peer);
             if (!isDown) AskWaiting(peer, exchange);
-            if (!isDown && state.Now.Since(exchange.ProgressTicks) < StallTimeout) continue;
+            if (!isDown && state.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
+            if (isDown) _timeouts.OnDown(peer);
+            else _timeouts.OnStalled(peer);
             End(peer, exchange);
             if (exchange.IsMend) continue;
             if (isDown) _ended.Enqueue(new EndedExchange(peer, exchange, HasAll: false));
@@ -321,6 +323,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
 
         if (exchange.Pending.Count > 0) return;
         _open.Remove(peer);
+        _timeouts.OnCompleted(peer);
         _ended.Enqueue(new EndedExchange(peer, exchange, HasAll: exchange.IsOnOneRing));
     }
 

@@ -62,7 +62,7 @@ public sealed class InitialSyncTests
         cluster.RunFor(5_000);
         Assert.True(joined.IsInInitialSync(bucket));
         cluster.IsLost = static (_, _, _) => false;
-        cluster.RunFor(1_500);
+        cluster.RunFor(5_000);
         Assert.Equal((false, 0), (joined.IsInInitialSync(bucket), joined.InitialSyncCount));
         Assert.NotNull(joined.Find(known.Id)?.Submission);
     }
