@@ -19,6 +19,7 @@ using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
+using Swim.Node.Hosting.Stalls;
 using Swim.Node.Http;
 using Swim.Node.Observability;
 using Swim.Node.Pools;
@@ -48,6 +49,7 @@ public sealed class NodeHost : IAsyncDisposable
     private DiskWriter _writer = null!;
     private MembershipLoop _membership = null!;
     private StateLoop _state = null!;
+    private Watchdog _watchdog = null!;
     private PeerStreams _peers = null!;
     private WebApplication _web = null!;
     private NodeLog _log = null!;
@@ -129,6 +131,7 @@ public sealed class NodeHost : IAsyncDisposable
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
+        _watchdog.Dispose();
         await _pools.DisposeAsync().ConfigureAwait(false);
         await _stopping.CancelAsync().ConfigureAwait(false);
         _membership.Farewell();
@@ -163,11 +166,14 @@ public sealed class NodeHost : IAsyncDisposable
         _security = _options.HasTls ? new NodeSecurity(_options, Id, _log.Security) : null;
         _channels.Tls = _security?.Tls;
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
+        var incidents = new Incidents(_disk, _log.Limits);
+        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders };
         _state = new StateLoop(
-            Id, new ReplicaCore(_options.ForReplica(Id, clusterId), NewPrng()), new SchedulerCore(_options.Slots),
-            _options, _counters, _metrics, _log, OnFatal);
-        var log = OpenLog(hasOthers: identity.WasMember || _options.Seeds.Count > 0, out var report);
-        _writer = new DiskWriter(log, new DiskWriterOptions(), new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
+            Id, new ReplicaCore(settings, NewPrng()), new SchedulerCore(_options.Slots), _options, _counters, _metrics, _log, OnFatal);
+        var log = new LogOpening(_options, _disk, _state, _log, _metrics)
+            .Open(Id, hasOthers: identity.WasMember || _options.Seeds.Count > 0, out var report);
+        var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
+        _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
         {
             OnFlushed = _metrics.Log.Flushed,
             OnCheckpointDue = _state.OnCheckpointDue,
@@ -180,44 +186,11 @@ public sealed class NodeHost : IAsyncDisposable
         // Requests wait for the node until it has published itself: the ports must be known before.
         await _web.StartAsync(cancellation).ConfigureAwait(false);
         (GrpcPort, HttpPort) = WebHosting.PortsOf(_web);
-        StartLoops(identity, clusterId, udp);
+        StartLoops(identity, clusterId, udp, incidents);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
+        foreach (var offender in settings.Offenders) _log.Limits.SetAside(offender);
         if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
-    }
-
-    // Others have what this node cannot read any more; without others it goes on only if told to.
-    private CellLog OpenLog(bool hasOthers, out RecoveryReport report)
-    {
-        var bytes = _options.CheckpointMib << 20;
-        var options = new CellLogOptions
-        {
-            Owner = Id,
-            CheckpointBytes = bytes,
-            SegmentBytes = Math.Min(bytes, _options.LogSegmentBytes),
-            AcceptsDamage = hasOthers || _options.AcceptLogDamage,
-        };
-        try
-        {
-            var log = CellLog.Open(_disk, options, _state.Receiver, out report);
-            if (report.DamagedBuckets > 0 && !options.AcceptsDamage) throw new DamagedStateException(_options.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
-            _state.OnRecovered(report.LastPosition);
-            ReadAside(options);
-            Tell(report,
-                hasOthers ? "This node restores them from the other owners" : "This node knows no other node, and continues without them");
-            return log;
-        }
-        catch (CorruptLogException damage) when (damage.CanGoOn)
-        {
-            throw new DamagedStateException(_options.DataDirectory, damage.Message);
-        }
-    }
-
-    // What a life of this node held that was removed: looked at, never merged.
-    private void ReadAside(CellLogOptions options)
-    {
-        if (QuarantinedLog.Read(_disk, options, _state.AsideReceiver) is var unreadable and > 0) _log.AsideUnreadable(unreadable);
-        _state.BeginUnreplicatedData();
     }
 
     private void OnDeclaredLeft(ulong epoch)
@@ -240,15 +213,6 @@ public sealed class NodeHost : IAsyncDisposable
         else if (refusal.StatusCode == StatusCode.Unauthenticated) _log.Security.NoTrust(peer, $"it says: {refusal.Status.Detail}");
     }
 
-    private void Tell(RecoveryReport report, string next)
-    {
-        if (report.DroppedBytes > 0) _log.TornTail(report.DroppedBytes, report.TornOffset, report.TornFile);
-        if (report.DamagedBuckets > 0) _log.DamagedState(report.DamagedBuckets, next);
-        foreach (var damage in report.Damage)
-            _log.DamagedLog(damage.First, damage.Last, damage.Bytes, damage.Offset, damage.File, damage.Buckets is { } buckets ? $"buckets {string.Join(", ", buckets)}" : "all buckets", next);
-        _metrics.Log.Damaged(report.DamagedBuckets, report.Damage.Count);
-    }
-
     // Before anything can be counted.
     private void MeasureFromHere()
     {
@@ -256,7 +220,7 @@ public sealed class NodeHost : IAsyncDisposable
         _page = new MetricsPage(_metrics, () => _parts.Task.IsCompletedSuccessfully ? _parts.Task.Result : null, _options.Slots);
     }
 
-    private void StartLoops(Identity identity, ulong clusterId, UdpPort udp)
+    private void StartLoops(Identity identity, ulong clusterId, UdpPort udp, Incidents incidents)
     {
         var seal = SealOf(identity);
         var meta = OwnMeta.Of(_options, GrpcPort, HttpPort, UdpPort) with { StateSince = _stateSince };
@@ -286,11 +250,14 @@ public sealed class NodeHost : IAsyncDisposable
         _state.LevelRaised += _membership.OnLevelRaised;
         _state.AboutMembers += notice => _membership.Feed.Take([notice], HostClock.Now.WallMs);
         _state.AllCovered += () => QuarantinedLog.Delete(_disk);
+        _watchdog = new Watchdog(_state, _membership, incidents, _log.Limits, _options.StallTimes, OnFatal);
         _state.Start(_writer, _peers);
         _membership.Start();
+        _watchdog.Start();
         var parts = new NodeParts(_options, Id, Name, clusterId, HostClock.Now.Ticks, _membership, _state, _counters)
         {
             Stopping = _stopping.Token,
+            Watchdog = _watchdog,
             Channels = _channels,
             McpPools = _pools.McpPools,
             Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), OnKeysChanged),

@@ -70,6 +70,8 @@ internal sealed class DevCluster : IAsyncDisposable
             McpServersFile = node == 0 ? plan.McpServersFile : null,
             HttpAllow = [IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")],
             LogSegmentBytes = LogSegmentBytes,
+            // They share one process.
+            MemoryMib = (int)Math.Max(64, (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20) / nodes),
             LogLevel = level,
         };
     }

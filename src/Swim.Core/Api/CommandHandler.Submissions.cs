@@ -2,6 +2,7 @@ using Swim.Core.Api.Schedules;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;
 
@@ -18,7 +19,12 @@ internal sealed partial class CommandHandler
 
     private void Ask(Command command, Action<Reply> then)
     {
-        _ownCommands[--_lastOwn] = then;
+        var subject = state.InHand.Subject;
+        _ownCommands[--_lastOwn] = reply =>
+        {
+            using var holding = state.InHand.Take(subject);
+            then(reply);
+        };
         OnCommand(_lastOwn, command);
     }
 
@@ -71,7 +77,10 @@ internal sealed partial class CommandHandler
                 $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
         if (state.Store.Find(submit.Id)?.IsComplete == true) return null;
         if (Cap.IsBarred(bucket)) return Cap.Refusal;
-        return NeededLevel.WhyNotStore(state, submit) ?? (FindTombstone(submit.Id) is null ? Planner.Waiting.Backlog.Refusal : null);
+        if (NeededLevel.WhyNotStore(state, submit) is { } refusal) return refusal;
+        if (FindTombstone(submit.Id) is not null) return null;
+        return Planner.Waiting.Backlog.Refusal
+            ?? state.Memory.WhyNotTake(bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
     }
 
     private WorkflowId? HolderOf(int bucket, SubmitCommand submit) =>
@@ -87,7 +96,9 @@ internal sealed partial class CommandHandler
 
     private void Schedule(Origin origin, ScheduleCommand command)
     {
-        var refusal = state.Placement.Acts(BucketOf(command)) ? new ScheduleEdits(state, command).Apply() : NotOwner;
+        var bytes = command.Definition.Length + command.Input.Length;
+        var refusal = !state.Placement.Acts(BucketOf(command)) ? NotOwner
+            : (bytes > 0 ? state.Memory.WhyNotGrow(BucketOf(command), bytes) : null) ?? new ScheduleEdits(state, command).Apply();
         var schedule = ScheduleState.Of(state, command.Id);
         var shown = new ScheduleShown(schedule is null ? null : Schedules.ViewOf(schedule), AckLevel.None);
         if (refusal is not null || command.Action == ScheduleAction.Get) Reply(origin, refusal ?? (Reply)shown);

@@ -45,6 +45,9 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     /// <summary>Serves what writes the system bucket.</summary>
     public required SystemHandler System { get; init; }
 
+    /// <summary>What is set aside.</summary>
+    public Offenders Offenders { get; } = new(state);
+
     /// <summary>A command from this node's own API.</summary>
     public void OnCommand(long commandId, Command command)
     {
@@ -126,6 +129,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         foreach (var workflow in _gets.All()) Review(workflow, _gets.Of(workflow)!);
         _looks.Tend();
         Accounts.Tend();
+        Offenders.Tend();
 
         foreach (var (request, relay) in _relays.ToList())
         {
@@ -208,8 +212,11 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     private void Serve(Origin origin, Command command)
     {
         var isRead = command is GetCommand or LogsCommand or HistoryCommand;
+        var id = CommandSubject.IdOf(command);
+        using var holding = state.InHand.Take(new Subject(state.Store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
+        if (Offenders.WhyNot(command, id) is { } setAside) Reply(origin, setAside);
         // Also by who is not ready: that may be the reason.
-        if (command is ExplainCommand explain) Reply(origin, Explainer.Answer(explain));
+        else if (command is ExplainCommand explain) Reply(origin, Explainer.Answer(explain));
         else if (readiness is { HasState: true, IsClockOff: true } && !isRead) Reply(origin, ClockMonitor.Refusal);
         else if (!readiness.HasState || (!readiness.IsReady && !isRead)) Defer(origin, command);
         // It does not know yet what the former owners know: neither what there is nor who has a key.
@@ -224,6 +231,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
     private void Carry(Origin origin, Command command)
     {
+        Offenders.Delete(command, CommandSubject.IdOf(command));
         switch (command)
         {
             case SubmitCommand submit: Submit(origin, submit); break;
@@ -302,6 +310,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
             return;
         }
 
+        using var holding = cells.TakeInHand();
         var level = acks.LevelOf(cells);
         var isShowable = run.Outcome.IsTerminal() && IsDurableEnough(cells, level);
         // An end that is not durable enough is told to nobody yet.
@@ -339,20 +348,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         return true;
     }
 
-    private static int BucketOf(Command command) => SystemHandler.Serves(command) ? Buckets.System : Buckets.BucketOf(command switch
-    {
-        SubmitCommand submit => submit.Id.Place,
-        GetCommand get => get.Id.Place,
-        CancelCommand cancel => cancel.Id.Place,
-        SignalCommand signal => signal.Id.Place,
-        ScheduleCommand schedule => schedule.Id.Place,
-        AdmitCommand admit => LimitedNamespaces.PlaceOf(admit.Namespace),
-        OperateCommand operation => operation.Id.Place,
-        HistoryCommand history => history.Id.Place,
-        ExplainCommand explain => explain.Id.Place,
-        LogsCommand logs => logs.Id.Place,
-        _ => 0,
-    });
+    private static int BucketOf(Command command) => CommandSubject.BucketOf(command);
 
     private void Reply(Origin origin, Reply reply) =>
         state.Send(origin.Node, new ForwardAnswer(origin.Request, NeededLevel.ReadableAt(state.Placement.LevelOf(origin.Node), reply)));

@@ -22,6 +22,7 @@ internal static class Signals
     public static Refused? TryStore(ReplicaState state, WorkflowCells root, EventValue sent)
     {
         if ((WhyUnheard(root.Definition!, sent.Name) ?? WhyNot(root)) is { } refusal) return refusal;
+        if (state.Memory.WhyNotAdd(root, sent.Payload.Length) is { } full) return full;
         var stamp = state.Clock.Tick(state.Now);
         state.Store.Write(state.Self, stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());
         return null;

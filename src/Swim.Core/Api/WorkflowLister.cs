@@ -39,9 +39,15 @@ internal sealed class WorkflowLister(
             .Where(one => one.Place > list.After).OrderBy(static one => one.Place).Take(list.Limit + 1).ToList();
         var page = found.Take(list.Limit).Select(one => new WorkflowSummary(one.Place, "", default, 0, 0, 0, 0)
         {
-            Facts = new RunFacts([], false, null) { Schedule = schedules.ViewOf(one.Schedule) },
+            Facts = new RunFacts([], false, null) { Schedule = ViewOf(one.Schedule) },
         });
         return new Listed([.. page], found.Count > list.Limit, missing);
+    }
+
+    private ScheduleView ViewOf(ScheduleState schedule)
+    {
+        using var holding = state.InHand.Take(new Subject(schedule.Cells.Id, schedule.Stored.Name));
+        return schedules.ViewOf(schedule);
     }
 
     // A bucket with workflows that this node cannot read is listed by an owner that can.

@@ -16,11 +16,15 @@ public sealed class Bucket
     private (long Cells, long Context, ulong Hash) _signature = (-1, -1, 0);
 
     /// <summary>An empty bucket that shares no memory with others.</summary>
-    public Bucket(int number) : this(number, new PageSource())
+    public Bucket(int number) : this(number, new Commons())
     {
     }
 
-    internal Bucket(int number, PageSource source) => (Number, _pages) = (number, new CellPages(source));
+    internal Bucket(int number, Commons commons)
+    {
+        (Number, Commons, _pages) = (number, commons, new CellPages(commons.Pages));
+        commons.Memory.Add(HeldMemory.OfBucket);
+    }
 
     /// <summary>Its number on the ring.</summary>
     public int Number { get; }
@@ -49,11 +53,11 @@ public sealed class Bucket
     /// <summary>Told of each workflow before its first cell is put.</summary>
     internal Action<WorkflowCells>? Opened { get; init; }
 
-    /// <summary>Where definitions are read.</summary>
-    internal SharedDefinitions Definitions { get; init; } = new();
+    /// <summary>What it shares with the other buckets of its node.</summary>
+    internal Commons Commons { get; }
 
     /// <summary>Pays for what is computed from its cells.</summary>
-    internal CallBudget Budget { get; init; } = new();
+    internal CallBudget Budget => Commons.Budget;
 
     /// <summary>How many results did not stay, since their task had <see cref="ResultValue.PerTaskMax"/> that come before them.</summary>
     public long CappedCount { get; private set; }
@@ -94,6 +98,7 @@ public sealed class Bucket
         if (cell.Key.Kind == CellKind.Tombstone) return Bury(cell);
         if (Forgotten.Find(cell.Key.Workflow) is not null) return false;
         var workflow = _workflows.GetValueOrDefault(cell.Key.Workflow) ?? Open(cell.Key.Workflow);
+        using var holding = workflow.TakeInHand();
         if (workflow.ChangeBy(cell) is not var (spot, old, removed)) return false;
         if (removed is not null) CappedCount++;
         if (ReferenceEquals(removed, cell)) return false;
@@ -101,6 +106,7 @@ public sealed class Bucket
         if (old is null) CellCount++;
         else Digest = unchecked(Digest - old.WideDigest);
         Digest = unchecked(Digest + cell.WideDigest);
+        workflow.Charge(HeldMemory.Of(cell) - (old is null ? 0 : HeldMemory.Of(old)));
         workflow.Put(spot, cell, ++Version);
         if (removed is not null) Remove(workflow, removed);
         return true;
@@ -117,7 +123,15 @@ public sealed class Bucket
     internal void Leave()
     {
         MoveTo(new CellPages(new PageSource()));
-        foreach (var workflow in _workflows.Values) workflow.Follower?.OnTaken();
+        foreach (var workflow in _workflows.Values) workflow.OnTaken();
+        Commons.Memory.Add(-HeldMemory.OfBucket - ((long)Forgotten.TombstoneCount * HeldMemory.OfTombstone));
+    }
+
+    /// <summary>Drops a tombstone; nothing happens where there is none.</summary>
+    internal void DropTombstone(WorkflowId workflow)
+    {
+        if (Forgotten.Find(workflow) is not null) Commons.Memory.Add(-HeldMemory.OfTombstone);
+        Forgotten.Drop(workflow);
     }
 
     /// <summary>Some of it was lost: nobody knows any more which writes the cells complete, nor that all below the floor is known.</summary>
@@ -169,7 +183,7 @@ public sealed class Bucket
         workflow.MoveTo(new CellPages(new PageSource()));
         if (_pages.IsSparse) MoveTo(_pages.Another());
         Version++;
-        workflow.Follower?.OnTaken();
+        workflow.OnTaken();
         return workflow;
     }
 
@@ -182,6 +196,7 @@ public sealed class Bucket
 
     private bool Bury(Cell tombstone)
     {
+        if (Forgotten.Find(tombstone.Key.Workflow) is null) Commons.Memory.Add(HeldMemory.OfTombstone);
         if (!Forgotten.TryBury(tombstone, Version + 1)) return false;
         Version++;
         Take(tombstone.Key.Workflow);
@@ -191,13 +206,15 @@ public sealed class Bucket
     private void Remove(WorkflowCells workflow, Cell cell)
     {
         workflow.Remove(cell, ++Version);
+        workflow.Charge(-HeldMemory.Of(cell));
         CellCount--;
         Digest = unchecked(Digest - cell.WideDigest);
     }
 
     private WorkflowCells Open(WorkflowId id)
     {
-        var workflow = _workflows[id] = new WorkflowCells(id, Number, _pages, Definitions) { Home = this };
+        var workflow = _workflows[id] = new WorkflowCells(id, Number, _pages, Commons) { Home = this };
+        workflow.Charge(HeldMemory.OfWorkflow);
         Opened?.Invoke(workflow);
         if (!_byPlace.TryAdd(id.Place, workflow)) workflow.ShareWith(_byPlace[id.Place]);
         return workflow;

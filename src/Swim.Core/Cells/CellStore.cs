@@ -12,13 +12,11 @@ namespace Swim.Core.Cells;
 /// The buckets of one node and the record that this call appends to the log. Every change of one call, own writes and received
 /// ones, makes one record: the atomic unit on disk. A context advances only in the record that applies the cells.
 /// </summary>
-internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLevel.Spoken)
+internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = null)
 {
     private const ulong GapSpanMax = 4_096;
     private const int MetaFields = 4;
     private readonly SortedDictionary<int, Bucket> _buckets = [];
-    private readonly PageSource _pages = new();
-    private readonly SharedDefinitions _definitions = new(level);
     private readonly OpenRecord _record = new();
     private readonly LastOwnWrites _lastOwn = new();
     private bool _writerChanged;
@@ -56,7 +54,10 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     public long CellCount { get; private set; }
 
     /// <summary>What this call may still plan.</summary>
-    public CallBudget Budget { get; } = new();
+    public CallBudget Budget => Commons.Budget;
+
+    /// <summary>What its buckets share.</summary>
+    public Commons Commons { get; } = commons ?? new();
 
     /// <summary>Writes under a new id from now on.</summary>
     public void UseWriter(ulong writerId)
@@ -78,7 +79,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     public Bucket? Find(int bucket) => _buckets.GetValueOrDefault(bucket);
 
     /// <summary>What canonical bytes say; null where this version cannot read them.</summary>
-    public WorkflowDefinition? Read(ReadOnlyMemory<byte> canonical) => _definitions.Of(canonical);
+    public WorkflowDefinition? Read(ReadOnlyMemory<byte> canonical) => Commons.Definitions.Of(canonical);
 
     /// <summary>The cells of a workflow, or null.</summary>
     public WorkflowCells? Find(WorkflowId workflow) => Find(Swim.Core.Primitives.Buckets.BucketOf(workflow.Place))?.Find(workflow);
@@ -297,7 +298,7 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
         var bucket = Open(forgetting.Bucket);
         var before = bucket.CellCount;
         bucket.Forgotten.Raise(forgetting.Floor);
-        foreach (var id in forgetting.Dropped) bucket.Forgotten.Drop(id);
+        foreach (var id in forgetting.Dropped) bucket.DropTombstone(id);
         foreach (var id in forgetting.SetAside)
         {
             if (bucket.Take(id) is { } cells) bucket.Forgotten.SetAside(cells.All);
@@ -355,12 +356,10 @@ internal sealed class CellStore(HybridLogicalClock clock, int level = LanguageLe
     {
         if (_buckets.TryGetValue(number, out var bucket)) return bucket;
         OpenedCount++;
-        return _buckets[number] = new Bucket(number, _pages)
+        return _buckets[number] = new Bucket(number, Commons)
         {
             Flipped = (before, after) => _flips.Add((before, after)),
             Opened = number == Swim.Core.Primitives.Buckets.System ? null : Opened,
-            Definitions = _definitions,
-            Budget = Budget,
         };
     }
 

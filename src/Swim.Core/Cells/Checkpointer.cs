@@ -1,5 +1,3 @@
-using System.Buffers;
-using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
@@ -54,30 +52,22 @@ internal sealed class Checkpointer(CellStore store)
         IsUnderWay = false;
     }
 
-    private (List<CheckpointBlock> Blocks, bool IsEnd) Fill(int shard)
+    private (IReadOnlyList<CheckpointBlock> Blocks, bool IsEnd) Fill(int shard)
     {
         var blocks = new List<CheckpointBlock>();
         var bytes = 0;
         foreach (var number in Shards.BucketsOf(shard).Where(number => number >= _nextBucket))
         {
             if (bytes >= PieceBytes) return (blocks, false);
+            var own = store.Find(number) is { } bucket ? new BucketBlocks(bucket) : null;
+            if (own is { Count: > 1 } && blocks.Count > 0) return (blocks, false);
             _nextBucket = number + 1;
-            if (store.Find(number) is not { } bucket) continue;
-            var block = Encode(bucket);
-            blocks.Add(new CheckpointBlock(number, block));
-            bytes += block.Length;
+            if (own is null) continue;
+            if (own.Count > 1) return (own, false);
+            blocks.Add(own[0]);
+            bytes += own[0].Bytes.Length;
         }
 
         return (blocks, true);
-    }
-
-    private static byte[] Encode(Bucket bucket)
-    {
-        var buffer = new ArrayBufferWriter<byte>(4096);
-        var writer = new MessagePackWriter(buffer);
-        DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket.Number, [.. bucket.CellsAndTombstones], bucket.Context));
-        ForgettingCodec.WriteState(ref writer, bucket);
-        writer.Flush();
-        return buffer.WrittenSpan.ToArray();
     }
 }

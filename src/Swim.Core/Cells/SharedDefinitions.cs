@@ -7,7 +7,7 @@ namespace Swim.Core.Cells;
 /// Definitions read lately, by their canonical bytes: the workflows of one document share one. Those read first are dropped first; whoever
 /// has one keeps it.
 /// </summary>
-internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken)
+internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long bytesMax = SharedDefinitions.BytesMax)
 {
     /// <summary>
     /// Canonical bytes kept at most, beside those of the latest document. What is read from them takes some ten times as much.
@@ -34,7 +34,7 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken)
 
     private WorkflowDefinition? Read(ulong hash, ReadOnlyMemory<byte> canonical)
     {
-        while (_bytes > 0 && _bytes + canonical.Length > BytesMax && _known.Remove(_order.Dequeue(), out var oldest))
+        while (_bytes > 0 && _bytes + canonical.Length > bytesMax && _known.Remove(_order.Dequeue(), out var oldest))
             _bytes -= oldest.Canonical.Length;
         var definition = WorkflowReader.FromCanonical(canonical.Span, level).Definition;
         // A few bytes may stand for very many tasks.

@@ -21,6 +21,9 @@ public sealed partial class WorkflowCells
     /// <summary>The top-level workflow of its tree; null while that is not all here.</summary>
     internal WorkflowCells? Root => Lineage is { } lineage ? Relative(lineage.Root) : this;
 
+    /// <summary>The ID of that one.</summary>
+    internal WorkflowId RootId => Lineage?.Root ?? Id;
+
     /// <summary>The greatest phase that has a cell of its own; null for none.</summary>
     internal PhaseEntry? Entered => _flow?.Entered;
 
@@ -51,13 +54,22 @@ public sealed partial class WorkflowCells
     {
         switch (cell.Key.Kind)
         {
-            case CellKind.Lineage: (_flow ??= new()).Lineage = CellPayloads.Read(cell, Lineage.Read); break;
+            case CellKind.Lineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
             case CellKind.PhaseEntered when Entered is null || cell.Key.Subkey >= Entered.Key: Enter(cell); break;
             case CellKind.Reopened: (_flow ??= new()).HasRetries = true; break;
             case CellKind.Paused: (_flow ??= new()).IsPaused = CellPayloads.Read(cell, static (ref from) => from.ReadBoolean()); break;
             default: break;
         }
+    }
+
+    // Cells that came before it count for the tree from now on.
+    private void Descend(Lineage lineage)
+    {
+        var bytes = _heldBytes;
+        Charge(-bytes);
+        (_flow ??= new()).Lineage = lineage;
+        Charge(bytes);
     }
 
     private void Enter(Cell cell) => (_flow ??= new()).Entered = CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from));

@@ -9,15 +9,17 @@ namespace Swim.Core.Cells;
 public sealed partial class WorkflowCells
 {
     private readonly CellList _cells;
-    private readonly SharedDefinitions _definitions;
+    private readonly Commons _commons;
     private LastWrite[] _lastWrites = [];
     private DefinitionValue? _definition;
     private (WorkflowDefinition? Definition, bool Read) _read;
     private int? _level;
     private WorkflowCells? _nextAtPlace;
+    private long _heldBytes;
+    private bool _isTaken;
 
-    internal WorkflowCells(WorkflowId id, int bucket, CellPages pages, SharedDefinitions definitions) =>
-        (Id, Bucket, _cells, _definitions) = (id, bucket, new CellList(id, pages), definitions);
+    internal WorkflowCells(WorkflowId id, int bucket, CellPages pages, Commons commons) =>
+        (Id, Bucket, _cells, _commons) = (id, bucket, new CellList(id, pages), commons);
 
     /// <summary>Whose cells these are.</summary>
     public WorkflowId Id { get; }
@@ -53,16 +55,24 @@ public sealed partial class WorkflowCells
             && (Level == 0 || (Plan is { } plan && IsWhole(plan) && !LacksLineage));
 
     /// <summary>True for what this node holds for others, complete or not, since it cannot read it.</summary>
-    public bool IsAboveThisNode => Level > _definitions.Level;
+    public bool IsAboveThisNode => Level > _commons.Definitions.Level;
 
-    /// <summary>The definition to run; null until all of it and of the input arrived, or where this version cannot read it.</summary>
+    /// <summary>True where it belongs to one of the <see cref="Commons.Offenders"/>.</summary>
+    internal bool IsSetAside => _commons.Offenders.Count > 0 && _commons.Offenders.Contains(RootId);
+
+    /// <summary>
+    /// The definition to run; null until all of it and of the input arrived, where this version cannot read it, and while it is set aside.
+    /// </summary>
     public WorkflowDefinition? Definition
     {
         get
         {
-            if (_read.Read || !IsComplete) return _read.Definition;
+            if (_read.Read || !IsComplete || IsSetAside) return _read.Definition;
             if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
-            _read = (IsAboveThisNode ? null : _definitions.Of(canonical), true);
+            using var holding = TakeInHand();
+            _commons.Budget.Spend(canonical.Length);
+            _read = (IsAboveThisNode ? null : _commons.Definitions.Of(canonical), true);
+            if (_read.Definition is { } read && !_isTaken) _commons.Memory.Use(read, canonical.Span);
             return _read.Definition;
         }
     }
@@ -71,7 +81,34 @@ public sealed partial class WorkflowCells
     internal ICellFollower? Follower { get; set; }
 
     /// <summary>Drops what was read of the cells: it is read again when somebody asks.</summary>
-    internal void Rest() => (_definition, _read) = (null, default);
+    internal void Rest()
+    {
+        if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
+        (_definition, _read) = (null, default);
+    }
+
+    /// <summary>The memory that its whole tree takes.</summary>
+    internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + _commons.Memory.OfChildren(RootId);
+
+    /// <summary>It takes more memory, or less.</summary>
+    internal void Charge(long bytes)
+    {
+        if (_isTaken) return;
+        _heldBytes += bytes;
+        _commons.Memory.Add(bytes, Lineage?.Root);
+    }
+
+    /// <summary>It is held no longer. Whoever has it may go on reading.</summary>
+    internal void OnTaken()
+    {
+        Charge(-_heldBytes);
+        if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
+        _isTaken = true;
+        Follower?.OnTaken();
+    }
+
+    /// <summary>The core works on its tree until the result is disposed of.</summary>
+    internal InHand.Holding TakeInHand() => _commons.InHand.Take(new Subject(RootId));
 
     /// <summary>
     /// Those that share its place: the same namespace and idempotency key with another document or input, submitted where nobody

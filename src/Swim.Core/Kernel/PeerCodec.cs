@@ -102,6 +102,7 @@ public static class PeerCodec
             case CreditGrant m: Head(ref writer, 49, 11); SchedulingCodec.Write(ref writer, m); break;
             case Dispatch { Call: { } call } m: WriteCall(ref writer, call, m); break;
             case Dispatch { Preemptible: { } priority } m: WritePreemptible(ref writer, priority, m); break;
+            case MemoryReport m: Head(ref writer, 62, 2); m.Write(ref writer); break;
             case UsageReport m: Head(ref writer, 55, 3); m.Write(ref writer); break;
             case Preempt m: Head(ref writer, 51, 3); SchedulingCodec.Write(ref writer, m); break;
             case PermitAsks m: Head(ref writer, 52, 2); SchedulingCodec.Write(ref writer, m); break;
@@ -180,6 +181,7 @@ public static class PeerCodec
             (46, 2) => WorkerCodec.ReadNotes(AttemptId.Read(ref reader), ref reader),
             (47, 5) => WorkerCodec.ReadNotesAck(ref reader),
             (48, 5) => WorkerCodec.ReadRest(new AttemptEnded(AttemptId.Read(ref reader), ReadOutcome(ref reader)), ref reader),
+            (62, 2) => MemoryReport.Read(ref reader),
             (55, 3) => UsageReport.Read(ref reader),
             (54, 5) when !isPart => ReadCall(CallTerms.Read(ref reader), ref reader),
             (50, 2) when !isPart => ReadPreemptible(SchedulingCodec.ReadPriority(ref reader), ref reader),

@@ -1,3 +1,4 @@
+using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -15,6 +16,15 @@ public sealed partial class ReplicaCore
 {
     /// <summary>How many cells are held.</summary>
     public long CellCount => _state.Store.CellCount;
+
+    /// <summary>How much memory its workflows take, in bytes, as it counts them.</summary>
+    public long HeldBytes => _state.Memory.HeldBytes;
+
+    /// <summary>What it is working on. Of any thread.</summary>
+    public InHand InHand => _state.InHand;
+
+    /// <summary>The workflows and schedules that are set aside here.</summary>
+    public IReadOnlyList<Offender> Offenders => _commands.Offenders.All;
 
     /// <summary>How many workflows are held.</summary>
     public int WorkflowCount => _table.Count;

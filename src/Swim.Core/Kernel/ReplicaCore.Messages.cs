@@ -51,6 +51,7 @@ public sealed partial class ReplicaCore
             case ForwardAnswer { Reply: Listed listed } m: _lists.OnAnswer(from, m.Request, listed); break;
             case Forward m: _commands.OnForward(from, m); break;
             case ForwardAnswer m: _commands.OnAnswer(from, m); break;
+            case MemoryReport m: _state.Memory.OnReport(from, m); break;
             case UsageReport m: _commands.Accounts.OnReport(from, m); break;
             case CreditGrant m: _planner.Waiting.Credits.OnGrant(from, m); break;
             case PermitAsks m: _planner.Waiting.Limits.OnAsks(from, m); break;
@@ -119,6 +120,8 @@ public sealed partial class ReplicaCore
             if (!_intake.TryMerge(from, frame)) continue;
             _state.Send(from, new PushAck(frame.Bucket, frame.Writer, _state.Store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
         }
+
+        _state.Memory.OnPushed(from);
     }
 
     private void OnRepairCells(NodeId from, RepairCells cells)

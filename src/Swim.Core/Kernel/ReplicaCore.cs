@@ -187,6 +187,7 @@ public sealed partial class ReplicaCore
     {
         var away = _state.Placement is null ? TimeSpan.Zero : now.Since(_state.Now.Ticks);
         (_state.Now, _state.Outbox) = (now, outbox);
+        _state.Store.Budget.Renew();
         if (away >= StandstillMin) AskAfterStandstill(away);
     }
 
@@ -263,6 +264,8 @@ public sealed partial class ReplicaCore
         _lost.Tend();
         _lists.Tend();
         _table.Tend(_state.Now);
+        _state.Store.Commons.Parsed.Tend(_state.Now);
+        _state.Memory.Tend();
         _collector.Tend(_duties.IsComplete);
         _cap.Tend();
         _handoff.Tend();

@@ -22,6 +22,7 @@ internal sealed class AttemptCommits(
         var attempt = ended.Attempt;
         if (state.Store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
+        using var holding = cells.TakeInHand();
         AttemptTails.Keep(state, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
@@ -103,8 +104,17 @@ internal sealed class AttemptCommits(
         }
 
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
-        state.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
+        if (state.Memory.FailureOf(cells, outcome.Output.Length) is { } full)
+            CommitFailure(executor, cells, cells.Definition!.Tasks[attempt.Task], new(attempt, AsFailure(outcome, full)), status);
+        else state.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
     }
+
+    private static AttemptOutcome AsFailure(AttemptOutcome success, TaskFailure why) => success with
+    {
+        Kind = AttemptOutcomeKind.Failed,
+        Output = default,
+        Failure = why with { Message = $"The task has run, but its output was not stored. {why.Message}" },
+    };
 
     // An end is repeated until an owner has it: the winner's own is no other run.
     private void NoteDuplicate(WorkflowCells cells, AttemptId attempt, ResultValue value, TaskStatus status)

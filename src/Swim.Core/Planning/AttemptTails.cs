@@ -15,6 +15,7 @@ internal static class AttemptTails
     public static void Keep(ReplicaState state, WorkflowCells cells, NodeId executor, AttemptEnded ended)
     {
         if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded || OutputTail.Decode(ended.Outcome.Output) is not { IsEmpty: false } tail) return;
+        if (state.Memory.WhyNotAdd(cells, tail.Length) is not null) return;
         var attempt = ended.Attempt;
         var key = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, executor);
         if (cells.Find(CellKind.OutputTail, key) is not null || !MakeRoom(state, cells, attempt.Task, tail.Length)) return;

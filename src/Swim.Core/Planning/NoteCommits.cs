@@ -38,7 +38,7 @@ internal sealed class NoteCommits(ReplicaState state)
 
     private bool TryLog(WorkflowCells cells, AttemptNotes notes, int bytesMax)
     {
-        if (cells.LogBytes >= bytesMax) return false;
+        if (cells.LogBytes >= bytesMax || state.Memory.WhyNotAdd(cells, LogPage.FullBytes) is not null) return false;
         if (notes.Entries.Count > 0) Append(cells, notes);
         return true;
     }

@@ -79,6 +79,7 @@ internal sealed class Planner
     public void Plan(WorkflowId id)
     {
         if (_state.Store.Find(id) is not { Run: not null } cells) return;
+        using var holding = cells.TakeInHand();
         Waiting.Follow();
         foreach (var rival in cells.Rivals) YieldKey(rival);
         YieldKey(cells);
@@ -177,6 +178,7 @@ internal sealed class Planner
         {
             if (_grants.NextTurn() is not { } next) return;
             if (!plans(next.Workflow) || _state.Store.Find(next.Workflow) is not { Run: { } run } cells) continue;
+            using var holding = cells.TakeInHand();
             if (Agenda.IsWhole(next) || ControlFlow.Concerns(cells, run))
             {
                 TakeTurn(cells, run, next);

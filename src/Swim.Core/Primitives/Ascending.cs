@@ -17,6 +17,19 @@ internal static class Ascending
         values.RemoveRange(kept, values.Count - kept);
     }
 
+    /// <summary>True where values that ascend have that one; by halving.</summary>
+    public static bool HasAscending(this IReadOnlyList<int> values, int wanted)
+    {
+        for (var (low, high) = (0, values.Count); low < high;)
+        {
+            var middle = (low + high) / 2;
+            if (values[middle] == wanted) return true;
+            (low, high) = values[middle] < wanted ? (middle + 1, high) : (low, middle);
+        }
+
+        return false;
+    }
+
     private static bool Ascends<T>(List<T> values) where T : IComparable<T>
     {
         for (var at = 1; at < values.Count; at++)

@@ -53,7 +53,7 @@ internal sealed class Readiness(ReplicaState state)
     /// </summary>
     public bool IsStrangerTo(NodeId asker) => !HasExchanged && asker != state.Self && state.Placement.Find(asker) is null;
 
-    /// <summary>Begins, or adds to, the wait for these peers. The longer this node was <paramref name="away"/>, the longer it waits.</summary>
+    /// <summary>Begins, or adds to, the wait for these peers: the longer, the longer this node was <paramref name="away"/>.</summary>
     public void Await(IReadOnlyCollection<NodeId> peers, TimeSpan away = default)
     {
         _started = true;

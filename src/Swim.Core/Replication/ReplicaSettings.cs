@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
@@ -38,6 +39,12 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
 
     /// <summary>A planner with so many tasks that have not started refuses submissions: 500,000.</summary>
     public int BacklogMax { get; init; } = UsualBacklogMax;
+
+    /// <summary>The memory that this node may use, in bytes. Default: any amount.</summary>
+    public long MemoryBytes { get; init; } = MemoryShares.Unbounded;
+
+    /// <summary>The top-level workflows and schedules that are set aside, since they have stopped this node. Default none.</summary>
+    public IReadOnlyList<WorkflowId> Offenders { get; init; } = [];
 
     /// <summary>The language level that this node understands. Only tests and the simulator have another than this program's.</summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;

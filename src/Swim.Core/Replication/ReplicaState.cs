@@ -16,7 +16,9 @@ internal sealed class ReplicaState
     {
         Settings = settings;
         Prng = prng;
-        Store = new CellStore(Clock, settings.Level);
+        Store = new CellStore(Clock, new Commons(settings.Level, settings.MemoryBytes));
+        Store.Commons.Offenders.UnionWith(settings.Offenders);
+        Memory = new MemoryRoom(this);
     }
 
     public ReplicaSettings Settings { get; }
@@ -26,6 +28,12 @@ internal sealed class ReplicaState
     public HybridLogicalClock Clock { get; } = new();
 
     public CellStore Store { get; }
+
+    /// <summary>Whether the owners have memory for more.</summary>
+    public MemoryRoom Memory { get; }
+
+    /// <summary>What is being worked on.</summary>
+    public InHand InHand => Store.Commons.InHand;
 
     /// <summary>Who was removed.</summary>
     public Removals Removals { get; } = new();

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
@@ -37,7 +38,9 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         get
         {
             if (_state is not null || cells.Definition is not { } definition) return _state;
+            using var holding = cells.TakeInHand();
             table?.Note(this);
+            cells.Charge(BytesOf(definition));
             return _state = RunState.Of(cells, definition);
         }
     }
@@ -73,7 +76,14 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         }
     }
 
-    private MergeReport? Report => _merges ??= State is { } state ? MergeReports.Of(cells, state) : null;
+    private MergeReport? Report
+    {
+        get
+        {
+            using var holding = cells.TakeInHand();
+            return _merges ??= State is { } state ? MergeReports.Of(cells, state) : null;
+        }
+    }
 
     /// <summary>What was derived of the workflow, to which <paramref name="cells"/> belong.</summary>
     public static DerivedRun Of(WorkflowCells cells) => (DerivedRun)(cells.Follower ??= new DerivedRun(cells));
@@ -87,6 +97,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         if (Summary is null || Report is null) return;
         // It was reopened meanwhile, or holds children back: only its memory knows whom to wake.
         if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0)) return;
+        if (_state is not null) cells.Charge(-BytesOf(_state.Definition));
         _state = null;
         cells.Rest();
     }
@@ -109,6 +120,8 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         IsGone = true;
         table?.Remove(this);
     }
+
+    private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);
 
     private bool HasLostRound(RunState run) => run.Rules!.Elements.All.Failed > 0
         && run.Definition.Tasks.Any(task => task.Flow.Until is not null && run[task.Index] != TaskState.Succeeded);

@@ -10,6 +10,9 @@ namespace Swim.Core.Runs;
 /// <content>The states of a workflow with control flow.</content>
 public sealed partial class RunState
 {
+    // Each handler asks for it. Null until one does, and after a change of another task.
+    private int? _firstFailed;
+
     /// <summary>Null for a workflow without control flow.</summary>
     internal StartRules? Rules { get; }
 
@@ -36,9 +39,10 @@ public sealed partial class RunState
         Phase >= WorkflowPhase.Cancelling && (task.Flow.Section == Section.Tasks || InjectedBugs.Is(Mutant.CancelEndsFinally));
 
     /// <summary>The task whose failure came first, outside the handlers; null for none.</summary>
-    internal int? FirstFailed() => Rules!.Main.Failed == 0 ? null : Enumerable.Range(0, _states.Length)
-        .Where(task => _states[task] is TaskState.Failed or TaskState.Cancelled && Definition.Tasks[task].Flow.Section == Section.Tasks)
-        .Select(static task => (int?)task).MinBy(task => _cells.StatusOf(task!.Value)!.Timestamp);
+    internal int? FirstFailed() => Rules!.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isHandler: false);
+
+    /// <summary>The same among the handlers.</summary>
+    internal int? FirstFailedHandler() => FirstFailed(isHandler: true);
 
     /// <summary>Says that the task's condition is false for what has won by now. After a merge, that may be another key.</summary>
     internal Subkey ConditionKey(TaskDefinition task)
@@ -47,6 +51,12 @@ public sealed partial class RunState
         foreach (var input in task.Inputs) hash = StableHash.Of(StaleInputs.Now(_cells, this, input).Hash, hash);
         return new Subkey((ulong)task.Index, InjectedBugs.Is(Mutant.ConditionsStayFalse) ? 0 : hash);
     }
+
+    private int? FirstFailed(bool isHandler) => Enumerable.Range(0, _states.Length)
+        .Where(task => _states[task] is TaskState.Failed or TaskState.Cancelled && IsHandler(task) == isHandler)
+        .Select(static task => (int?)task).MinBy(task => _cells.StatusOf(task!.Value)!.Timestamp);
+
+    private bool IsHandler(int task) => Definition.Tasks[task].Flow.Section != Section.Tasks;
 
     private bool MayRun(TaskDefinition task)
     {

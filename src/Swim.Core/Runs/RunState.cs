@@ -24,11 +24,13 @@ public sealed partial class RunState
     private readonly int[] _unmet;
     private readonly int[] _failed;
     private readonly int[] _counts = new int[StateCount];
-    private readonly SortedSet<int> _withoutResult = [];
     private readonly Stack<int> _toDerive = [];
     private SortedSet<int> _touched = [];
     private bool _isAllTouched = true;
     private RunMemory? _memory;
+
+    // Tasks whose result lacks a chunk, by the hash that names its chunks.
+    private Dictionary<ulong, SortedSet<int>>? _lackingChunks;
 
     private RunState(WorkflowCells cells, WorkflowDefinition definition)
     {
@@ -54,8 +56,8 @@ public sealed partial class RunState
     /// <summary>What those who follow it were shown; null while nobody does.</summary>
     internal ShownTasks? Shown { get; set; }
 
-    /// <summary>What its keys refer to; null until one does.</summary>
-    internal RunKeys? Keys { get; set; }
+    /// <summary>Its output as it was last shown, with the version of its bucket then.</summary>
+    internal (long Version, ReadOnlyMemory<byte> Json, TaskFailure? Failure)? Output { get; set; }
 
     /// <summary>How far attempts are, by task, each with its token. Null until one has said so.</summary>
     internal Dictionary<int, (ulong Token, TaskProgress Progress)>? Progress { get; set; }
@@ -150,9 +152,15 @@ public sealed partial class RunState
             case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
             case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused: OnPhase(); break;
             case CellKind.Event: _memory?.OnEvent(key.Subkey.A); break;
-            case CellKind.Chunk: foreach (var task in _withoutResult.ToList()) Follow(task); break;
+            case CellKind.Chunk: OnChunk(key.Subkey.A); break;
             default: break;
         }
+    }
+
+    private void OnChunk(ulong hash)
+    {
+        if (_lackingChunks is null || !_lackingChunks.Remove(hash, out var tasks)) return;
+        foreach (var task in tasks) Follow(task);
     }
 
     // Whoever depends on a task that moved follows, and so on down the graph. Not by recursion: chains are long.
@@ -169,6 +177,7 @@ public sealed partial class RunState
         {
             var (before, after) = (_states[task], Derive(task));
             if (before != after) Move(task, before, after);
+            if (!IsHandler(task)) _firstFailed = null;
             if (Comparisons is not null || Shown is not null) Tell(task, before.IsTerminal() || after.IsTerminal());
         }
     }
@@ -224,10 +233,13 @@ public sealed partial class RunState
 
     private bool IsWithoutResult(int task, TaskStatus? status)
     {
-        var isWithout = status is { State: TaskState.Succeeded } && _cells.ResultLengthOf(task) is null;
-        if (isWithout) _withoutResult.Add(task);
-        else _withoutResult.Remove(task);
-        return isWithout;
+        if (status is not { State: TaskState.Succeeded } || _cells.ResultLengthOf(task) is not null) return false;
+        if (_cells.WinnerOf(task) is not { } result) return true;
+        var hash = RunPayloads.Result(result).Output.KeyOf(0).A;
+        _lackingChunks ??= [];
+        if (!_lackingChunks.TryGetValue(hash, out var tasks)) _lackingChunks[hash] = tasks = [];
+        tasks.Add(task);
+        return true;
     }
 
     private static bool IsFailed(TaskState state) => state.IsTerminal() && state != TaskState.Succeeded;

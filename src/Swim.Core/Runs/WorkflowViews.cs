@@ -59,7 +59,7 @@ internal static class WorkflowViews
         var finished = !outcome.IsTerminal() ? 0
             : tasks.Count == definition.Tasks.Count && !definition.HasFlow ? tasks.Max(static task => task.FinishedUnixMs)
                 : DerivedRun.Of(cells).Summary!.FinishedMs;
-        var (output, facts) = (OutputOf(cells, definition, outcome, out var failure), RunSummary.FactsOf(cells, run));
+        var (output, facts) = (OutputOf(cells, run, out var failure), RunSummary.FactsOf(cells, run));
         if (failure is not null && failure != FlowCodes.NotHereYet && outcome == WorkflowState.Succeeded)
             facts = (facts ?? new([], false, null)) with { OutputError = $"{failure.Code}: {failure.Message}" };
         return new WorkflowView(
@@ -136,21 +136,28 @@ internal static class WorkflowViews
     private static string BeginningOf(string message) =>
         $"{message.AsSpan(0, char.IsHighSurrogate(message[BeginningLength - 1]) ? BeginningLength - 1 : BeginningLength)}… (ask for this task alone to read on)";
 
-    // A reference to a task without an output leaves the output empty: the tasks say why.
-    private static ReadOnlyMemory<byte> OutputOf(
-        WorkflowCells cells, WorkflowDefinition definition, WorkflowState outcome, out TaskFailure? failure)
+    // A reference to a task without an output leaves the output empty: the tasks say why. It may be costly, and each who waits is shown it.
+    private static ReadOnlyMemory<byte> OutputOf(WorkflowCells cells, RunState run, out TaskFailure? failure)
     {
         failure = null;
-        if (!definition.HasOutput || !outcome.IsTerminal() || definition.Template is not null) return default;
-        if (definition.HasFlow)
+        var definition = run.Definition;
+        if (!definition.HasOutput || !run.Outcome.IsTerminal() || definition.Template is not null) return default;
+        if (run.Output?.Version != cells.Home!.Version)
         {
-            var values = new FlowValues { NeedsSuccess = true };
-            var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
-            return (failure = values.Failure) is null ? CanonicalJson.Write(value) : default;
+            var values = definition.HasFlow ? new FlowValues { NeedsSuccess = true } : null;
+            var value = values is not null
+                ? values.Resolve(definition.Output, new ValueScope(cells, 0))
+                : ArgumentResolver.Resolve(definition.Output, RunValues.Of(cells), out failure, cells.Home.Budget.Spend);
+            failure ??= values?.Failure;
+            run.Output = (cells.Home.Version, failure is null ? CanonicalJson.Write(value) : default, AsOfOutput(failure));
         }
 
-        return ArgumentResolver.TryResolveValue(definition.Output, RunValues.Of(cells), out var output, out _)
-            ? CanonicalJson.Write(output)
-            : default;
+        failure = run.Output.Value.Failure;
+        return run.Output.Value.Json;
     }
+
+    private static TaskFailure? AsOfOutput(TaskFailure? failure) => failure != ArgumentResolver.TooManyBytes ? failure : failure with
+    {
+        Message = $"The workflow's 'output' exceeds {WorkflowLimits.ArgumentsBytesMax} bytes: read the outputs of its tasks singly.",
+    };
 }

@@ -78,7 +78,7 @@ internal sealed record CheckpointManifest(
 
 /// <summary>One file of a checkpoint.</summary>
 /// <param name="Position">The base of the round that wrote it; part of its name.</param>
-/// <param name="Blocks">How many buckets it holds.</param>
+/// <param name="Blocks">How many blocks it holds.</param>
 /// <param name="Bytes">Its length.</param>
 internal readonly record struct ShardEntry(long Position, int Blocks, long Bytes)
 {

@@ -23,10 +23,14 @@ public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOn
     public ReadOnlyMemory<byte> Meta { get; init; }
 }
 
-/// <summary>The state of one bucket as of one position of the log.</summary>
+/// <summary>The state of one bucket as of one position of the log, or a part of it that further blocks complete.</summary>
 /// <param name="Bucket">Which bucket.</param>
 /// <param name="Bytes">Its state, in a form that the log does not know.</param>
-public readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> Bytes);
+public readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>A block that is not the last of its bucket has at least so many bytes.</summary>
+    public const int PartBytesMin = 1 << 20;
+}
 
 /// <summary>What became of a piece.</summary>
 public enum CheckpointStep

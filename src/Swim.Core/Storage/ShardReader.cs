@@ -51,7 +51,8 @@ internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntr
     {
         var block = new byte[header.Length];
         var isWhole = file.Read(at, block) == block.Length && Crc32C.Of(block, seed) == header.Checksum;
-        _missing.Remove(header.Bucket);
+        // Where the file breaks off after a long block, more of its bucket may have followed.
+        if (header.Length < CheckpointBlock.PartBytesMin) _missing.Remove(header.Bucket);
         if (isWhole) onBlock(header.Bucket, block);
         else _damaged.Add(header.Bucket);
     }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
@@ -26,22 +27,21 @@ internal sealed class ShardWriter : IDisposable
     /// <summary>Which shard it is of.</summary>
     public int Shard => _header.Shard;
 
-    /// <summary>Appends blocks with one write; they are durable once the file is complete.</summary>
+    /// <summary>Appends blocks, small ones with one write; they are durable once the file is complete.</summary>
     public void Add(IReadOnlyList<CheckpointBlock> blocks)
     {
-        if (blocks.Count == 0) return;
-        var bytes = new byte[blocks.Sum(static block => BlockHeader.Size + block.Bytes.Length)];
-        var at = 0;
+        var bytes = new ArrayBufferWriter<byte>();
         foreach (var block in blocks)
         {
             Invariant.Holds(Shards.Of(block.Bucket) == Shard, "a block lies in the file of its shard");
-            new BlockHeader(block.Bucket, block.Bytes.Length, Crc32C.Of(block.Bytes.Span, _seed)).Write(bytes.AsSpan(at), _seed);
-            block.Bytes.Span.CopyTo(bytes.AsSpan(at + BlockHeader.Size));
-            at += BlockHeader.Size + block.Bytes.Length;
+            var header = new BlockHeader(block.Bucket, block.Bytes.Length, Crc32C.Of(block.Bytes.Span, _seed));
+            header.Write(bytes.GetSpan(BlockHeader.Size + block.Bytes.Length), _seed);
+            bytes.Advance(BlockHeader.Size);
+            bytes.Write(block.Bytes.Span);
+            if (bytes.WrittenCount >= CheckpointBlock.PartBytesMin) Append(bytes);
         }
 
-        _file.Write(_end, bytes);
-        _end += bytes.Length;
+        if (bytes.WrittenCount > 0) Append(bytes);
         _blocks += blocks.Count;
     }
 
@@ -61,5 +61,12 @@ internal sealed class ShardWriter : IDisposable
     public static void DeleteUnfinished(IDisk disk)
     {
         if (disk.List().Contains(Shards.NextName)) disk.Delete(Shards.NextName);
+    }
+
+    private void Append(ArrayBufferWriter<byte> bytes)
+    {
+        _file.Write(_end, bytes.WrittenSpan);
+        _end += bytes.WrittenCount;
+        bytes.ResetWrittenCount();
     }
 }

@@ -31,6 +31,10 @@ public static class ArgumentResolver
     /// <summary>The result would be larger or deeper than allowed.</summary>
     public const string TooLarge = "ARGUMENTS_TOO_LARGE";
 
+    internal static readonly TaskFailure TooManyBytes = new(
+        TooLarge, $"The arguments exceed {WorkflowLimits.ArgumentsBytesMax} bytes once outputs are put in: pass large data by reference.",
+        Retryable: false);
+
     /// <summary>The arguments with every reference replaced; else the failure, which is never retryable.</summary>
     public static bool TryResolve(
         JsonObject arguments, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
@@ -57,19 +61,20 @@ public static class ArgumentResolver
         return failure is null;
     }
 
-    /// <summary>The arguments of a task, as its tool wants them; null with a failure.</summary>
-    internal static JsonObject? Resolve(TaskDefinition task, ValueSource source, out TaskFailure? failure)
+    /// <summary>The arguments of a task, as its tool wants them; null with a failure. <paramref name="pay"/> is told the work.</summary>
+    internal static JsonObject? Resolve(TaskDefinition task, ValueSource source, out TaskFailure? failure, Action<long>? pay = null)
     {
-        if (Resolve(task.Arguments, source, out failure) is not JsonObject resolved) return null;
+        if (Resolve(task.Arguments, source, out failure, pay) is not JsonObject resolved) return null;
         if (ToolCatalog.Find(task.Tool)?.Prepare(resolved, task.Arguments) is not { } fault) return resolved;
         failure = new TaskFailure(ToolFailureCode.InvalidArgument, fault.Message, Retryable: false);
         return null;
     }
 
-    internal static JsonNode? Resolve(JsonNode? value, ValueSource source, out TaskFailure? failure)
+    internal static JsonNode? Resolve(JsonNode? value, ValueSource source, out TaskFailure? failure, Action<long>? pay = null)
     {
         var pass = new Pass(source);
         var resolved = pass.Resolve(value, 0);
+        pay?.Invoke(pass.Work);
         return (failure = pass.Failure) is null ? resolved : null;
     }
 
@@ -102,12 +107,18 @@ public static class ArgumentResolver
 
     private sealed class Pass(ValueSource source)
     {
+        private const int StepsOfValue = 16;
+
         private int _bytes;
+
+        /// <summary>What it has cost, in bytes and steps.</summary>
+        public long Work { get; private set; }
 
         public TaskFailure? Failure { get; private set; }
 
         public JsonNode? Resolve(JsonNode? value, int depth)
         {
+            Work += StepsOfValue;
             if (Failure is not null) return null;
             if (depth > DocumentLimits.DepthMax) return Fail(TooLarge, $"The arguments nest deeper than {DocumentLimits.DepthMax} levels once outputs are put in.");
             return value switch
@@ -133,6 +144,7 @@ public static class ArgumentResolver
         private JsonNode? ResolveText(string text, int depth)
         {
             if (!ValueTemplate.IsIn(text)) return Spend(JsonValue.Create(text), text.Length);
+            Work += text.Length;
             if (ValueTemplate.Parse(text, out var fault) is not { } template) return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {fault}.");
             if (template.Whole is { } whole) return Insert(ValueOf(whole), depth);
             var filled = template.Fill(reference => ValueOf(reference) is var value && Failure is null ? Spend(value, SizeOf(value)) : null);
@@ -156,9 +168,8 @@ public static class ArgumentResolver
         private JsonNode? Spend(JsonNode? value, int bytes)
         {
             _bytes += bytes;
-            return _bytes <= WorkflowLimits.ArgumentsBytesMax
-                ? value
-                : Fail(TooLarge, $"The arguments exceed {WorkflowLimits.ArgumentsBytesMax} bytes once outputs are put in: pass large data by reference.");
+            Work += bytes;
+            return _bytes <= WorkflowLimits.ArgumentsBytesMax ? value : Fail(TooLarge, TooManyBytes.Message);
         }
 
         private JsonNode? Fail(string code, string message)

@@ -1,10 +1,13 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Swim.Core.Cells;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
+using Swim.Core.Workflows;
+using Swim.Node.Hosting.Stalls;
 using Swim.Node.Schedules;
 
 namespace Swim.Node.Configuration;
@@ -71,6 +74,12 @@ public sealed record NodeOptions
 
     /// <summary>With so many tasks planned here that have not started, submissions are refused. 500,000 by default.</summary>
     public int MaxQueued { get; init; } = ReplicaSettings.UsualBacklogMax;
+
+    /// <summary>
+    /// The memory that the node may use, in MiB. Default, and at most: what the .NET runtime may, by the machine, the container's limit
+    /// or a limit of the heap. An application that needs much for itself gives its node less.
+    /// </summary>
+    public int? MemoryMib { get; init; }
 
     /// <summary>Whether <c>shell:exec</c> may run here. Default false.</summary>
     public bool AllowShell { get; init; }
@@ -176,6 +185,20 @@ public sealed record NodeOptions
     /// <summary>All that is wrong, each with the setting's name and what to do; nothing when the node may start.</summary>
     public IEnumerable<string> Validate() => OptionFaults.In(this);
 
-    internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) =>
-        new(self, clusterId, Replicas) { Forgetting = Forgetting, Aging = Aging, BacklogMax = MaxQueued, TimetableOf = CronTimes.Of };
+    internal MemoryShares Memory => new(Math.Min(
+        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryMib is { } mib ? (long)mib << 20 : MemoryShares.Unbounded));
+
+    internal StallTimes StallTimes { get; init; } = new();
+
+    /// <summary>Where the ticks of schedules come from. Only tests have another source.</summary>
+    internal Func<string, string, Timetable?> TimetableOf { get; init; } = CronTimes.Of;
+
+    internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) => new(self, clusterId, Replicas)
+    {
+        Forgetting = Forgetting,
+        Aging = Aging,
+        BacklogMax = MaxQueued,
+        MemoryBytes = Memory.Bytes,
+        TimetableOf = TimetableOf,
+    };
 }

@@ -28,6 +28,8 @@ public static class NodeSettings
             (o, v) => o with { Capabilities = v.Split([',', ';', ' '], StringSplitOptions.RemoveEmptyEntries) }),
         Duration("aging", "How long a task waits until it rises by one priority; the same on every node.", (o, v) => o with { Aging = v }),
         Integer("max-queued", "N", "Number of queued tasks at which the node rejects submissions.", (o, v) => o with { MaxQueued = v }),
+        Integer("memory-mib", "N", "MiB of memory that the node may use. Default: what the machine or the container has for it.",
+            (o, v) => o with { MemoryMib = v }),
         Integer("slots", "N", "Number of tasks that run here at once.", (o, v) => o with { Slots = v }),
         Flag("allow-shell", "Lets shell:exec run commands on this node. If no node allows it, workflows with shell:exec are rejected.", (o, v) => o with { AllowShell = v }),
         Text("pools", "FILE", "File with pools of worker processes that this node runs.", (o, v) => o with { PoolsFile = v }),

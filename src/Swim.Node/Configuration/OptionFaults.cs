@@ -45,6 +45,7 @@ internal static class OptionFaults
     private static IEnumerable<string> Scheduling(NodeOptions options)
     {
         if (options.Aging < TimeSpan.FromSeconds(1)) yield return "--aging is too short: give 1s or more.";
+        if (options.MemoryMib < 64) yield return $"--memory-mib {options.MemoryMib} is out of range: give 64 or more.";
         if (options.MaxQueued < 1) yield return $"--max-queued {options.MaxQueued} is out of range: give 1 or more.";
         foreach (var name in options.Capabilities)
         {

@@ -31,6 +31,9 @@ internal sealed class ReturnedWorkflows(NodeParts parts, ApiCall? worker)
     private async Task<(byte[] Output, string? Fault)> EncodeAsync(V1.ChildWorkflow child, CancellationToken cancel)
     {
         const int BytesMax = WorkflowLimits.ResultBytesMax;
+        var bytes = ReadingRoom.BytesFor([child.Document, child.InputJson]);
+        if (parts.Reading.WhyNever(bytes) is { } why) return ([], why);
+        using var room = await parts.Reading.EnterAsync(bytes, cancel).ConfigureAwait(false);
         var input = child.InputJson.Length == 0 ? null : JsonDocumentReader.Read(Encoding.UTF8.GetBytes(child.InputJson));
         if (input?.Error is { } error) return ([], $"input_json: {error}");
         var options = new ReaderOptions { Input = new(input is not null, input?.Root!.ToJsonNode()) };

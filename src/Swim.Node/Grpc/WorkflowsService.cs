@@ -52,6 +52,8 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         SubmitWorkflowRequest request, ServerCallContext context)
     {
         var consistency = ReadConsistency(request.Consistency);
+        using var room = await EnterAsync([request.Document, request.InputJson, .. request.Documents.Values], context)
+            .ConfigureAwait(false);
         var input = ReadInput(request.InputJson);
         var inputBytes = input.IsGiven ? CanonicalJson.Write(input.Value) : [];
         var options = new ReaderOptions { Input = input };
@@ -113,6 +115,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
 
     public override async Task<ValidateWorkflowResponse> ValidateWorkflow(ValidateWorkflowRequest request, ServerCallContext context)
     {
+        using var room = await EnterAsync([request.Document, .. request.Documents.Values], context).ConfigureAwait(false);
         // What the input will be is not known yet: paths into it are not looked at.
         var options = new ReaderOptions { ErrorsMax = ProblemsMax };
         var reading = await _pools.ReadAsync(request.Document, request.Format, request.Documents, options, context.CancellationToken)
@@ -158,6 +161,14 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
     {
         var command = MergeMapping.FromProto(request, NamespaceOf(request.Namespace, context));
         return MergeMapping.ToProto(await AskAsync<Listed>(command, Patience, context).ConfigureAwait(false), command.Namespace);
+    }
+
+    private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, ServerCallContext context)
+    {
+        var bytes = ReadingRoom.BytesFor(texts);
+        return parts.Reading.WhyNever(bytes) is { } why
+            ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, why)
+            : parts.Reading.EnterAsync(bytes, context.CancellationToken);
     }
 
     private static RunInput ReadInput(string json, string field = "input_json")

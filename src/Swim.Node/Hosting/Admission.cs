@@ -6,7 +6,7 @@ namespace Swim.Node.Hosting;
 /// Refuses a submission that would wait too long for its answer, so that those which were accepted get theirs. How long one would wait follows
 /// from how many wait and how many were answered lately, wherever the time goes: this node's loop, its disk or the owners. Of any thread.
 /// </summary>
-internal sealed class Admission
+internal sealed class Admission(long bytesMax = Admission.BytesMax)
 {
     /// <summary>A submission is refused where its answer would take longer: 2.5 s, half of what an owner has time for.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(2_500);
@@ -17,7 +17,7 @@ internal sealed class Admission
     /// <summary>So many may wait as long as nobody waits for long, whatever the rate was: it says nothing of a node that had little to do. 5,000.</summary>
     public const int Burst = 5_000;
 
-    /// <summary>Documents that wait have at most so many bytes together, beside the one that comes: 256 MiB.</summary>
+    /// <summary>What waiting documents may have together, beside the one that comes: 256 MiB, on a small node less.</summary>
     public const long BytesMax = 256L << 20;
 
     private static readonly TimeSpan ComeBackMin = TimeSpan.FromSeconds(1);
@@ -40,7 +40,7 @@ internal sealed class Admission
             while (_places.TryPeek(out var first) && first.HasLeft) _places.Dequeue();
             var perSecond = _rate.At(now);
             comeBack = TimeSpan.Zero;
-            if (_waiting >= MostAt(now, perSecond) || (_waiting > 0 && _bytes + bytes > BytesMax))
+            if (_waiting >= MostAt(now, perSecond) || (_waiting > 0 && _bytes + bytes > bytesMax))
             {
                 comeBack = TimeFor(_waiting, perSecond);
                 return null;

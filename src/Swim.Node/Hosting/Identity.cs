@@ -15,7 +15,8 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
     private const string KnownFile = "members";
 
     /// <summary>The files of a data directory that are not the log's.</summary>
-    public static IReadOnlyCollection<string> Files { get; } = [IdentityFile, KnownFile, "lock", "address", .. new SecurityFiles("").Names];
+    public static IReadOnlyCollection<string> Files { get; } =
+        [IdentityFile, KnownFile, Stalls.Incidents.FileName, "lock", "address", .. new SecurityFiles("").Names];
 
     /// <summary>Reads it, or makes it in an empty directory; the new epoch is durable before anything uses it.</summary>
     public static Identity Open(IDisk disk)

@@ -11,6 +11,9 @@ internal sealed class InputLoop : IDisposable
 {
     private const long TurnMsMax = 500;
 
+    // An input that takes longer is not waited for at the end: it may never return.
+    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
+
     private readonly object _gate = new();
     private readonly Queue<Action<Now>> _inputs = new();
     private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();
@@ -19,7 +22,9 @@ internal sealed class InputLoop : IDisposable
     private readonly int _capacity;
     private readonly Thread _thread;
     private long _order;
+    private long _steps;
     private bool _isStopping;
+    private volatile bool _isAbandoned;
 
     public InputLoop(string name, int capacity, ThreadPriority priority, Action<Now, NodeTimer> onTimer, Action<Exception> onFatal)
     {
@@ -36,6 +41,15 @@ internal sealed class InputLoop : IDisposable
         }
     }
 
+    /// <summary>Rises when an input or a timer begins and when it ends, so it is odd while one runs. Of any thread.</summary>
+    public long Steps => Volatile.Read(ref _steps);
+
+    /// <summary>True where it was disposed of during an input that did not return. That input must do nothing more.</summary>
+    public bool IsAbandoned => _isAbandoned;
+
+    /// <summary>Called when an input throws, while its stack still stands.</summary>
+    public Action? OnThrowing { get; set; }
+
     public void Start() => _thread.Start();
 
     /// <summary>Queues an input; false when the queue is full or the loop has stopped, and then nothing happens.</summary>
@@ -47,7 +61,7 @@ internal sealed class InputLoop : IDisposable
     /// <summary>Calls back with <paramref name="timer"/> when it is due. Only from inputs of this loop.</summary>
     public void SetTimer(NodeTimer timer, long dueTicks) => _timers.Enqueue(timer, (dueTicks, ++_order));
 
-    /// <summary>Ends the thread after the input at hand.</summary>
+    /// <summary>Ends the thread after the input at hand, or abandons it.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -56,7 +70,7 @@ internal sealed class InputLoop : IDisposable
             Monitor.Pulse(_gate);
         }
 
-        if (Thread.CurrentThread != _thread && _thread.IsAlive) _thread.Join();
+        if (Thread.CurrentThread != _thread && _thread.IsAlive) _isAbandoned = !_thread.Join(EndPatience);
     }
 
     private bool Post(Action<Now> input, int capacity)
@@ -82,17 +96,30 @@ internal sealed class InputLoop : IDisposable
             }
         }
 #pragma warning disable CA1031 // A core that threw is in no known state: whatever it was must end the process.
-        catch (Exception failure)
+        catch (Exception failure) when (TellOfThrow())
 #pragma warning restore CA1031
         {
             lock (_gate) _isStopping = true;
-            _onFatal(failure);
+            if (!_isAbandoned) _onFatal(failure);
         }
     }
 
+    private bool TellOfThrow()
+    {
+        OnThrowing?.Invoke();
+        return true;
+    }
+
+    private void Step() => Volatile.Write(ref _steps, _steps + 1);
+
     private void RunTimersDueAt(long ticks)
     {
-        while (_timers.TryPeek(out _, out var at) && at.Due <= ticks) _onTimer(HostClock.Now, _timers.Dequeue());
+        while (_timers.TryPeek(out _, out var at) && at.Due <= ticks && !_isAbandoned)
+        {
+            Step();
+            _onTimer(HostClock.Now, _timers.Dequeue());
+            Step();
+        }
     }
 
     // Inputs get as much time as the timers took: one that takes longer than its period must not keep them out. False when the loop ends.
@@ -103,7 +130,9 @@ internal sealed class InputLoop : IDisposable
         do
         {
             if (!TryTake(out var input)) return false;
+            Step();
             input?.Invoke(HostClock.Now);
+            Step();
         }
         while (HostClock.Now.Ticks < until && Waiting > 0);
         return true;

@@ -24,6 +24,9 @@ internal sealed partial class NodeLog(ILogger logger)
     /// <summary>The lines about TLS.</summary>
     public SecurityLog Security { get; } = new(logger);
 
+    /// <summary>The lines about stalls and memory.</summary>
+    public LimitLog Limits { get; } = new(logger);
+
     /// <summary>Something a core wants the operator to know.</summary>
     public void Notice(Notice notice)
     {
@@ -43,6 +46,8 @@ internal sealed partial class NodeLog(ILogger logger)
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;
             case WorkflowRefused m: Work.BelowFloor(m.Workflow, m.From); break;
             case WorkflowSetAside m: Work.SetAside(m.Workflow); break;
+            case MemoryFull { IsFull: true } m: Limits.MemoryFull(m.HeldBytes >> 20, m.Bytes >> 20); break;
+            case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;
             case ManyWriters m: ManyWriters(m.Writers, m.Bucket); break;
             case MembersCrowded m: MembersCrowded(m.Members, m.Most, m.Dead); break;

@@ -17,6 +17,12 @@ internal sealed record NodeParts(
     /// <summary>Takes the node out of its cluster.</summary>
     public required Departure Departure { get; init; }
 
+    /// <summary>Notices a loop that stands still.</summary>
+    public required Stalls.Watchdog Watchdog { get; init; }
+
+    /// <summary>Memory for the documents that are being checked.</summary>
+    public ReadingRoom Reading { get; } = new(Options.Memory);
+
     /// <summary>To the other nodes.</summary>
     public required PeerChannels Channels { get; init; }
 
@@ -33,7 +39,7 @@ internal sealed record NodeParts(
     public CancellationToken Stopping { get; init; }
 
     /// <summary>True while it has joined, its clock is not off, and its disk takes what it writes: new work is best sent here.</summary>
-    public bool IsReady => Membership.IsReady && !State.IsClockOff && !State.IsDiskFull;
+    public bool IsReady => Membership.IsReady && !State.IsClockOff && !State.IsDiskFull && Watchdog.Stall is null;
 
     /// <summary>True when a member that is up, or this node, can run <paramref name="tool"/>.</summary>
     public bool CanSomebodyRun(string tool) =>

@@ -31,7 +31,8 @@ internal sealed class StateLoop : IDisposable
     private readonly SchedulerCore _scheduler;
     private readonly WorkerPool _workers;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<Reply>> _commands = new();
-    private readonly Admission _admission = new();
+    private readonly Admission _admission;
+    private readonly long _framesBytesMax;
     private readonly Counters _counters;
     private readonly NodeMetrics _metrics;
     private readonly NodeLog _log;
@@ -46,12 +47,17 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile bool _isClockOff;
     private volatile bool _isDiskFull;
+    private volatile bool _waitsForDisk;
+    private volatile Refused? _refusal;
+    private long _framesBytes;
     private bool _standsStill;
 
     public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
         (_kernel, _counters, _metrics, _log) = (new StateKernel(self, replica, scheduler), counters, metrics, log);
         (_replica, _scheduler) = (replica, scheduler);
+        _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
+        _admission = new Admission(_framesBytesMax);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
         _workers = new WorkerPool(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
         {
@@ -66,6 +72,29 @@ internal sealed class StateLoop : IDisposable
         }))
         { Secrets = _workers.Secrets };
     }
+
+    /// <summary>For the watchdog.</summary>
+    public InputLoop Loop => _loop;
+
+    /// <summary>What the core is working on.</summary>
+    public InHand InHand => _replica.InHand;
+
+    /// <summary>True while the loop waits for room in the disk's queue.</summary>
+    public bool WaitsForDisk => _waitsForDisk;
+
+    /// <summary>Unless null, the answer to every command, also to those that wait.</summary>
+    public Refused? Refusal
+    {
+        get => _refusal;
+        set
+        {
+            if ((_refusal = value) is null) return;
+            foreach (var (_, waiting) in _commands) waiting.TrySetResult(value!);
+        }
+    }
+
+    /// <summary>Told when a workflow or schedule that was set aside is deleted.</summary>
+    public event Action<WorkflowId>? OffenderDeleted;
 
     /// <summary>Among how many live members this node plans; 0 while it waits for an exchange of state.</summary>
     public int PlansAmong => _plansAmong;
@@ -196,7 +225,20 @@ internal sealed class StateLoop : IDisposable
         var isReadable = PeerCodec.TryDecode(frame, out var message);
         _metrics.Peers.FrameReceived(message, frame.Length);
         if (!isReadable) _counters.Add("peer_frames_malformed");
-        else if (!_loop.TryPost(now => { _kernel.OnMessage(now, from, message!); Drain(); })) _counters.Add("peer_frames_refused");
+        else if (!TryPost(from, message!, frame.Length)) _counters.Add("peer_frames_refused");
+    }
+
+    // A frame of any size finds room in an empty queue.
+    private bool TryPost(NodeId from, PeerMessage message, int bytes)
+    {
+        var isTaken = Interlocked.Add(ref _framesBytes, bytes) - bytes < _framesBytesMax && _loop.TryPost(now =>
+        {
+            Interlocked.Add(ref _framesBytes, -bytes);
+            _kernel.OnMessage(now, from, message);
+            Drain();
+        });
+        if (!isTaken) Interlocked.Add(ref _framesBytes, -bytes);
+        return isTaken;
     }
 
     /// <summary>Asks the state core; null when the node has too much to do. A submission that would wait too long is refused at once.</summary>
@@ -232,6 +274,7 @@ internal sealed class StateLoop : IDisposable
         var asked = HostClock.Now;
         try
         {
+            if (_refusal is { } refusal) return refusal;
             if (!_loop.TryPost(now => Serve(now, id, command)))
             {
                 _metrics.Tasks.Answered(null, TimeSpan.Zero);
@@ -281,42 +324,11 @@ internal sealed class StateLoop : IDisposable
     // All that came before it has been handed to the writer: outputs never wait in the kernel.
     private void GivePiece() => _disk!.Write(_kernel.NextPiece());
 
-    private StateSnapshot Look() => new(
-        _replica.WorkflowCount, _replica.RunningCount, _replica.CellCount, _kernel.Durable, _disk!.LogBytes, _replica.RingFingerprint, _scheduler.Running, _scheduler.IsDraining)
-    {
-        TasksWaiting = _replica.WaitingCount,
-        TasksQueued = _replica.BacklogCount,
-        WorkerAttempts = _scheduler.WorkerAttempts,
-        OnOtherRings = _replica.OnOtherRings.Count,
-        RingsAlone = _replica.Keeper.RoundsAlone,
-        Flapping = _flapping.Count,
-        LostCells = _replica.Lost.Cells,
-        LostWorkflows = _replica.Lost.Workflows,
-        ClockOffMs = _replica.ClockOffByMs,
-        ClockRefusedBy = _replica.RefusedByCount,
-        CheckpointBytes = _disk.CheckpointBytes,
-        FramesHeld = _replica.HeldFrameCount,
-        CellsMalformed = _replica.MalformedCount,
-        FramesTooFarAhead = _replica.TooFarAheadCount,
-        RepairsUnexplained = _replica.UnexplainedCount,
-        Tombstones = _replica.TombstoneCount,
-        WorkflowsCollected = _replica.CollectedCount,
-        WorkflowsBelowFloor = _replica.BelowFloorCount,
-        WorkflowsSetAside = _replica.SetAsideCount,
-        FloorLag = _replica.FloorLag,
-        WritersMost = _replica.WritersMost,
-        WritersRetired = _replica.RetiredCount,
-        IsLeaving = _replica.Placement is { IsLeaving: true },
-        HasLeftNothing = _kernel.HasLeftNothing,
-        HandoffBuckets = _replica.Handoff.Left,
-        HandoffWaiting = _replica.Handoff.Waiting.Values.Sum(),
-        BucketsHandedOver = _replica.Handoff.Dropped,
-        InitialSync = _replica.InitialSyncCount,
-        FramesWithoutRoom = _replica.RejectedCount - _replica.MalformedCount - _replica.TooFarAheadCount,
-    };
+    private StateSnapshot Look() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with { Flapping = _flapping.Count };
 
     private void Drain()
     {
+        if (_loop.IsAbandoned) return;
         // Not in its turn among the inputs: those before it would go on filling the writer's queue, and the loop would wait for that.
         if (_standsStill != _isDiskFull) _kernel.OnDiskFull(HostClock.Now, _standsStill = !_standsStill);
         // Before anybody is told of a change of it.
@@ -331,11 +343,19 @@ internal sealed class StateLoop : IDisposable
         _plansAmong = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;
     }
 
+    private void Append(Persist persist)
+    {
+        _waitsForDisk = true;
+        _disk!.Append(persist.Record, persist.Buckets);
+        _waitsForDisk = false;
+    }
+
     private void Carry(Output output)
     {
         switch (output)
         {
-            case Persist persist: _disk!.Append(persist.Record, persist.Buckets); break;
+            case Persist persist: Append(persist); break;
+            case Core.Api.OffenderDeleted deleted: OffenderDeleted?.Invoke(deleted.Id); break;
             case SendToPeer send: _peers!.Send(send.To, send.Message); break;
             case SetTimer timer: _loop.SetTimer(timer.Timer, timer.DueTicks); break;
             case StartTask task: _workers.Start(task); break;

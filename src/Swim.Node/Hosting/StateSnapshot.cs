@@ -1,3 +1,8 @@
+using Swim.Core.Api;
+using Swim.Core.Execution;
+using Swim.Core.Kernel;
+using Swim.Node.Disk;
+
 namespace Swim.Node.Hosting;
 
 /// <summary>What a state loop holds and does at one moment.</summary>
@@ -5,6 +10,12 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
 {
     /// <summary>Bytes of the newest checkpoint.</summary>
     public long CheckpointBytes { get; init; }
+
+    /// <summary>The memory that workflows take, as the core counts it.</summary>
+    public long HeldBytes { get; init; }
+
+    /// <summary>What is set aside because it stopped this node.</summary>
+    public IReadOnlyList<Offender> Offenders { get; init; } = [];
 
     /// <summary>Attempts of this node's workers.</summary>
     public int WorkerAttempts { get; init; }
@@ -92,4 +103,41 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
 
     /// <summary>Entries of writer ids that were given up and forgotten here so far.</summary>
     public long WritersRetired { get; init; }
+
+    /// <summary>As it is now; only on the loop.</summary>
+    public static StateSnapshot Of(StateKernel kernel, ReplicaCore replica, SchedulerCore scheduler, DiskWriter disk) => new(
+        replica.WorkflowCount, replica.RunningCount, replica.CellCount, kernel.Durable, disk.LogBytes,
+        replica.RingFingerprint, scheduler.Running, scheduler.IsDraining)
+    {
+        TasksWaiting = replica.WaitingCount,
+        TasksQueued = replica.BacklogCount,
+        WorkerAttempts = scheduler.WorkerAttempts,
+        OnOtherRings = replica.OnOtherRings.Count,
+        RingsAlone = replica.Keeper.RoundsAlone,
+        HeldBytes = replica.HeldBytes,
+        Offenders = replica.Offenders,
+        LostCells = replica.Lost.Cells,
+        LostWorkflows = replica.Lost.Workflows,
+        ClockOffMs = replica.ClockOffByMs,
+        ClockRefusedBy = replica.RefusedByCount,
+        CheckpointBytes = disk.CheckpointBytes,
+        FramesHeld = replica.HeldFrameCount,
+        CellsMalformed = replica.MalformedCount,
+        FramesTooFarAhead = replica.TooFarAheadCount,
+        RepairsUnexplained = replica.UnexplainedCount,
+        Tombstones = replica.TombstoneCount,
+        WorkflowsCollected = replica.CollectedCount,
+        WorkflowsBelowFloor = replica.BelowFloorCount,
+        WorkflowsSetAside = replica.SetAsideCount,
+        FloorLag = replica.FloorLag,
+        WritersMost = replica.WritersMost,
+        WritersRetired = replica.RetiredCount,
+        IsLeaving = replica.Placement is { IsLeaving: true },
+        HasLeftNothing = kernel.HasLeftNothing,
+        HandoffBuckets = replica.Handoff.Left,
+        HandoffWaiting = replica.Handoff.Waiting.Values.Sum(),
+        BucketsHandedOver = replica.Handoff.Dropped,
+        InitialSync = replica.InitialSyncCount,
+        FramesWithoutRoom = replica.RejectedCount - replica.MalformedCount - replica.TooFarAheadCount,
+    };
 }

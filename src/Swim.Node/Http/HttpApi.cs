@@ -20,7 +20,7 @@ internal sealed class HttpApi
         Routes =
         [
             .. new WorkflowRoutes(parts).All(),
-            Probe("/livez", "GetLive", "Returns ok while the process responds.", static () => true),
+            Probe("/livez", "GetLive", "Returns ok while the process responds and none of its loops stands still.", IsLive),
             Probe("/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.", () => readiness.IsReady),
             Probe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.", () => _parts.IsCompletedSuccessfully),
             metrics,
@@ -60,7 +60,7 @@ internal sealed class HttpApi
     private static HttpRoute Probe(string pattern, string name, string summary, Func<bool> holds) => new(HttpMethods.Get, pattern, name, summary)
     {
         ContentType = PlainText,
-        Refusals = pattern == "/livez" ? [] : [StatusCodes.Status503ServiceUnavailable],
+        Refusals = [StatusCodes.Status503ServiceUnavailable],
         Handle = context =>
         {
             var isSo = holds();
@@ -69,6 +69,8 @@ internal sealed class HttpApi
             return ProtoJson.WriteAsync(context, PlainText, isSo ? "ok\n" : "Not ready. 'swim status' shows why.\n");
         },
     };
+
+    private bool IsLive() => !_parts.IsCompletedSuccessfully || _parts.Result.Watchdog.Stall is null;
 
     private HttpRoute Description()
     {

@@ -36,6 +36,12 @@ internal sealed class NodeGauges
         OfState(meter, "swim_tasks_queued", static look => look.TasksQueued, "Tasks planned here that have not started, ready or not.");
         OfState(meter, "swim_workflows", static look => look.Workflows, "Workflows stored here.");
         OfState(meter, "swim_workflows_running", static look => look.WorkflowsRunning, "Workflows stored here that have not ended.");
+        OfState(meter, "swim_memory_held_bytes", static look => look.HeldBytes, "Memory that the workflows stored here take.");
+        meter.CreateObservableGauge("swim_memory_limit_bytes", () => OfParts(static parts => parts.Options.Memory.Bytes),
+            description: "Memory that the node may use; it refuses new workflows when they take half.");
+        meter.CreateObservableGauge("swim_stalled", () => OfParts(static parts => parts.Watchdog.Stall is null ? 0 : 1),
+            description: "1 while a loop of the node stands still.");
+        OfState(meter, "swim_offenders", static look => look.Offenders.Count, "Workflows and schedules set aside for stopping this node.");
         OfState(meter, "swim_cells", static look => look.Cells, "Cells stored here.");
         OfState(
             meter, "swim_lost_cells", static look => look.LostCells, "Unreplicated cells: only the aside-* files of this node have them.");

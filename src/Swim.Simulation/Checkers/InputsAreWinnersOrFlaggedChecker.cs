@@ -58,7 +58,9 @@ internal sealed class InputsAreWinnersOrFlaggedChecker(Workload work) : IChecker
     }
 
     private static string? WouldBeGiven(WorkflowCells cells, TaskDefinition task) =>
-        ArgumentResolver.TryResolve(task, RunValues.Of(cells), out var arguments, out _) ? Encoding.UTF8.GetString(CanonicalJson.Write(arguments)) : null;
+        ArgumentResolver.Resolve(task, RunValues.Of(cells), out _) is { } arguments
+            ? Encoding.UTF8.GetString(CanonicalJson.Write(arguments))
+            : null;
 
     // Of an end that an attempt made.
     private static AttemptId? AttemptOf(WorkflowCells cells, int task, TaskStatus status)

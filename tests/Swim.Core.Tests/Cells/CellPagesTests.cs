@@ -86,7 +86,7 @@ public sealed class CellPagesTests
     [Fact]
     public void Pages_of_a_bucket_that_leaves_are_for_others_and_it_can_still_be_read()
     {
-        var source = new PageSource();
+        var source = new Commons();
         var (leaving, next) = (new Bucket(Number, source), new Bucket(Number, source));
         for (ulong seq = 1; seq <= CellPage.Rows; seq++) leaving.Merge(CellOf(1, seq));
         leaving.Leave();

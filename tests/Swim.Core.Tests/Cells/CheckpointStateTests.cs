@@ -40,6 +40,38 @@ public sealed class CheckpointStateTests
         Assert.Equal(Enumerable.Range(30, 31).Select(BucketOf).Distinct().Order(), again.TakeUnsaved());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_large_bucket_is_saved_in_several_blocks_and_is_whole_only_with_all(bool breaksOff)
+    {
+        var store = Open(out var log, out _);
+        store.UseWriter(9);
+        Write(store, log, 1, 40);
+        for (ulong part = 0; part < 150; part++)
+            store.Write(_self, new HlcTimestamp(part + 100), Key(1) with { Subkey = new Subkey(7, part) }, new byte[60_000]);
+        var outbox = new Outbox();
+        store.Commit(outbox);
+        var persist = outbox.Items.OfType<Persist>().Single();
+        log.Append(persist.Record.Span, persist.Buckets);
+        log.Flush();
+        var blocks = new BucketBlocks(store.Find(BucketOf(1))!);
+        Assert.Equal(3, blocks.Count);
+        Assert.All(blocks.SkipLast(1), static block => Assert.InRange(block.Bytes.Length, CheckpointBlock.PartBytesMin, 5 << 20));
+        Checkpoint(store, log);
+        log.Dispose();
+        if (breaksOff)
+        {
+            using var file = _disk.Open(_disk.List().Single(name => Shards.TryParse(name)?.Shard == Shards.Of(BucketOf(1))));
+            file.Truncate(6 << 20);
+        }
+
+        var again = Open(out _, out _).Find(BucketOf(1))!;
+
+        Assert.Equal(breaksOff, again.Context.IsEmpty);
+        Assert.Equal(!breaksOff, again.Signature() == store.Find(BucketOf(1))!.Signature());
+    }
+
     [Fact]
     public void A_round_that_was_given_up_is_to_be_made_again_and_one_completed_is_not()
     {

@@ -43,8 +43,10 @@ internal sealed class KernelCluster
     /// <summary>A cluster of so many nodes, the last of which join only when they are told to.</summary>
     public KernelCluster(
         int nodes, int slots = 16, int replicas = 3, int absent = 0, ForgettingOptions? forgetting = null, int membersMax = 5_000,
-        Func<int, int>? levels = null, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = ReplicaSettings.UsualBacklogMax)
+        Func<int, int>? levels = null, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = ReplicaSettings.UsualBacklogMax,
+        Func<int, ReplicaSettings, ReplicaSettings>? adjust = null)
     {
+        Adjust = adjust ?? (static (_, usual) => usual);
         _metaOf = meta ?? (static (_, usual) => usual);
         _levelOf = levels ?? (static _ => LanguageLevel.Spoken);
         for (var i = nodes - absent + 1; i <= nodes; i++) _absent.Add(new NodeId((ulong)i));
@@ -59,7 +61,7 @@ internal sealed class KernelCluster
                 BacklogMax = backlogMax,
                 Level = _levelOf(i),
             };
-            var replica = new ReplicaCore(settings, new Prng((ulong)i));
+            var replica = new ReplicaCore(Adjust(i, settings), new Prng((ulong)i));
             Replicas[id] = replica;
             _logs[id] = [];
             _kernels[id] = new StateKernel(id, replica, new SchedulerCore(meta is null ? slots : MetaOf(id).Slots));
@@ -72,6 +74,11 @@ internal sealed class KernelCluster
     /// <summary>A message that is lost on its way from one node to another.</summary>
     public Func<NodeId, NodeId, PeerMessage, bool> IsLost { get; set; } = static (_, _, _) => false;
 
+    /// <summary>Changes the settings of a node, for this life and the next ones.</summary>
+    public Func<int, ReplicaSettings, ReplicaSettings> Adjust { get; set; }
+
+    /// <summary>Makes each call of a kernel but those of <see cref="Begin"/>.</summary>
+    public Action<Action> Call { get; set; } = static call => call();
 
     public SortedDictionary<NodeId, ReplicaCore> Replicas { get; } = [];
 
@@ -235,7 +242,7 @@ internal sealed class KernelCluster
     /// <summary>What a node would hold if it started again now.</summary>
     public ReplicaCore Recovered(int node)
     {
-        var core = new ReplicaCore(new ReplicaSettings(new NodeId((ulong)node), 7), new Prng(99));
+        var core = new ReplicaCore(Adjust(node, new ReplicaSettings(new NodeId((ulong)node), 7)), new Prng(99));
         foreach (var record in _logs[new NodeId((ulong)node)]) core.Recover(record);
         return core;
     }
@@ -321,7 +328,7 @@ internal sealed class KernelCluster
         () =>
         {
             if (_dead.Contains(node)) return;
-            input(_kernels[node]);
+            Call(() => input(_kernels[node]));
             Drain(node);
         },
         (_ticks + ticks, ++_order));

@@ -125,6 +125,7 @@ internal static class PeerSamples
         yield return new UsageReport("default", new NamespaceUse(1, 2), [Attempt.Workflow]);
         yield return new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Timing = new("@every 1s") });
         yield return new Forward(1, new NamespacesCommand(new NamespaceLimits("a", 1, 2, 3, 4)));
+        yield return new MemoryReport(1L << 36, 1L << 35);
         yield return new Preempt(1, 7, Priority.High);
         yield return new PermitAsks(
             5, [new PermitAsk(permit, PermitStep.Hold, 4, OnLimit.CancelNew, precedence, 8, "a", TimeSpan.FromSeconds(2))]);

@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -68,6 +69,7 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
 
     private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
     {
+        using var holding = state.InHand.Take(new Subject(id, schedule.Stored.Name));
         var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
         if (due.AtMs > state.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
         // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.

@@ -47,7 +47,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     }
 
     public static ScheduleState? Of(ReplicaState state, WorkflowId id) =>
-        state.Store.Find(id) is { } cells && StoredSchedule.Of(cells) is { } stored ? new ScheduleState(state, cells, stored) : null;
+        state.Store.Find(id) is { IsSetAside: false } cells && StoredSchedule.Of(cells) is { } stored ? new(state, cells, stored) : null;
 
     public ScheduleView View(string problem) =>
         new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem);

@@ -18,22 +18,22 @@ internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure,
     /// <summary>With the results that have won by now.</summary>
     public static CallArguments Of(WorkflowCells cells, TaskDefinition task, int generation, int attempt) => cells.Definition!.HasFlow
         ? Of(new ValueScope(cells, task.Index) { Generation = generation, Attempt = attempt })
-        : Of(task, RunValues.Of(cells));
+        : Of(cells, task, RunValues.Of(cells));
 
     /// <summary>With what a claim gave; null while that is not known.</summary>
     public static CallArguments? Given(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        if (RunValues.Given(cells, task, attempt, executor) is not { } lookup) return null;
-        if (!cells.Definition.HasFlow) return Of(task, lookup);
+        if (RunValues.Given(cells, task, attempt, executor) is not { } source) return null;
+        if (!cells.Definition.HasFlow) return Of(cells, task, source);
         var cell =
             cells.Find(CellKind.Inputs, RunPayloads.InputsKey(task.Index, attempt.Generation, attempt.Attempt, attempt.Token, executor));
         var given = cell is null ? [] : RunPayloads.Inputs(cell).Inputs.Select(GivenEnd.Of).ToList();
         return Of(new ValueScope(cells, task.Index) { Generation = attempt.Generation, Attempt = attempt.Attempt, Given = given });
     }
 
-    private static CallArguments Of(TaskDefinition task, ValueLookup lookup) =>
-        ArgumentResolver.TryResolve(task, lookup, out var resolved, out var failure)
+    private static CallArguments Of(WorkflowCells cells, TaskDefinition task, ValueSource source) =>
+        ArgumentResolver.Resolve(task, source, out var failure, cells.Home!.Budget.Spend) is { } resolved
             ? new(CanonicalJson.Write(resolved), null)
             : new([], failure);
 

@@ -20,6 +20,8 @@ namespace Swim.Core.Planning.Claims;
 /// </summary>
 internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
 {
+    private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
+
     private Turn? _turn;
 
     /// <summary>
@@ -42,9 +44,18 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         waiting.Retries.Add(new TaskRef(cells.Id, task.Index), time);
     }
 
-    /// <summary>True while the task's workflow is paused. It holds nothing meanwhile, and is looked at when the pause ends.</summary>
+    /// <summary>
+    /// True while the task's workflow is paused, or an owner's memory is full. It holds nothing meanwhile, and is looked at again.
+    /// </summary>
     public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
     {
+        if (state.Memory.WhyWait(cells.Bucket) is not null && !cells.CleansUp(task))
+        {
+            majority.Forget(cells.Id, task.Index);
+            Pause(cells, task, MemoryPause);
+            return true;
+        }
+
         if (!cells.IsPaused || (cells.Lineage is not null && InjectedBugs.Is(Mutant.ChildrenIgnorePause))) return false;
         waiting.Leave(new TaskRef(cells.Id, task.Index));
         majority.Forget(cells.Id, task.Index);
@@ -155,7 +166,10 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
 
     private bool TryResolve(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber, out CallArguments arguments)
     {
-        arguments = CallArguments.Of(cells, task, generation, attemptNumber);
+        // Its result could not be stored, so it is not to have its effect.
+        arguments = state.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
+            ? new CallArguments([], full)
+            : CallArguments.Of(cells, task, generation, attemptNumber);
         if (arguments.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
         else if (arguments.Failure is { } failure) ends.FailUnclaimed(cells, task, generation, attemptNumber, failure);
         return arguments.Failure is null;

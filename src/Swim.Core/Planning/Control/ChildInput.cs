@@ -14,6 +14,8 @@ namespace Swim.Core.Planning.Control;
 /// </summary>
 internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source = default)
 {
+    private const int ComparisonsMax = 16_000_000;
+
     private static readonly ChildInput None = new(1, []);
 
     /// <summary>From the arguments of <see cref="ControlTools.Run"/>. Of no use where the evaluation fails.</summary>
@@ -25,6 +27,7 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
         if (arguments["foreach"] is not { } written) return None;
         var list = ListOf("foreach", written, values, scope);
         if (list is not ResultsOf<DocumentNode> { Child: var source }) return Of(list);
+        scope.Cells.Home!.Budget.Spend((long)list.Count * CallBudget.OfItem);
         var hashes = Enumerable.Range(0, list.Count).Select(element => Values.Of($"{values.HashOf(source, element)}"));
         return Of([.. hashes]) with { Source = source.Id };
     }
@@ -41,26 +44,40 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
         return list.Items;
     }
 
-    // The first list varies slowest.
     private static ChildInput OfMatrix(JsonArray written, DocumentNode exclude, FlowValues values, ValueScope scope)
     {
-        var axes = written.Select(axis => (Name: $"{axis![0]}", Items: ListOf($"{axis[0]}", axis[1], values, scope).ToList())).ToList();
-        var count = axes.Aggregate(1.0, static (product, axis) => product * axis.Items.Count);
+        var lists = written.Select(axis => (Name: $"{axis![0]}", Items: ListOf($"{axis[0]}", axis[1], values, scope))).ToList();
+        var count = lists.Aggregate(1.0, static (product, axis) => product * axis.Items.Count);
         if (count == 0) return Of([]);
-        var bytes = count * axes.Sum(static axis => axis.Name.Length + ((double)Of(axis.Items).Json.Length / axis.Items.Count));
-        if (count > WorkflowLimits.TasksMax || bytes + (count * CanonicalJson.Write(exclude).Length) > WorkflowLimits.DefinitionBytesMax)
-        {
-            values.Fail(
-                FlowCodes.TreeTooLarge, $"The matrix has over {WorkflowLimits.TasksMax} combinations, or too large ones: split it.");
-            return None;
-        }
-
-        IEnumerable<IEnumerable<(string, DocumentNode)>> rows = [[]];
-        foreach (var (name, items) in axes) rows = rows.SelectMany(row => items.Select(item => row.Append((name, item))));
-        return Of([.. rows.Select(Values.Map).Where(row => !exclude.Items.Any(pattern => Matches(row, pattern)))]);
+        if (count > WorkflowLimits.TasksMax) return TooLarge(values, $"has over {WorkflowLimits.TasksMax} combinations: split it");
+        var axes = lists.ConvertAll(static axis => (axis.Name, Items: axis.Items.ToList()));
+        if (!Fits(axes, count, scope.Cells.Home!.Budget))
+            return TooLarge(values, $"has combinations of over {WorkflowLimits.DefinitionBytesMax} bytes together: use shorter values");
+        var matrix = new Matrix(axes, exclude);
+        if (matrix.Work > ComparisonsMax)
+            return TooLarge(values, $"needs over {ComparisonsMax} comparisons for 'exclude': let its entries name the same lists");
+        scope.Cells.Home.Budget.Spend(matrix.Work + ((long)matrix.Count * CallBudget.OfItem));
+        return Of([.. matrix.Rows()]);
     }
 
-    // 8 and "8" are the same version.
-    private static bool Matches(DocumentNode row, DocumentNode pattern) => pattern.Members.All(member =>
-        ValueTemplate.TextOf(row.At(member.Name)?.ToJsonNode()) == ValueTemplate.TextOf(member.Value.ToJsonNode()));
+    // Each item stands in an equal share of the combinations.
+    private static bool Fits(List<(string Name, List<DocumentNode> Items)> axes, double count, CallBudget budget)
+    {
+        var bytes = 0.0;
+        foreach (var (name, items) in axes)
+        {
+            var length = CanonicalJson.WriteWithin(DocumentNode.List(items, 0, 0), WorkflowLimits.DefinitionBytesMax)?.Length;
+            budget.Spend(length ?? WorkflowLimits.DefinitionBytesMax);
+            bytes += count * (name.Length + ((length ?? double.PositiveInfinity) / items.Count));
+            if (bytes > WorkflowLimits.DefinitionBytesMax) return false;
+        }
+
+        return true;
+    }
+
+    private static ChildInput TooLarge(FlowValues values, string why)
+    {
+        values.Fail(FlowCodes.TreeTooLarge, $"The matrix {why}.");
+        return None;
+    }
 }

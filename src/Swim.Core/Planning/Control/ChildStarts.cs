@@ -25,11 +25,16 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
     {
         var (parent, tasks) = (scope.Cells, (long)input.Elements * body.Tasks.Count);
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);
-        if ((CanonicalWorkflow.CheckSize(definition, input.Json) ?? FaultOf(input)) is { } error)
-            return new TaskFailure(ArgumentResolver.TooLarge, error.Message, false);
+        // Also where it fails: that took as long.
+        var parsed = JsonSize.InMemory(input.Json);
+        state.Store.Budget.Spend(definition.Length + (parsed / 2));
+        if (CanonicalWorkflow.CheckSize(definition, input.Json) is { } size) return TooLarge(size);
+        if (new ValueReads() is var reads && !reads.HasRoom(parent, parsed)) return reads.Failure;
+        if (FaultOf(input) is { } error) return TooLarge(error);
         if (input.Elements * body.Tasks.Sum(static task => (long)task.DependsOn.Count) > WorkflowLimits.EdgesMax)
             return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
         if (!TryGrow(parent.Root!, tasks)) return TooLarge(tasks);
+        if (state.Memory.FailureOf(parent, definition.Length + input.Json.Length + (tasks * HeldMemory.OfTask)) is { } full) return full;
         var lineage = LineageOf(scope, round, input.Source).Encode();
         var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
         var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
@@ -65,11 +70,17 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
     {
         var memory = root.Run!.Memory;
         if (memory.Tree is not var (count, isExact) || (!isExact && count + tasks > WorkflowLimits.TasksMax))
+        {
             memory.Tree = (count = root.Tree().Sum(static cells => cells.Definition!.Tasks.Count), true);
+            root.Home!.Budget.Spend((long)count * CallBudget.OfItem);
+        }
+
         if (count + tasks > WorkflowLimits.TasksMax) return false;
         memory.Tree = (count + (int)tasks, false);
         return true;
     }
+
+    private static TaskFailure TooLarge(DocumentError error) => new(ArgumentResolver.TooLarge, error.Message, false);
 
     private static TaskFailure TooLarge(long tasks) => new(FlowCodes.TreeTooLarge,
         $"With {tasks} more, the workflow and its children would have over {WorkflowLimits.TasksMax} tasks: submit several workflows.",

@@ -54,9 +54,8 @@ internal sealed class TaskTerms
     {
         if (!ValueTemplate.IsIn(key)) return Short(key);
         if (_cells.Definition!.HasFlow) return Evaluate(key);
-        var known = _cells.Run!.Keys ??= new RunKeys(_cells);
-        if (ArgumentResolver.TryResolveValue(JsonValue.Create(key), known.Find, out var value, out var failure))
-            return Short(ValueTemplate.TextOf(value));
+        var value = ArgumentResolver.Resolve(JsonValue.Create(key), RunValues.Of(_cells), out var failure, _cells.Home!.Budget.Spend);
+        if (failure is null) return Short(ValueTemplate.TextOf(value));
         Failure ??= failure;
         return key;
     }

@@ -50,8 +50,11 @@ internal sealed class ChildEnd(WorkflowCells child)
     // Results that fit are copied: then they can be shown, and need nothing else.
     private ControlEnd All()
     {
-        var all = Of(CanonicalJson.Write(_values.Results(child)));
-        if (all.Failure?.Code is not (ArgumentResolver.TooLarge or ToolFailureCode.ResultTooLarge)) return all;
+        // An element's own 'output' may fail, which is to be found here.
+        var json = CanonicalJson.WriteWithin(_values.Results(child), _definition.HasOutput ? int.MaxValue : WorkflowLimits.ResultBytesMax);
+        var all = json is null ? null : Of(json);
+        var isTooLarge = all?.Failure?.Code is ArgumentResolver.TooLarge or ToolFailureCode.ResultTooLarge or MemoryShares.NotEnough;
+        if (all is not null && !isTooLarge) return all;
         var hash = _definition.Tasks.Aggregate(0UL, (sum, task) => StableHash.Of(StaleInputs.Now(child, child.Run!, task.Index).Hash, sum));
         var name =
             Values.Map(("child", Values.Of($"{child.Id}")), ("count", Values.Of(_elements.Count)), ("hash", Values.Of($"{hash:x16}")));
@@ -82,9 +85,10 @@ internal sealed class ChildEnd(WorkflowCells child)
             : ControlEnd.Failed(FlowCodes.ChildFailed, counts);
     }
 
-    private string FirstError() => child.Run!.FirstFailed() is { } task && child.StatusOf(task)!.Detail.Failure is var failure
-        ? $" {_definition.Tasks[task].Id}: {failure.Code}: {CauseIn(failure)}"
-        : "";
+    private string FirstError() =>
+        (child.Run!.FirstFailed() ?? child.Run!.FirstFailedHandler()) is { } task && child.StatusOf(task)!.Detail.Failure is var failure
+            ? $" {_definition.Tasks[task].Id}: {failure.Code}: {CauseIn(failure)}"
+            : "";
 
     // Each level of children adds to the front, and a long message is cut at its end, where the cause is. So levels are left out.
     private static string CauseIn(TaskFailure failure)

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;
@@ -43,7 +44,11 @@ internal static class ControlStatus
         public string PathOf(int task) =>
             (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
 
-        /// <summary>The same where it is here.</summary>
+        /// <summary>True for a task of <c>on_failure</c> or <c>finally</c>, and for those of the children that one runs.</summary>
+        public bool CleansUp(TaskDefinition task) => task.Flow.Section != Section.Tasks
+            || (cells.Parent is { } parent && parent.CleansUp(parent.Definition!.Tasks[cells.Lineage!.Task]));
+
+        /// <summary>The child that a task follows, where it is here.</summary>
         public WorkflowCells? ChildOf(int task) => cells.ChildIdOf(task) is { } id ? cells.Relative(id) : null;
 
         /// <summary>The workflow, the children that it follows, and theirs.</summary>

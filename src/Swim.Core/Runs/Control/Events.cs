@@ -23,7 +23,9 @@ internal static class Events
     /// </summary>
     public static (HlcTimestamp Stamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, TaskStatus wait)
     {
-        var copies = root.From(CellKind.Event, new Subkey(StableHash.Of(name))).GroupBy(static cell => cell.Key.Subkey.B)
+        var named = root.From(CellKind.Event, new Subkey(StableHash.Of(name))).ToList();
+        root.Home!.Budget.Spend((long)named.Count * CallBudget.OfItem);
+        var copies = named.GroupBy(static cell => cell.Key.Subkey.B)
             .Where(same => Counts(same.First().Timestamp, wait)).MinBy(static same => same.First().Timestamp);
         var payloads = copies?.Select(static cell => CellPayloads.Read(cell, EventValue.Read).Payload);
         return payloads is null ? null : (copies!.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);

@@ -21,7 +21,7 @@ internal sealed partial class FlowValues
             (Variables.Run, _) => RunOf(scope),
             (Variables.Results, _) => Results(scope.Cells),
             (Variables.Group, _) => CountsOf(scope.Cells),
-            (Variables.Input, null or GroupKind.Run) => scope.Input,
+            (Variables.Input, null or GroupKind.Run) => InputOf(scope.Cells),
             (Variables.Error, null or GroupKind.Run) => ErrorOf(scope.Cells),
             _ when scope.Task is null => null,
             (Variables.Item, GroupKind.Each) => ItemOf(scope),
@@ -67,15 +67,18 @@ internal sealed partial class FlowValues
     {
         if (end.State != TaskState.Succeeded) return Values.Null;
         var result = cells.ResultsOf(end.Task).Select(RunPayloads.Result).FirstOrDefault(one => one.Hash == end.Hash);
-        if (result is null || cells.Run!.Memory.Parse(end.Hash, () => cells.BytesOf(result.Output)) is not { } value)
-            return Fail(FlowCodes.NotHereYet);
+        if (result is null || _reads.Read(cells, result.Output) is not { } value) return Fail(_reads.Failure ?? FlowCodes.NotHereYet);
         cells.Home!.Budget.Spend(CallBudget.OfItem);
         return result.NamesChild && WorkflowId.TryParse(value.At("child")?.Value, out var child) ? Results(cells.Relative(child)) : value;
     }
 
+    private DocumentNode InputOf(WorkflowCells cells) =>
+        _reads.Read(cells, cells.Submission!.Input) ?? Fail(_reads.Failure ?? FlowCodes.NotHereYet);
+
     private DocumentNode ItemOf(ValueScope scope)
     {
-        var list = scope.Cells.Lineage!.Source is var source && source == default ? scope.Input : Results(scope.Cells.Relative(source));
+        var source = scope.Cells.Lineage!.Source;
+        var list = source == default ? InputOf(scope.Cells) : Results(scope.Cells.Relative(source));
         var item = scope.Element < list.Items.Count ? list.Items[scope.Element] : Values.Null;
         _lastRead = TaskState.Succeeded;
         return item;

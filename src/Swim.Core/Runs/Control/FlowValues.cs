@@ -12,6 +12,8 @@ namespace Swim.Core.Runs.Control;
 /// </summary>
 internal sealed partial class FlowValues
 {
+    private readonly ValueReads _reads = new();
+
     // The state of the task that was read last.
     private TaskState _lastRead;
     private long _steps;
@@ -28,7 +30,7 @@ internal sealed partial class FlowValues
 
     public JsonNode? Resolve(JsonNode? value, ValueScope scope)
     {
-        var resolved = ArgumentResolver.Resolve(value, SourceOf(scope), out var failure);
+        var resolved = ArgumentResolver.Resolve(value, SourceOf(scope), out var failure, scope.Cells.Home!.Budget.Spend);
         Failure ??= failure;
         return resolved;
     }
@@ -36,7 +38,8 @@ internal sealed partial class FlowValues
     /// <summary>The arguments of the scope's task; null after a failure.</summary>
     public JsonObject? Arguments(ValueScope scope)
     {
-        var resolved = ArgumentResolver.Resolve(scope.Cells.Definition!.Tasks[scope.Task!.Value], SourceOf(scope), out var failure);
+        var task = scope.Cells.Definition!.Tasks[scope.Task!.Value];
+        var resolved = ArgumentResolver.Resolve(task, SourceOf(scope), out var failure, scope.Cells.Home!.Budget.Spend);
         Failure ??= failure;
         return resolved;
     }
@@ -67,8 +70,8 @@ internal sealed partial class FlowValues
 
     private ValueSource SourceOf(ValueScope scope) => (reference, out failure) =>
     {
-        var value = ValueOf(reference, scope).ToJsonNode();
-        failure = Failure;
+        var value = _reads.Copy(scope.Cells, ValueOf(reference, scope));
+        failure = Failure ??= _reads.Failure;
         return value;
     };
 
@@ -95,13 +98,20 @@ internal sealed partial class FlowValues
         if (_steps > ExpressionLimits.AllStepsMax)
             Fail(FlowCodes.ExpressionFailed, $"Its expressions need over {ExpressionLimits.AllStepsMax} steps in all; do this work in a task.");
         return Failure is not null ? Values.Null
-            : Expression.Parse(text, out var fault)?.Evaluate(variable => Find(variable, scope), out fault, Pay)
+            : Expression.Parse(text, out var fault)?.Evaluate(variable => Find(variable, scope), out fault, Pay, MayBuild)
             ?? Fail(FlowCodes.ExpressionFailed, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
 
         void Pay(long steps)
         {
             _steps += steps + text.Length;
-            scope.Cells.Home!.Budget.Spend(steps);
+            scope.Cells.Home!.Budget.Spend(steps + text.Length);
+        }
+
+        bool MayBuild(long bytes)
+        {
+            if (_reads.HasRoom(scope.Cells, bytes)) return true;
+            Fail(_reads.Failure!);
+            return false;
         }
     }
 }

@@ -64,6 +64,13 @@ internal static class FlowWords
     }
 
     private static string OfWait(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
-        "waits" + (Events.NameOf(cells, task, status) is { } name ? $" for the event '{name}'" : "")
-        + (status.DeadlineMs == 0 ? "" : $" until {MomentText.Of(status.DeadlineMs)}");
+        $"waits{ForEvent(cells, task, status)}{(status.DeadlineMs == 0 ? "" : $" until {MomentText.Of(status.DeadlineMs)}")}";
+
+    // A name may be an expression, and a view may have 100,000 of them.
+    private static string ForEvent(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        if (task.Arguments["event"] is not { } written) return "";
+        if (cells.Home!.Budget.IsSpent && ValueTemplate.IsIn(ValueTemplate.TextOf(written))) return " for an event";
+        return Events.NameOf(cells, task, status) is { } name ? $" for the event '{name}'" : "";
+    }
 }

@@ -1,19 +1,10 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs.Control;
 
 /// <summary>What the planner of a run keeps to save work. All of it can be made anew from the cells.</summary>
 internal sealed class RunMemory
 {
-    private const int ParsedMax = 8;
-    private const int WorthKeepingBytes = 1_024;
-
-    private Dictionary<ulong, DocumentNode>? _parsed;
-
-    /// <summary>The run's input, parsed.</summary>
-    public DocumentNode? Input { get; set; }
-
     /// <summary>What tells the elements of a loop apart.</summary>
     public ulong[]? ElementKeys { get; set; }
 
@@ -44,15 +35,4 @@ internal sealed class RunMemory
     public void Doubt() => (NewEvents, Tree) = (null, null);
 
     public void OnEvent(ulong name) => NewEvents?.Add(name);
-
-    /// <summary>The result with that hash. Many tasks may read the same large one. Null while a part is missing.</summary>
-    public DocumentNode? Parse(ulong hash, Func<ReadOnlyMemory<byte>?> load)
-    {
-        if (_parsed?.GetValueOrDefault(hash) is { } known) return known;
-        if (load() is not { } json) return null;
-        var value = JsonDocumentReader.Read(json.Span).Root ?? Values.Null;
-        if (json.Length < WorthKeepingBytes) return value;
-        if (_parsed is null or { Count: ParsedMax }) _parsed = [];
-        return _parsed[hash] = value;
-    }
 }

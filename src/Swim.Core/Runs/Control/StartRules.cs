@@ -93,8 +93,8 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
 
     private void Count(TaskDefinition dependent, int task, Ending before, Ending after)
     {
-        if (!dependent.Flow.Watched.Contains(task)) _counted[dependent.Index].Move(before, after);
-        if (dependent.Inputs.Contains(task)) _named[dependent.Index].Move(before, after);
+        if (!dependent.Flow.Watched.HasAscending(task)) _counted[dependent.Index].Move(before, after);
+        if (dependent.Inputs.HasAscending(task)) _named[dependent.Index].Move(before, after);
         review(dependent.Index);
     }
 }

@@ -33,7 +33,7 @@ internal static class TaskKeys
     private static IEnumerable<ulong> ElementKeys(ValueScope scope)
     {
         var seen = new Dictionary<ulong, ulong>();
-        foreach (var item in scope.Input.Items)
+        foreach (var item in Values.Of(scope.Cells.Input!.Value).Items)
         {
             var hash = scope.Cells.Lineage!.Source == default
                 ? FlowValues.HashOf(item)

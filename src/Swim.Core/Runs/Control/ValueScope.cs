@@ -29,6 +29,4 @@ internal sealed record ValueScope(WorkflowCells Cells, int? Task)
     public int Round => Task is { } task && Cells.Definition!.Tasks[task].Flow.Until is not null
         ? Generations.RoundOf(Cells, task, Generation)
         : Outer?.Round ?? 1;
-
-    public DocumentNode Input => Cells.Run!.Memory.Input ??= Values.Of(Cells.Input!.Value);
 }

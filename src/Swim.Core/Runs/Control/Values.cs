@@ -33,7 +33,7 @@ internal static class Values
             return ValueReference.TryIndex(step, node.Items.Count, out var index) ? node.Items[index] : null;
         if (node.Members is ResultsOf<DocumentMember> lazy)
             return lazy.Child.Definition!.Find(step) is { } task ? lazy[task.Index].Value : null;
-        return node.Members.FirstOrDefault(member => member.Name == step)?.Value;
+        return node.Find(step);
     }
 }
 

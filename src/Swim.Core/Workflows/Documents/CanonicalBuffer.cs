@@ -12,6 +12,8 @@ internal sealed class CanonicalBuffer
     private readonly ArrayBufferWriter<byte> _bytes = new();
     private bool _first = true;
 
+    public int Length => _bytes.WrittenCount;
+
     public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
 
     public void Open(char bracket)

@@ -15,7 +15,14 @@ public static class CanonicalJson
     public static byte[] Write(JsonNode? value) => Build(buffer => Write(buffer, value));
 
     /// <summary>The bytes of <paramref name="value"/>, places forgotten.</summary>
-    public static byte[] Write(DocumentNode value) => Build(buffer => Write(buffer, value));
+    public static byte[] Write(DocumentNode value) => WriteWithin(value, int.MaxValue)!;
+
+    /// <summary>The same; null as soon as it is clear that they are more than <paramref name="bytesMax"/>.</summary>
+    internal static byte[]? WriteWithin(DocumentNode value, int bytesMax)
+    {
+        var buffer = new CanonicalBuffer();
+        return TryWrite(buffer, value, bytesMax) ? buffer.ToArray() : null;
+    }
 
     /// <summary>The text of <paramref name="value"/>.</summary>
     public static string ToText(JsonNode? value) => System.Text.Encoding.UTF8.GetString(Write(value));
@@ -57,8 +64,9 @@ public static class CanonicalJson
         }
     }
 
-    private static void Write(CanonicalBuffer buffer, DocumentNode value)
+    private static bool TryWrite(CanonicalBuffer buffer, DocumentNode value, int bytesMax)
     {
+        if (value.Kind == DocumentKind.Text && value.Written.Length > bytesMax - buffer.Length) return false;
         switch (value.Kind)
         {
             case DocumentKind.Map:
@@ -66,7 +74,7 @@ public static class CanonicalJson
                 foreach (var member in value.Members.OrderBy(member => member.Name, Utf8Order.Instance))
                 {
                     buffer.Name(member.Name);
-                    Write(buffer, member.Value);
+                    if (!TryWrite(buffer, member.Value, bytesMax)) return false;
                 }
                 buffer.Close('}');
                 break;
@@ -75,7 +83,7 @@ public static class CanonicalJson
                 foreach (var item in value.Items)
                 {
                     buffer.Item();
-                    Write(buffer, item);
+                    if (!TryWrite(buffer, item, bytesMax)) return false;
                 }
                 buffer.Close(']');
                 break;
@@ -84,6 +92,8 @@ public static class CanonicalJson
             case DocumentKind.Boolean: buffer.Raw(value.IsTrue ? "true" : "false"); break;
             default: buffer.Raw("null"); break;
         }
+
+        return buffer.Length <= bytesMax;
     }
 
     private static byte[] Build(Action<CanonicalBuffer> write)

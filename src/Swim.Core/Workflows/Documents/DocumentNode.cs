@@ -38,6 +38,11 @@ public sealed record DocumentMember(string Name, int Line, int Column, DocumentN
 /// </summary>
 public sealed class DocumentNode
 {
+    // Fewer members are found sooner by looking at each.
+    private const int IndexedFrom = 16;
+
+    private Dictionary<string, DocumentNode>? _byName;
+
     private DocumentNode(DocumentKind kind, int line, int column) => (Kind, Line, Column) = (kind, line, column);
 
     /// <summary>Which of the six kinds it is.</summary>
@@ -83,6 +88,19 @@ public sealed class DocumentNode
     /// <summary>An object; the caller has made sure that no name stands twice.</summary>
     public static DocumentNode Map(IReadOnlyList<DocumentMember> members, int line, int column) =>
         new(DocumentKind.Map, line, column) { Members = members };
+
+    /// <summary>The value of a member; null where there is none. Costs the same however many there are.</summary>
+    public DocumentNode? Find(string name)
+    {
+        if (Members.Count >= IndexedFrom)
+            return (_byName ??= Members.ToDictionary(static one => one.Name, static one => one.Value)).GetValueOrDefault(name);
+        for (var at = 0; at < Members.Count; at++)
+        {
+            if (Members[at].Name == name) return Members[at].Value;
+        }
+
+        return null;
+    }
 
     /// <summary>A fresh tree of plain JSON values, without places. Numbers stand in it as they were written.</summary>
     public JsonNode? ToJsonNode() => Kind switch

@@ -57,9 +57,10 @@ internal sealed class Expression
     }
 
     /// <summary>The result, or null and the reason. Asks for a variable at most once, and only when its value is needed.</summary>
-    public DocumentNode? Evaluate(Func<ExpressionVariable, DocumentNode> variable, out string fault, Action<long>? onSpent = null)
+    public DocumentNode? Evaluate(
+        Func<ExpressionVariable, DocumentNode> variable, out string fault, Action<long>? onSpent = null, Func<long, bool>? mayBuild = null)
     {
-        var evaluation = new Evaluation(Variables, variable);
+        var evaluation = new Evaluation(Variables, variable, mayBuild);
         try
         {
             var value = evaluation.Of(_root);

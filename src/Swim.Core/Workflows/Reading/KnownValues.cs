@@ -12,6 +12,7 @@ internal sealed class KnownValues
 
     private readonly Dictionary<string, DocumentNode> _tasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, JsonNode?> _answers = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, Dictionary<string, ValueShape>> _shapes = [];
     private readonly RunInput? _input;
     private readonly KnownValues? _outer;
 
@@ -64,7 +65,14 @@ internal sealed class KnownValues
         return ValueShape.Of(value, text => ShapeOf(text, handedOn + 1));
     }
 
+    // Each step of a path may lead to another path: without a memory that takes steps to the power of HandedOnMax.
     private ValueShape ShapeOf(string text, int handedOn)
+    {
+        if (!_shapes.TryGetValue(handedOn, out var known)) _shapes[handedOn] = known = new(ReferenceEqualityComparer.Instance);
+        return known.TryGetValue(text, out var shape) ? shape : known[text] = FindShape(text, handedOn);
+    }
+
+    private ValueShape FindShape(string text, int handedOn)
     {
         if (!ValueReference.Begins(text, out _)) return text is ['$', '{' or 'I' or 'E', ..] ? ValueShape.Unknown : ValueShape.Text;
         if (ValueReference.Parse(text, out var length, out _, asSubmitted: true) is not { } whole) return ValueShape.Unknown;
@@ -72,7 +80,7 @@ internal sealed class KnownValues
         return Follow(whole, handedOn) is { IsThere: true } end ? end.Shape : ValueShape.Unknown;
     }
 
-    private static DocumentNode? Member(DocumentNode? node, string name) => node?.Members.FirstOrDefault(member => member.Name == name)?.Value;
+    private static DocumentNode? Member(DocumentNode? node, string name) => node?.Find(name);
 }
 
 /// <summary>Where a path leads.</summary>

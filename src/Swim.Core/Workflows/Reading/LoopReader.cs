@@ -55,7 +55,9 @@ internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
     {
         if (place.Kind != DocumentKind.List || place.Node.Items.Any(static item => item.Members.Count == 0))
             context.Invalid(place, "'exclude' is a list of combinations: write [{ os: alpine, version: 8 }].");
-        foreach (var member in place.Node.Items.SelectMany(static item => item.Members).Where(member => !axes.Contains(member.Name)))
+        var known = axes.ToHashSet();
+        var unknown = place.Node.Items.SelectMany(static item => item.Members).Where(member => !known.Contains(member.Name));
+        foreach (var member in unknown.TakeWhile(_ => !context.IsFull))
         {
             var name = DocumentPath.Shorten(member.Name);
             context.Invalid(place.NameOf(member), $"The matrix has no list '{name}'.{NearestName.Suggest(name, axes)}");

@@ -31,7 +31,7 @@ internal sealed class ObjectFields
             return null;
         }
         var fields = new ObjectFields(context, place);
-        foreach (var member in place.Node.Members) fields.Add(member, what, known);
+        foreach (var member in place.Node.Members.TakeWhile(_ => !context.IsFull)) fields.Add(member, what, known);
         return fields;
     }
 
@@ -61,7 +61,11 @@ internal sealed class ObjectFields
     /// <summary>Takes the fields that it lacks from others.</summary>
     public void Complete(ObjectFields? defaults)
     {
-        foreach (var (name, field) in defaults?._fields.Where(one => !Has(one.Key)) ?? []) _fields[name] = field;
+        foreach (var (name, field) in defaults?._fields.Where(one => !Has(one.Key)) ?? [])
+        {
+            _context.Work.SpendOn(field.Node);
+            if (_context.HasWorkLeft(field)) _fields[name] = field;
+        }
     }
 
     /// <summary>Reports those of the fields that are there. <paramref name="why"/> follows the name.</summary>

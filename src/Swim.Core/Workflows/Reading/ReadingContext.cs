@@ -7,12 +7,17 @@ internal sealed class ReadingContext(ReaderOptions options)
 {
     private readonly List<DocumentError> _errors = [];
 
+    private int _suggestions;
+
     public ReaderOptions Options { get; } = options;
 
     /// <summary>What references may point into; null for a document that is stored, whose references have been judged.</summary>
     public KnownValues? Known { get; set; }
 
     public Scope Scope { get; private set; }
+
+    /// <summary>Shared with the documents that it runs.</summary>
+    public ReadingWork Work { get; init; } = new();
 
     /// <summary>How many children lie around what is being read.</summary>
     public int Depth { get; set; }
@@ -52,7 +57,19 @@ internal sealed class ReadingContext(ReaderOptions options)
     public void Need(int level) => Level = Math.Max(Level, level);
 
     /// <summary>True when no further error would be kept, so looking on is a waste.</summary>
-    public bool IsFull => _errors.Count >= Options.ErrorsMax;
+    public bool IsFull => _errors.Count >= Options.ErrorsMax || (Work.IsSpent && _errors.Count > 0);
+
+    /// <summary>True for as many searches of a similar name as errors are kept.</summary>
+    public bool MaySuggest() => ++_suggestions <= Options.ErrorsMax;
+
+    /// <summary>False after reporting that the document costs too much to read.</summary>
+    public bool HasWorkLeft(PlacedNode at)
+    {
+        if (!Work.IsSpent) return true;
+        Report(DocumentErrorCode.ResourceExhausted, at,
+            "The document repeats too much: long 'defaults' for very many tasks, or long texts full of '${{'. Shorten those, or split it.");
+        return false;
+    }
 
     public void Invalid(PlacedNode at, string message) => Report(DocumentErrorCode.InvalidArgument, at, message);
 

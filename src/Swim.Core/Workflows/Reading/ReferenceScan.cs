@@ -73,11 +73,12 @@ internal static class ReferenceScan
 
         if (context.Known is { } known)
         {
-            if (SubmittedText.ToStored(text, known, context.Scope, out var wrong) is not { } stored)
+            if (SubmittedText.ToStored(text, known, context.Scope, context.Work, out var wrong) is not { } stored)
             {
                 context.Invalid(place, wrong);
                 return text;
             }
+            if (!context.HasWorkLeft(place)) return text;
             text = stored;
         }
         if (!ValueTemplate.IsIn(text)) return text;

@@ -26,6 +26,7 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var inner = new ReadingContext(context.Options with { Input = hasInput ? null : new RunInput(false, null) })
         {
             Caller = context,
+            Work = context.Work,
             Depth = context.Depth + 1,
             File = isFile ? IncludedPath.Of(context.File, place.Node.Value) : context.File,
             Consistency = context.Consistency,

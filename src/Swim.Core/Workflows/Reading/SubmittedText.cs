@@ -14,24 +14,27 @@ internal sealed partial class SubmittedText
 {
     private const string ExpressionMarker = "${{";
     private const int LookAheadMax = 8_192;
+    private const int MisspeltCost = 64;
 
     private readonly string _text;
     private readonly KnownValues _values;
     private readonly Scope _scope;
+    private readonly ReadingWork _work;
     private readonly StringBuilder _stored = new();
     private int _at;
 
-    private SubmittedText(string text, KnownValues values, Scope scope) => (_text, _values, _scope) = (text, values, scope);
+    private SubmittedText(string text, KnownValues values, Scope scope, ReadingWork work) =>
+        (_text, _values, _scope, _work) = (text, values, scope, work);
 
     private ReadOnlySpan<char> Rest => _text.AsSpan(_at);
 
-    /// <summary>The text to store; null with what is wrong and what to write.</summary>
-    public static string? ToStored(string text, KnownValues values, Scope scope, out string fault)
+    /// <summary>The text to store; null with what is wrong and what to write. Of no use once the work is spent.</summary>
+    public static string? ToStored(string text, KnownValues values, Scope scope, ReadingWork work, out string fault)
     {
         fault = "";
         if (!text.Contains('$', StringComparison.Ordinal) && !text.Contains("{{", StringComparison.Ordinal)) return text;
-        var submitted = new SubmittedText(text, values, scope);
-        while (submitted._at < text.Length)
+        var submitted = new SubmittedText(text, values, scope, work);
+        while (submitted._at < text.Length && !work.IsSpent)
         {
             if (submitted.Next() is not { } wrong) continue;
             fault = wrong;
@@ -56,6 +59,7 @@ internal sealed partial class SubmittedText
         if (IsExpressionAt(_at)) return TakeExpression();
         if (VariableAt(_at) is { } name) return TakeVariable(name);
         if (IsAt(_at, Variables.SecretMarker)) return TakeSecret();
+        _work.Spend(MisspeltCost);
         return MisspeltReference.At(_text, _at, _values)?.Fault ?? Take(1);
     }
 
@@ -91,7 +95,12 @@ internal sealed partial class SubmittedText
 
     private bool IsAt(int at, string word) => _text.AsSpan(at).StartsWith(word, StringComparison.Ordinal);
 
-    private ReadOnlySpan<char> Ahead(int at) => _text.AsSpan(at, Math.Min(LookAheadMax, _text.Length - at));
+    private ReadOnlySpan<char> Ahead(int at)
+    {
+        var length = Math.Min(LookAheadMax, _text.Length - at);
+        _work.Spend(length);
+        return _text.AsSpan(at, length);
+    }
 
     private string? VariableAt(int at) => Array.Find(Scopes.Scoped, name =>
         IsAt(at, "$" + name) && _scope.WhyNot(name) is null && !ValueReference.IsWord(_text.AsSpan(at + 1 + name.Length)));

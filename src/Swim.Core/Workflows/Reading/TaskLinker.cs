@@ -10,6 +10,7 @@ internal sealed class TaskLinker
     private readonly IReadOnlyList<TaskDraft> _drafts;
     private readonly Dictionary<string, int> _indexes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _stageOf = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string?> _nearest = new(StringComparer.Ordinal);
     private readonly List<TaskWait>? _outer;
 
     public TaskLinker(ReadingContext context, IReadOnlyList<TaskDraft> drafts, List<TaskWait>? outer)
@@ -68,6 +69,7 @@ internal sealed class TaskLinker
     private int? Find(TaskWait wait)
     {
         if (IndexOf(wait) is { } index) return index;
+        if (_context.IsFull) return null;
         _outer?.Add(wait with { Near = wait.Near ?? NearestHere(wait) });
         // Of a stage with faults the tasks are not known.
         if (_outer is not null || (_context.Errors.Count > 0 && _context.HasStages)) return null;
@@ -79,10 +81,16 @@ internal sealed class TaskLinker
     }
 
     private string? NearestHere(TaskWait wait) =>
-        _context.Known?.HasTask(wait.Id) == false && !_context.HasStages ? NearestName.Of(wait.Id, _indexes.Keys) : null;
+        _context.Known?.HasTask(wait.Id) == false && !_context.HasStages && _context.MaySuggest()
+            ? NearestName.Of(wait.Id, _indexes.Keys)
+            : null;
 
     private string Advice(TaskWait wait) => (wait.IsReference ? PathInside(wait.Id) : null)
-        ?? NearestName.Asking(wait.Near ?? NearestName.Of(wait.Id, _indexes.Keys.Concat(_stageOf.Keys)) ?? "");
+        ?? NearestName.Asking(wait.Near ?? Nearest(wait.Id) ?? "");
+
+    // A text may name the same wrong task a million times, and that is one error.
+    private string? Nearest(string id) =>
+        _nearest.TryGetValue(id, out var meant) ? meant : _nearest[id] = NearestName.Of(id, _indexes.Keys.Concat(_stageOf.Keys));
 
     // "$OUTPUT[a.x]" for "$OUTPUT[a].x".
     private string? PathInside(string id)

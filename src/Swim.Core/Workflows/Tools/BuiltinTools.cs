@@ -62,8 +62,15 @@ public static class BuiltinTools
         return ToolOutcome.Succeeded(JsonNode.Parse(hasExponent ? total.ToString() : total.ToPlainText()));
     }
 
-    private static ToolOutcome Concat(JsonArray values, string separator) =>
-        ToolOutcome.Succeeded(JsonValue.Create(string.Join(separator, values.Select(ValueTemplate.TextOf))));
+    // The separator stands once in the arguments, and may stand a million times in the result.
+    private static ToolOutcome Concat(JsonArray values, string separator)
+    {
+        var texts = values.Select(ValueTemplate.TextOf).ToList();
+        var length = texts.Sum(static text => (long)text.Length) + ((long)separator.Length * Math.Max(0, texts.Count - 1));
+        return length > WorkflowLimits.ResultBytesMax
+            ? ToolOutcome.TooLarge($"at least {length}")
+            : ToolOutcome.Succeeded(JsonValue.Create(string.Join(separator, texts)));
+    }
 
     private static string TextOf(JsonObject arguments, string name, string otherwise) =>
         arguments.TryGetPropertyValue(name, out var value) && value is not null ? value.GetValue<string>() : otherwise;

@@ -59,8 +59,12 @@ public sealed record ToolOutcome
         var json = CanonicalJson.Write(output);
         return json.Length <= WorkflowLimits.ResultBytesMax
             ? new ToolOutcome(delay, output, json, null)
-            : Failed(ToolFailureCode.ResultTooLarge, $"The result has {json.Length} bytes, and {WorkflowLimits.ResultBytesMax} are allowed: store it elsewhere and return a reference.");
+            : TooLarge($"{json.Length}");
     }
+
+    internal static ToolOutcome TooLarge(string bytes) => Failed(
+        ToolFailureCode.ResultTooLarge,
+        $"The result has {bytes} bytes, and {WorkflowLimits.ResultBytesMax} are allowed: store it elsewhere and return a reference.");
 
     /// <summary>A failure; code and message are cut to <see cref="CodeLengthMax"/> and <see cref="MessageLengthMax"/> characters.</summary>
     public static ToolOutcome Failed(string code, string message, bool retryable = false, TimeSpan retryAfter = default) =>

@@ -5,13 +5,14 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
 /// <summary>The state of one evaluation; the terms themselves have none.</summary>
-internal sealed class Evaluation(IReadOnlyList<ExpressionVariable> variables, Func<ExpressionVariable, DocumentNode> read)
+internal sealed class Evaluation(
+    IReadOnlyList<ExpressionVariable> variables, Func<ExpressionVariable, DocumentNode> read, Func<long, bool>? mayBuild)
 {
     private const int FailureSteps = 6;
 
     private readonly Value?[] _variables = new Value?[variables.Count];
 
-    public Budget Budget { get; } = new();
+    public Budget Budget { get; } = new(mayBuild);
 
     public Patterns Patterns => field ??= new Patterns(Budget);
 

@@ -4,16 +4,19 @@ namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
 /// The steps that one evaluation has left, and the prices. Work is paid before it is done, so this bounds time and memory. Running
-/// out ends the evaluation; no operator can overlook it as it can a failure.
+/// out ends the evaluation; no operator can overlook it as it can a failure. <paramref name="mayBuild"/> is asked with the bytes
+/// of all that was built so far: a small node has less room than the steps allow.
 /// </summary>
-internal sealed class Budget
+internal sealed class Budget(Func<long, bool>? mayBuild = null)
 {
+    private const int BytesPerBuildStep = 6;
     private const int ElementSteps = 8;
     private const int ReadCharactersPerStep = 8;
     private const int BuiltCharactersPerStep = 2;
     private const int VectorCharacters = 64;
 
     private long _left = ExpressionLimits.StepsMax;
+    private long _built;
 
     public long Spent => ExpressionLimits.StepsMax - Math.Max(0, _left);
 
@@ -22,9 +25,9 @@ internal sealed class Budget
         if ((_left -= steps) < 0) throw Exhausted();
     }
 
-    public void BuildElements(long count) => Spend(Math.Min(count, ExpressionLimits.StepsMax) * ElementSteps);
+    public void BuildElements(long count) => Build(Math.Min(count, ExpressionLimits.StepsMax) * ElementSteps);
 
-    public void BuildText(long characters) => Spend(1 + characters / BuiltCharactersPerStep);
+    public void BuildText(long characters) => Build(1 + characters / BuiltCharactersPerStep);
 
     public void ReadText(long characters) => Spend(1 + characters / ReadCharactersPerStep);
 
@@ -40,6 +43,13 @@ internal sealed class Budget
         Spend(1);
         if (depth >= DocumentLimits.DepthMax)
             throw new ExpressionException($"A value of the expression is nested deeper than {DocumentLimits.DepthMax} levels.");
+    }
+
+    private void Build(long steps)
+    {
+        Spend(steps);
+        _built += steps * BytesPerBuildStep;
+        if (mayBuild?.Invoke(_built) == false) throw new ExpressionException("The expression needs more memory than this node has.");
     }
 
     private static ExpressionException Exhausted() =>

@@ -1,0 +1,88 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Api;
+
+/// <summary>A workflow or schedule that is set aside on this node. Namespace and name are empty where it is not stored here.</summary>
+public sealed record Offender(WorkflowId Id, string Namespace, string Schedule);
+
+/// <summary>It was deleted, and is set aside no longer.</summary>
+public sealed record OffenderDeleted(WorkflowId Id) : Notice;
+
+/// <summary>
+/// The workflows and schedules that are set aside because they stopped this node. Even to show one might stop it again, so every command
+/// is refused but the deletion, which reads nothing of the document. Design: docs/design/limits.md.
+/// </summary>
+internal sealed class Offenders(ReplicaState state)
+{
+    private SortedSet<WorkflowId> Ids => state.Store.Commons.Offenders;
+
+    public IReadOnlyList<Offender> All => [.. Ids.Select(Describe)];
+
+    /// <summary>Why a command about that workflow or schedule is refused; null where it is not.</summary>
+    public Refused? WhyNot(Command command, WorkflowId id)
+    {
+        if (Ids.Count == 0 || Find(command, id) is not { } root || (root == id && IsDeletion(command))) return null;
+        var (what, how) = command is ScheduleCommand schedule
+            ? ($"Schedule {schedule.Name}", $"swim schedule delete {schedule.Name}")
+            : ($"Workflow {root}", $"swim delete {root}");
+        return new Refused(RefusalReason.FailedPrecondition, "SET_ASIDE",
+            $"{what} has stopped {state.Placement.NameOf(state.Self)} twice, and is set aside there. Delete it with '{how}'.");
+    }
+
+    /// <summary>Carries out the deletion of one. The command then finds it deleted, and is answered as a repeated one is.</summary>
+    public void Delete(Command command, WorkflowId id)
+    {
+        if (Ids.Count == 0 || !IsDeletion(command) || Find(command, id) != id) return;
+        if (state.Store.Find(id) is { } cells && state.Placement.Acts(cells.Bucket)) WriteDeletion(cells, command is ScheduleCommand);
+        if (state.Store.Find(id) is null || IsDeleted(id)) Release(id);
+    }
+
+    /// <summary>Another owner may have deleted one.</summary>
+    public void Tend()
+    {
+        if (Ids.Count == 0) return;
+        foreach (var id in Ids.Where(IsDeleted).ToList()) Release(id);
+    }
+
+    private static bool IsDeletion(Command command) => command is DeleteCommand or ScheduleCommand { Action: ScheduleAction.Delete };
+
+    // In another namespace it does not exist.
+    private WorkflowId? Find(Command command, WorkflowId id)
+    {
+        var cells = state.Store.Find(id);
+        var root = cells?.RootId ?? id;
+        var isOwn = cells?.Submission is not { } submission || submission.Namespace == CommandSubject.NamespaceOf(command);
+        return isOwn && Ids.Contains(root) ? root : null;
+    }
+
+    private void WriteDeletion(WorkflowCells cells, bool isSchedule)
+    {
+        if (isSchedule)
+        {
+            state.Write(new CellKey(cells.Id, CellKind.Schedule, default), CellPayloads.Empty);
+            return;
+        }
+
+        foreach (var one in cells.Home!.Workflows.Where(one => one.RootId == cells.Id).ToList())
+        {
+            var tombstone = new TombstoneValue(one.Created, WorkflowState.Cancelled);
+            state.Write(new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
+        }
+    }
+
+    private bool IsDeleted(WorkflowId id) => state.Store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id) is not null
+        || state.Store.Find(id)?.Find(CellKind.Schedule, default)?.Payload.Span.SequenceEqual(CellPayloads.Empty) == true;
+
+    private void Release(WorkflowId id)
+    {
+        Ids.Remove(id);
+        state.Outbox.Notify(new OffenderDeleted(id));
+    }
+
+    private Offender Describe(WorkflowId id) => state.Store.Find(id) is { Submission: { } submission } cells
+        ? new Offender(id, submission.Namespace, StoredSchedule.Of(cells)?.Name ?? "")
+        : new Offender(id, "", "");
+}

@@ -1,0 +1,55 @@
+using System.Buffers;
+using System.Collections;
+using MessagePack;
+using Swim.Core.Storage;
+
+namespace Swim.Core.Cells;
+
+/// <summary>
+/// The blocks of one bucket in a checkpoint, as it stands now. Nearly every bucket has one. A large one has several, so that it is never
+/// in memory twice: all but the last are only cells, and get their bytes when somebody takes them, on whichever thread.
+/// </summary>
+internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
+{
+    // As a frame counts them, which is less than four times their bytes.
+    private const int CellsBytes = 4 * CheckpointBlock.PartBytesMin;
+
+    private readonly int _bucket;
+    private readonly List<List<Cell>> _parts = [];
+    private readonly byte[] _last;
+
+    public BucketBlocks(Bucket bucket)
+    {
+        _bucket = bucket.Number;
+        var (cells, bytes) = (new List<Cell>(), 0);
+        foreach (var cell in bucket.CellsAndTombstones)
+        {
+            cells.Add(cell);
+            bytes += DeltaFrame.BytesOf(cell);
+            if (bytes < CellsBytes) continue;
+            _parts.Add(cells);
+            (cells, bytes) = ([], 0);
+        }
+
+        _last = Encode(cells, bucket);
+    }
+
+    public int Count => _parts.Count + 1;
+
+    public CheckpointBlock this[int index] => new(_bucket, index == _parts.Count ? _last : Encode(_parts[index], null));
+
+    public IEnumerator<CheckpointBlock> GetEnumerator() => Enumerable.Range(0, Count).Select(index => this[index]).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    // The context comes last: it must never be ahead of the cells.
+    private byte[] Encode(List<Cell> cells, Bucket? ended)
+    {
+        var buffer = new ArrayBufferWriter<byte>(Math.Max(4_096, cells.Sum(DeltaFrame.BytesOf)));
+        var writer = new MessagePackWriter(buffer);
+        DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(_bucket, cells, ended?.Context));
+        if (ended is not null) ForgettingCodec.WriteState(ref writer, ended);
+        writer.Flush();
+        return buffer.WrittenSpan.ToArray();
+    }
+}

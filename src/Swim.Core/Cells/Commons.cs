@@ -1,0 +1,29 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Cells;
+
+/// <summary>What all buckets of a node share.</summary>
+internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes = MemoryShares.Unbounded)
+{
+    public MemoryShares Shares { get; } = new(memoryBytes);
+
+    public PageSource Pages { get; } = new();
+
+    public SharedDefinitions Definitions { get; } = new(level, new MemoryShares(memoryBytes).OfDefinitions);
+
+    public ParsedValues Parsed { get; } = new(new MemoryShares(memoryBytes).OfBuffer);
+
+    /// <summary>Pays for what is computed from the cells.</summary>
+    public CallBudget Budget { get; } = new();
+
+    public HeldMemory Memory { get; } = new();
+
+    public InHand InHand { get; } = new();
+
+    /// <summary>
+    /// The top-level workflows and schedules that are set aside because they stopped this node. Their cells are stored and passed on, and
+    /// nothing is made of them.
+    /// </summary>
+    public SortedSet<WorkflowId> Offenders { get; } = [];
+}

@@ -1,0 +1,63 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Cells;
+
+/// <summary>
+/// How much memory the workflows of a node take. It is counted, not measured: the heap also has garbage and an application's objects,
+/// and the simulator must replay the decisions. A test holds the prices to the real heap. Design: docs/design/limits.md.
+/// </summary>
+internal sealed class HeldMemory
+{
+    /// <summary>A bucket with its context and its partly used page.</summary>
+    public const int OfBucket = 2_500;
+
+    /// <summary>A workflow at rest, beside its cells.</summary>
+    public const int OfWorkflow = 900;
+
+    /// <summary>The derived state of a workflow that runs, or that somebody looks at.</summary>
+    public const int OfRun = 1_500;
+
+    /// <summary>Each task of such a workflow, with its place in the planner's queue.</summary>
+    public const int OfTask = 400;
+
+    public const int OfTombstone = 350;
+
+    private const int OfRow = 112;
+    private const int OfLongPayload = 72;
+
+    private readonly Dictionary<WorkflowId, long> _ofChildren = [];
+    private readonly Dictionary<WorkflowDefinition, (int Users, long Bytes)> _definitions = new(ReferenceEqualityComparer.Instance);
+
+    public long Bytes { get; private set; }
+
+    public static int Of(Cell cell) => OfRow + (cell.Payload.Length > CellRow.PayloadBytesMax ? OfLongPayload + cell.Payload.Length : 0);
+
+    /// <summary>What the children of a top-level workflow take, and theirs.</summary>
+    public long OfChildren(WorkflowId root) => _ofChildren.GetValueOrDefault(root);
+
+    /// <summary>More is held, or less. <paramref name="root"/> is given for what belongs to a child.</summary>
+    public void Add(long bytes, WorkflowId? root = null)
+    {
+        Bytes += bytes;
+        if (root is not { } id) return;
+        var sum = OfChildren(id) + bytes;
+        if (sum == 0) _ofChildren.Remove(id);
+        else _ofChildren[id] = sum;
+    }
+
+    /// <summary>One more workflow uses a definition. Those of one document share it, and it counts once.</summary>
+    public void Use(WorkflowDefinition definition, ReadOnlySpan<byte> canonical)
+    {
+        if (!_definitions.TryGetValue(definition, out var known)) Bytes += known.Bytes = JsonSize.InMemory(canonical);
+        _definitions[definition] = known with { Users = known.Users + 1 };
+    }
+
+    public void Release(WorkflowDefinition definition)
+    {
+        _definitions.Remove(definition, out var known);
+        if (known.Users > 1) _definitions[definition] = known with { Users = known.Users - 1 };
+        else Bytes -= known.Bytes;
+    }
+}

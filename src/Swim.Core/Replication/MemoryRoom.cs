@@ -1,0 +1,137 @@
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Replication;
+
+/// <summary>The sender may use <paramref name="Bytes"/> of memory, and its workflows take <paramref name="HeldBytes"/> of that.</summary>
+public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
+{
+    /// <summary>The language level of nodes that read it.</summary>
+    public const int Level = 3;
+
+    internal MemoryShares Shares => new(Bytes);
+
+    internal static MemoryReport Read(ref MessagePackReader reader) =>
+        new(reader.ReadCount(MemoryShares.Unbounded), reader.ReadCount(MemoryShares.Unbounded));
+
+    internal void Write(ref MessagePackWriter writer)
+    {
+        writer.Write(Bytes);
+        writer.Write(HeldBytes);
+    }
+}
+
+/// <summary>This node's workflows take so much memory that it refuses new work, or no longer.</summary>
+public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notice;
+
+/// <summary>
+/// Whether the owners of a bucket have memory for more. A replica cannot refuse what is pushed to it, so it tells those who push how
+/// full it is, and whoever writes goes by the fullest. Design: docs/design/limits.md.
+/// </summary>
+internal sealed class MemoryRoom(ReplicaState state)
+{
+    // A result of this size takes no more room than the failure in its place would.
+    private const int SmallBytes = 256;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ReportLife = TimeSpan.FromSeconds(5);
+
+    private readonly SortedDictionary<NodeId, (MemoryReport Report, long UntilTicks)> _others = [];
+    private readonly SortedSet<NodeId> _writers = [];
+    private long _toldBytes;
+    private long _tellTicks;
+    private bool _wasFull;
+
+    public long HeldBytes => state.Store.Commons.Memory.Bytes;
+
+    private MemoryShares Shares => state.Store.Commons.Shares;
+
+    // Early enough that a planner with more memory learns this node's share for one workflow before any reaches it.
+    private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2;
+
+    /// <summary>Why new work of that size is refused; null where there is room.</summary>
+    public Refused? WhyNotTake(int bucket, long bytes) =>
+        Refusal(Find(bucket, owner => owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt));
+
+    /// <summary>The same for what belongs to work that was accepted, such as an event.</summary>
+    public Refused? WhyNotAdd(WorkflowCells cells, long bytes) => FailureOfWorkflow(cells, bytes) is { } failure
+        ? new Refused(RefusalReason.FailedPrecondition, failure.Code, failure.Message)
+        : WhyNotGrow(cells.Bucket, bytes);
+
+    /// <summary>Why nothing more is stored in the bucket; null where there is room.</summary>
+    public Refused? WhyNotGrow(int bucket, long bytes) => Refusal(Find(bucket, owner => owner.HeldBytes + bytes > owner.Shares.FailsAt));
+
+    /// <summary>What tasks of the bucket wait for; null where they may start.</summary>
+    public string? WhyWait(int bucket) =>
+        Find(bucket, static owner => owner.HeldBytes >= owner.Shares.WaitsAt) is { } full ? Words(full) : null;
+
+    /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
+    public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes)
+    {
+        var total = cells.TreeBytes + bytes;
+        if (Find(cells.Bucket, owner => total > owner.Shares.OfWorkflow) is not var (node, report)) return null;
+        return new TaskFailure(
+            MemoryShares.NotEnough,
+            $"The workflow and its children would take over {MemoryShares.Text(report.Shares.OfWorkflow)}, a quarter of the memory of "
+            + $"{state.Placement.NameOf(node)}: pass large data by reference, split the workflow, or give the nodes more memory.",
+            Retryable: false);
+    }
+
+    /// <summary>Why a result or a child of that size cannot be stored, by the workflow's share or the node's; null where it can.</summary>
+    public TaskFailure? FailureOf(WorkflowCells cells, long bytes) => bytes > SmallBytes && WhyNotAdd(cells, bytes) is { } refusal
+        ? new TaskFailure(MemoryShares.NotEnough, refusal.Message, Retryable: false)
+        : null;
+
+    /// <summary>A member has pushed cells.</summary>
+    public void OnPushed(NodeId from)
+    {
+        var isNew = _writers.Add(from);
+        if (IsWorthTelling && (isNew || Math.Abs(HeldBytes - _toldBytes) >= Shares.Bytes / 64)) Tell();
+    }
+
+    public void OnReport(NodeId from, MemoryReport report) => _others[from] = (report, state.Now.After(ReportLife));
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        if (state.Now.Ticks < _tellTicks) return;
+        _tellTicks = state.Now.After(Period);
+        foreach (var (node, _) in _others.Where(other => other.Value.UntilTicks <= state.Now.Ticks).ToList()) _others.Remove(node);
+        if (IsWorthTelling) Tell();
+        // What is held swings as workflows end, and the log is not to follow each swing.
+        var isFull = HeldBytes >= (_wasFull ? Shares.RefusesAt / 10 * 9 : Shares.RefusesAt);
+        if (isFull != _wasFull) state.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
+    }
+
+    private void Tell()
+    {
+        _toldBytes = HeldBytes;
+        _writers.RemoveWhere(state.Placement.IsDown);
+        foreach (var writer in _writers.Where(writer => state.Placement.LevelOf(writer) >= MemoryReport.Level))
+            state.Send(writer, new MemoryReport(Shares.Bytes, HeldBytes));
+    }
+
+    private (NodeId Node, MemoryReport Report)? Find(int bucket, Func<MemoryReport, bool> isShort)
+    {
+        if (new MemoryReport(Shares.Bytes, HeldBytes) is var own && isShort(own)) return (state.Self, own);
+        if (_others.Count == 0) return null;
+        foreach (var owner in state.Placement.ActingOwners(bucket))
+        {
+            if (_others.TryGetValue(owner, out var other) && isShort(other.Report)) return (owner, other.Report);
+        }
+
+        return null;
+    }
+
+    private Refused? Refusal((NodeId Node, MemoryReport Report)? full) =>
+        full is null ? null : new Refused(RefusalReason.ResourceExhausted, "MEMORY_FULL", Words(full.Value));
+
+    private string Words((NodeId Node, MemoryReport Report) full) =>
+        $"Workflows take {MemoryShares.Text(full.Report.HeldBytes)} of the {MemoryShares.Text(full.Report.Bytes)} of memory of "
+        + $"{state.Placement.NameOf(full.Node)}. Ended ones stay for the retention of "
+        + $"{DurationText.Of(state.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or give the node "
+        + "more memory.";
+}

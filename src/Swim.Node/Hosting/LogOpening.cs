@@ -1,0 +1,60 @@
+using Swim.Core.Primitives;
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Observability;
+
+namespace Swim.Node.Hosting;
+
+/// <summary>Opens a node's log at its start, gives the state loop what is in it, and reports what is damaged.</summary>
+internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, NodeLog lines, NodeMetrics metrics)
+{
+    /// <summary>Others have what this node cannot read any more; without others it goes on only if told to.</summary>
+    public CellLog Open(NodeId id, bool hasOthers, out RecoveryReport report)
+    {
+        var bytes = node.CheckpointMib << 20;
+        var options = new CellLogOptions
+        {
+            Owner = id,
+            CheckpointBytes = bytes,
+            SegmentBytes = Math.Min(bytes, node.LogSegmentBytes),
+            PendingBytesMax = (int)Math.Min(new CellLogOptions().PendingBytesMax, node.Memory.OfBuffer / 4),
+            AcceptsDamage = hasOthers || node.AcceptLogDamage,
+        };
+        try
+        {
+            var log = CellLog.Open(disk, options, state.Receiver, out report);
+            if (report.DamagedBuckets > 0 && !options.AcceptsDamage)
+                throw new DamagedStateException(node.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
+            state.OnRecovered(report.LastPosition);
+            ReadAside(options);
+            Tell(report,
+                hasOthers ? "This node restores them from the other owners" : "This node knows no other node, and continues without them");
+            return log;
+        }
+        catch (CorruptLogException damage) when (damage.CanGoOn)
+        {
+            throw new DamagedStateException(node.DataDirectory, damage.Message);
+        }
+    }
+
+    // What a life of this node held that was removed: looked at, never merged.
+    private void ReadAside(CellLogOptions options)
+    {
+        if (QuarantinedLog.Read(disk, options, state.AsideReceiver) is var unreadable and > 0) lines.AsideUnreadable(unreadable);
+        state.BeginUnreplicatedData();
+    }
+
+    private void Tell(RecoveryReport report, string next)
+    {
+        if (report.DroppedBytes > 0) lines.TornTail(report.DroppedBytes, report.TornOffset, report.TornFile);
+        if (report.DamagedBuckets > 0) lines.DamagedState(report.DamagedBuckets, next);
+        foreach (var damage in report.Damage)
+        {
+            var which = damage.Buckets is { } buckets ? $"buckets {string.Join(", ", buckets)}" : "all buckets";
+            lines.DamagedLog(damage.First, damage.Last, damage.Bytes, damage.Offset, damage.File, which, next);
+        }
+
+        metrics.Log.Damaged(report.DamagedBuckets, report.Damage.Count);
+    }
+}

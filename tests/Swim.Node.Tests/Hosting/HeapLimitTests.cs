@@ -1,0 +1,118 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Swim.Client;
+using Swim.Node.Tests.Disk;
+using Swim.V1;
+using Xunit;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Tests.Hosting;
+
+/// <summary>
+/// A real process with a heap of 128 MiB. These hold the prices by which a node counts its memory to what the heap needs.
+/// </summary>
+public sealed class HeapLimitTests : IDisposable
+{
+    private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    private readonly TemporaryDirectory _directory = new();
+    private Process? _node;
+    private SwimClient _client = null!;
+
+    public void Dispose()
+    {
+        Kill();
+        _directory.Dispose();
+    }
+
+    [Fact]
+    public async Task Outputs_that_would_fill_the_heap_fail_their_workflow_and_the_node_goes_on_also_after_a_restart()
+    {
+        await StartAsync();
+        var run = await _client.StartAsync(
+            """tasks: [{ id: t, foreach: "${{ range(1500) }}", tool: "builtin:echo", arguments: { value: "$INDEX $INPUT" } }]""",
+            new string('x', 1_000_000));
+
+        var end = await run.EndAsync().WaitAsync(Patience);
+
+        Assert.Equal(WorkflowState.Failed, end.State);
+        Assert.Contains("NOT_ENOUGH_MEMORY", end.Tasks[0].Error.Message, StringComparison.Ordinal);
+        await StartAsync();
+        Assert.Equal(WorkflowState.Failed, (await _client.Workflow(run.Id).EndAsync()).State);
+        Assert.Equal(WorkflowState.Succeeded, (await (await _client.StartAsync(Echo)).EndAsync()).State);
+    }
+
+    [Theory]
+    [InlineData("{ id: t, foreach: '${{ range(40) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }", 3_000)]
+    [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'flow:fail', arguments: { message: $INPUT } }", 10)]
+    [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'nobody:serves', arguments: { value: $INPUT } }", 10)]
+    public async Task A_full_node_refuses_new_work_serves_reads_and_deletes_and_opens_again(string task, int inputLength)
+    {
+        await StartAsync();
+        var stored = new List<string>();
+
+        var refusal = await Assert.ThrowsAsync<SwimException>(async () =>
+        {
+            while (stored.Count < 5_000)
+            {
+                var run = await _client.StartAsync($"tasks: [{task}]", new string('x', inputLength));
+                if (!task.Contains("nobody")) await run.EndAsync();
+                stored.Add(run.Id);
+            }
+        }).WaitAsync(Patience);
+
+        Assert.Equal("MEMORY_FULL", refusal.Code);
+        Assert.Contains("of the 128 MiB of memory", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("retention of 7d", refusal.Message, StringComparison.Ordinal);
+        await StartAsync();
+        foreach (var run in stored.Take(stored.Count / 4).Select(id => _client.Workflow(id)))
+        {
+            await run.CancelAsync();
+            await run.EndAsync();
+            await _client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id });
+        }
+
+        Assert.Equal(WorkflowState.Succeeded, (await (await _client.StartAsync(Echo)).EndAsync()).State);
+    }
+
+    [Fact]
+    public async Task A_document_that_the_heap_cannot_check_is_refused_before_it_is_read()
+    {
+        await StartAsync();
+
+        var refusal = await Assert.ThrowsAsync<SwimException>(() => _client.StartAsync(Echo, new int[900_000]));
+
+        Assert.Equal("NOT_ENOUGH_MEMORY", refusal.Code);
+        var together = Enumerable.Range(0, 8).Select(async _ => await (await _client.StartAsync(Echo, new int[60_000])).EndAsync());
+        Assert.All(await Task.WhenAll(together).WaitAsync(Patience), static end => Assert.Equal(WorkflowState.Succeeded, end.State));
+    }
+
+    // Kills the one before.
+    private async Task StartAsync()
+    {
+        Assert.False(_node?.HasExited ?? false, "the node has ended by itself");
+        Kill();
+        var start = new ProcessStartInfo(Environment.ProcessPath!)
+        {
+            ArgumentList = { Path.Combine(AppContext.BaseDirectory, "swim.dll"),
+                "node", "--data", _directory.Path, "--log-level=critical" },
+            Environment = { ["DOTNET_GCHeapHardLimit"] = "0x8000000", ["SWIM_CHECKPOINT_MIB"] = "16", ["SWIM_SLOTS"] = "16" },
+            RedirectStandardOutput = true,
+        };
+        foreach (var port in new[] { "GRPC", "HTTP", "UDP" }) start.Environment[$"SWIM_{port}_PORT"] = "0";
+        _node = Process.Start(start)!;
+        var ready = await _node.StandardOutput.ReadLineAsync().WaitAsync(Patience);
+        var grpc = int.Parse(Regex.Match(ready ?? "", @"grpc=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
+        _client = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", grpc)], RoundsMax = 3 });
+    }
+
+    private void Kill()
+    {
+        _client?.Dispose();
+        _node?.Kill();
+        _node?.WaitForExit();
+        _node?.Dispose();
+    }
+}
