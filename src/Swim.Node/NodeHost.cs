@@ -129,20 +129,18 @@ public sealed class NodeHost : IAsyncDisposable
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
-        await _pools.DisposeAsync().ConfigureAwait(false);
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        _membership.Farewell();
-        _state.Dispose();
-        await _web.StopAsync(new CancellationTokenSource(TimeSpan.FromSeconds(2)).Token).ConfigureAwait(false);
-        if (_security is not null) await _security.DisposeAsync().ConfigureAwait(false);
-        await _peers.DisposeAsync().ConfigureAwait(false);
-        _membership.Dispose();
-        _writer.Dispose();
-        _channels.Dispose();
-        _disk.Dispose();
-        _connectionFaults.Dispose();
-        await _web.DisposeAsync().ConfigureAwait(false);
-        _page.Dispose();
+        var faults = _log.Faults;
+        await faults.TryDisposeAsync("Stopping the pools", _pools).ConfigureAwait(false);
+        await faults.TryAsync("Ending the open calls", _stopping.CancelAsync).ConfigureAwait(false);
+        faults.Try("Saying farewell", _membership.Farewell);
+        faults.Try("Stopping the state loop", _state.Dispose);
+        await faults.TryAsync("Closing the ports", () => _web.StopAsync(new CancellationTokenSource(2_000).Token)).ConfigureAwait(false);
+        await faults.TryDisposeAsync("Stopping TLS", _security).ConfigureAwait(false);
+        await faults.TryDisposeAsync("Closing the streams to peers", _peers).ConfigureAwait(false);
+        IDisposable[] owned = [_membership, _writer, _channels, _disk, _connectionFaults];
+        foreach (var one in owned) faults.Try($"Closing {one.GetType().Name}", one.Dispose);
+        await faults.TryDisposeAsync("Closing the web server", _web).ConfigureAwait(false);
+        faults.Try("Closing the metrics", _page.Dispose);
         _completion.TrySetResult();
     }
 

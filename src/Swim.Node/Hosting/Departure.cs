@@ -29,7 +29,7 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
             _isWatching = true;
         }
 
-        _ = WatchAsync();
+        _ = membership.Faults.TryAsync("Leaving the cluster", WatchAsync);
     }
 
     private async Task WatchAsync()
@@ -39,10 +39,16 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
             while (!await TryLeaveAsync().ConfigureAwait(false)) await Task.Delay(LookPeriod, stopping).ConfigureAwait(false);
             await Task.Delay(AnswerTime, stopping).ConfigureAwait(false);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             // The node stops for another reason; started again it is a member as before.
             return;
+        }
+        catch
+        {
+            // Whoever asks again begins a new watch.
+            lock (_lock) _isWatching = false;
+            throw;
         }
 
         if (HasLeft) await end().ConfigureAwait(false);

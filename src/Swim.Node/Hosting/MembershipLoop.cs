@@ -61,6 +61,9 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Tells followers of the members what happens.</summary>
     public MemberFeed Feed { get; } = new();
 
+    /// <summary>For work on the membership that nobody waits for.</summary>
+    public FaultLog Faults => _log.Faults;
+
     /// <summary>Inputs that wait for the loop.</summary>
     public int InputsWaiting => _loop.Waiting;
 
@@ -198,7 +201,7 @@ internal sealed class MembershipLoop : IDisposable
             case SetTimer timer: _loop.SetTimer(timer.Timer, timer.DueTicks); break;
             case SendDatagram datagram: _udp.Send(datagram.Host, datagram.UdpPort, datagram.Packet); break;
             case SendPushPull call: _ = CallAsync(call); break;
-            case SendStreamPing ping: _ = PingAsync(ping); break;
+            case SendStreamPing ping: _ = Faults.TryAsync("Pinging a member", () => PingAsync(ping)); break;
             case AnswerPushPull answer: Complete(answer.RequestId, answer.Body); break;
             case RefusePushPull refusal: Complete(refusal.RequestId, null); break;
             case MembersChanged changed: Publish(changed.Snapshot); break;
@@ -250,7 +253,10 @@ internal sealed class MembershipLoop : IDisposable
 
     private async Task CallAsync(SendPushPull call)
     {
-        var answers = await _pushPull.CallAsync(call.Address, call.Body).ConfigureAwait(false);
+        // The core waits for the end of each call, also of one that throws.
+        IReadOnlyList<ReadOnlyMemory<byte>> answers = [];
+        async Task AskPeerAsync() => answers = await _pushPull.CallAsync(call.Address, call.Body).ConfigureAwait(false);
+        await Faults.TryAsync("Exchanging the members with a node", AskPeerAsync).ConfigureAwait(false);
         if (answers.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); Drain(); });
         foreach (var answer in answers) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, answer, _outbox); Drain(); });
     }

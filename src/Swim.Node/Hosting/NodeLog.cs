@@ -24,6 +24,9 @@ internal sealed partial class NodeLog(ILogger logger)
     /// <summary>The lines about TLS.</summary>
     public SecurityLog Security { get; } = new(logger);
 
+    /// <summary>The lines about exceptions that do not stop the node.</summary>
+    public FaultLog Faults { get; } = new(logger);
+
     /// <summary>Something a core wants the operator to know.</summary>
     public void Notice(Notice notice)
     {

@@ -44,10 +44,23 @@ internal sealed class McpWorker : IAsyncDisposable
         for (var refusals = 0; !_over.IsCancellationRequested;)
         {
             var hadJoined = _parts.State.PlansAmong > 0;
-            var reason = await service.ServeInProcessAsync(State.OutgoingAsync(), State.OnMessage, _over.Token).ConfigureAwait(false);
+            var reason = await ServeOnceAsync(service).ConfigureAwait(false);
             State.OnDisconnected();
             if (hadJoined && !_over.IsCancellationRequested && int.IsPow2(++refusals)) onRefused(reason);
             await Task.Delay(ReconnectPause, _over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // Whatever ends one connection, the next is tried: else the server would look connected and get no task.
+    private async Task<string> ServeOnceAsync(WorkersService service)
+    {
+        try
+        {
+            return await service.ServeInProcessAsync(State.OutgoingAsync(), State.OnMessage, _over.Token).ConfigureAwait(false);
+        }
+        catch (Exception fault)
+        {
+            return fault.Message;
         }
     }
 }

@@ -37,8 +37,17 @@ internal sealed class PoolSupervisor(PoolFiles files, Action<Exception> onFatal)
 
     private async Task RunAsync(Func<CancellationToken, Task> run)
     {
-        var running = Task.Run(() => run(_stopping.Token));
-        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (running.Exception?.InnerException is { } fault && !_stopping.IsCancellationRequested) onFatal(fault);
+        try
+        {
+            await Task.Run(() => run(_stopping.Token)).ConfigureAwait(false);
+        }
+        catch (Exception fault) when (!_stopping.IsCancellationRequested)
+        {
+            onFatal(fault);
+        }
+        catch (OperationCanceledException)
+        {
+            // That is how a pool ends. Any other exception at the end goes to whoever disposes of the pools.
+        }
     }
 }

@@ -69,8 +69,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
         Tls.Renewed += parts.Channels.Renew;
         Tls.Renewed += SignTokens;
         SignTokens();
-        _tending = TendAsync().ContinueWith(
-            ended => onFatal(ended.Exception!.InnerException!), default, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        _tending = TendAsync(onFatal);
     }
 
     public async ValueTask DisposeAsync()
@@ -80,13 +79,21 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
         Limits.Dispose();
     }
 
-    private async Task TendAsync()
+    // Without this loop certificates would expire, and revoked tokens keep their calls.
+    private async Task TendAsync(Action<Exception> onFatal)
     {
-        while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
+        try
         {
-            Tls.RenewIfDue();
-            Gate.Tend();
-            WriteFiles();
+            while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
+            {
+                Tls.RenewIfDue();
+                Gate.Tend();
+                WriteFiles();
+            }
+        }
+        catch (Exception fault)
+        {
+            onFatal(fault);
         }
     }
 

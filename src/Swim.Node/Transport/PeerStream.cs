@@ -66,15 +66,12 @@ internal sealed class PeerStream : IAsyncDisposable
                 using var call = _client().Exchange(_identity, cancellationToken: _stop.Token);
                 await PumpAsync(call, over.Token).ConfigureAwait(false);
             }
-            catch (Exception broken) when (broken is RpcException or InvalidOperationException or IOException
-                || (broken is OperationCanceledException && !_stop.IsCancellationRequested))
+            catch (Exception)
             {
+                // The gRPC client passes on what HTTP, TLS and the socket throw, so no list of types is complete.
+                if (_stop.IsCancellationRequested) return;
                 _counters.Add("peer_streams_broken");
-                await Task.Delay(ReopenAfter, CancellationToken.None).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
+                await Task.Delay(ReopenAfter, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

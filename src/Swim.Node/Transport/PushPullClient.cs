@@ -83,7 +83,7 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
             var found = await Dns.GetHostAddressesAsync(target.Host).ConfigureAwait(false);
             return [.. found.Take(AddressesMax).Select(ip => new HostPort(ip.ToString(), target.Port).ToString())];
         }
-        catch (SocketException)
+        catch (Exception fault) when (fault is SocketException or ArgumentException)
         {
             return [];
         }

@@ -109,7 +109,7 @@ internal sealed class UdpPort : IDisposable
             var found = await Dns.GetHostAddressesAsync(host, HasBoth ? AddressFamily.Unspecified : _socket.AddressFamily).ConfigureAwait(false);
             if (found.Length > 0) _addresses[(host, port)] = (AddressOf(found[0], port), HostClock.Now.Ticks);
         }
-        catch (SocketException)
+        catch (Exception fault) when (fault is SocketException or ArgumentException)
         {
             _counters.Add("udp_resolve_failures");
         }

@@ -67,6 +67,23 @@ public sealed class PeerStreamTests
         Assert.Equal(expected, Volatile.Read(ref closed));
     }
 
+    [Theory]
+    [InlineData(typeof(HttpRequestException))]
+    [InlineData(typeof(System.Security.Authentication.AuthenticationException))]
+    [InlineData(typeof(OperationCanceledException))]
+    public async Task Whatever_a_write_throws_the_next_frame_is_sent_and_the_end_is_orderly(Type thrown)
+    {
+        var broken = new SilentPeer { Fault = (Exception)Activator.CreateInstance(thrown)! };
+        var (whole, counters) = (new SilentPeer(), new Counters());
+        Peer.PeerClient Open() => (counters["peer_streams_broken"] == 0 ? broken : whole).Client();
+        await using var stream = new PeerStream(Open, [], counters, static () => { });
+        stream.Send(BitConverter.GetBytes(1));
+        await Security.ClosedCluster.UntilAsync(() => counters["peer_streams_broken"] == 1);
+        stream.Send(BitConverter.GetBytes(2));
+        await whole.WaitForAsync(1, Patience);
+        Assert.Equal([2], whole.Received);
+    }
+
     /// <summary>Reads what comes and gives credit only when told to.</summary>
     private sealed class SilentPeer : CallInvoker, IClientStreamWriter<PeerFrames>, IAsyncStreamReader<PeerCredit>
     {
@@ -81,6 +98,8 @@ public sealed class PeerStreamTests
                 lock (_received) return [.. _received];
             }
         }
+
+        public Exception? Fault { get; init; }
 
         public WriteOptions? WriteOptions { get; set; }
 
@@ -110,6 +129,7 @@ public sealed class PeerStreamTests
 
         public Task WriteAsync(PeerFrames message)
         {
+            if (Fault is not null) return Task.FromException(Fault);
             lock (_received) _received.AddRange(message.Frames.Where(static frame => frame.Length == sizeof(int)).Select(static frame => BitConverter.ToInt32(frame.Span)));
             Interlocked.Add(ref _frames, (ulong)message.Frames.Count);
             return Task.CompletedTask;
