@@ -57,7 +57,7 @@ internal static class NodeCommand
         {
             while (true)
             {
-                var node = await NodeHost.StartAsync(options, cancel).ConfigureAwait(false);
+                var node = await NodeStart.RunAsync(options, terminal.Error, cancel).ConfigureAwait(false);
                 options = node.Parts.Options;
                 LocalNode.Tell(options, node.GrpcPort);
                 if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is { } exit) return exit;

@@ -16,9 +16,11 @@ internal sealed class JoinClient(string text)
 
     /// <summary>Asks the seeds, then the addresses in the token, each once.</summary>
     /// <exception cref="IOException">With the reason of each, or with the first refusal.</exception>
+    /// <exception cref="JoinUnansweredException">A member may only be slow or not started, and the token still holds.</exception>
     public async Task<(byte[] Key, Contact Contact)> FetchAsync(IEnumerable<HostPort> seeds, CancellationToken cancel)
     {
         var reasons = new List<string>();
+        var mayAnswerLater = false;
         foreach (var member in seeds.Union(_token.Servers.Select(static server => new HostPort(server.Host, server.Port))))
         {
             try
@@ -29,12 +31,26 @@ internal sealed class JoinClient(string text)
             {
                 cancel.ThrowIfCancellationRequested();
                 reasons.Add($"{member}: {ReasonOf(failure).TrimEnd('.')}.");
-                if (failure.StatusCode is StatusCode.Unauthenticated or StatusCode.FailedPrecondition) break;
+                if (IsRefusal(failure)) throw new IOException(TextOf(reasons));
+                mayAnswerLater |= MayPass(failure);
             }
         }
 
-        throw new IOException($"--join failed. {string.Join(' ', reasons.DefaultIfEmpty("The token names no member: give --seeds."))}");
+        if (!mayAnswerLater) throw new IOException(TextOf(reasons));
+        if (DateTimeOffset.UtcNow < _token.Expires) throw new JoinUnansweredException(TextOf(reasons));
+        throw new IOException($"{TextOf(reasons)} The token expired at {_token.Expires:u}: make another with 'swim token join'.");
     }
+
+    private static string TextOf(List<string> reasons) =>
+        $"--join failed. {string.Join(' ', reasons.DefaultIfEmpty("The token names no member: give --seeds."))}";
+
+    // Every member would say the same.
+    private static bool IsRefusal(RpcException failure) =>
+        failure.StatusCode is StatusCode.Unauthenticated or StatusCode.FailedPrecondition or StatusCode.PermissionDenied;
+
+    // Whoever shows a certificate of another cluster, or lacks the service, will do so again.
+    private static bool MayPass(RpcException failure) => failure.StatusCode != StatusCode.Unimplemented
+        && failure.Status.DebugException?.InnerException is not HandshakeException { HasCertificate: true };
 
     private static string ReasonOf(RpcException failure) => failure.StatusCode is StatusCode.DeadlineExceeded or StatusCode.Cancelled
         ? "no answer in time" : failure.Status.DebugException?.InnerException?.Message ?? failure.Status.Detail;
