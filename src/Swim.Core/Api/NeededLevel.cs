@@ -32,6 +32,7 @@ internal static class NeededLevel
     /// <summary>The command as an owner of that level reads it: level 0 without what only saves work.</summary>
     public static Command ReadableAt(int level, Command command) => command switch
     {
+        SubmitCommand { Trace.Length: > 0 } submit when level == 0 => submit with { Trace = "", By = null },
         { By: not null } when level < Principal.Level => command with { By = null },
         GetCommand get when level == 0 => get with { Page = null },
         GetCommand { Seen: not null, Page: null } get => get with { TakesChanges = true },

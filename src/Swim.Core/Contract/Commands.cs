@@ -44,7 +44,7 @@ public sealed record SubmitCommand(
     public ReadOnlyMemory<byte> Plan { get; init; }
 
     /// <summary>
-    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Only above language level 0.
+    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Not sent to nodes of level 0.
     /// </summary>
     public string Trace { get; init; } = "";
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Contract;
+using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -35,7 +36,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
             By = ApiCall.Of(context)?.ActOn(id),
-            Trace = read.Level > 0 ? TraceOf(context.RequestHeaders) : "",
+            Trace = read.Level > 0 || read.Tasks.Any(static task => ToolTrace.Concerns(task.Tool)) ? TraceOf(context.RequestHeaders) : "",
         };
         var reply = await AskAsync<Submitted>(command, Patience, context).ConfigureAwait(false);
         return new SubmitWorkflowResponse

@@ -21,7 +21,7 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
     private readonly HttpTool _http = new(httpAccess);
 
-    // Addresses are judged when a connection is opened. With one pool for both, a task would reach whatever another has left open.
+    // Addresses are judged when a connection is opened, so each rule needs a sender of its own.
     private readonly HttpTool _publicHttp = new(new HttpAccess([]) { Advice = "submit with a token that has the grant http:private" });
 
     /// <summary>True: only tasks with the grant reach the inner addresses that this node allows.</summary>
@@ -63,10 +63,7 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     {
         var started = HostClock.Now;
         var written = OutputTail.Empty;
-        var (arguments, mask, missing) = Secrets.Fill(task.Arguments, task.Call);
-        var (kind, outcome) = missing is null
-            ? await EndAsync(task with { Arguments = arguments }, mask, tail => written = tail, stop).ConfigureAwait(false)
-            : (AttemptOutcomeKind.Failed, ToolOutcome.Failed(missing.Code, missing.Message, missing.Retryable));
+        var (kind, outcome) = await EndAsync(task, tail => written = tail, stop).ConfigureAwait(false);
         _running.TryRemove(task.Attempt, out _);
         var took = HostClock.Now.Since(started.Ticks);
         metrics?.Ended(task.Tool, kind, took);
@@ -102,12 +99,17 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
     }
 
     private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> EndAsync(
-        StartTask task, SecretMask mask, Action<OutputTail> onWritten, CancellationToken stop)
+        StartTask task, Action<OutputTail> onWritten, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        timeout.CancelAfter(task.Timeout);
+        var mask = SecretMask.None;
         try
         {
+            timeout.CancelAfter(task.Timeout);
+            (var arguments, mask, var missing) = Secrets.Fill(task.Arguments, task.Call);
+            if (missing is not null)
+                return (AttemptOutcomeKind.Failed, ToolOutcome.Failed(missing.Code, missing.Message, missing.Retryable));
+            task = task with { Arguments = arguments };
             var outcome = mask.Guard(await RunToolAsync(task, mask, onWritten, timeout.Token).ConfigureAwait(false));
             return (outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome);
         }
@@ -140,7 +142,7 @@ internal sealed class WorkerPool(bool allowShell, HttpAccess httpAccess, Action<
                 : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
-            return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), cancellation).ConfigureAwait(false);
+            return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), task.Attempt.Attempt, cancellation).ConfigureAwait(false);
         var outcome = BuiltinTools.Run(task.Tool, fields);
         await WaitAsync(outcome.Delay, cancellation).ConfigureAwait(false);
         return outcome;

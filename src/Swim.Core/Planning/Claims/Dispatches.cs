@@ -19,7 +19,8 @@ internal static class Dispatches
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = TaskKeys.Of(cells, attempt.Task, attempt.Generation);
         var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && state.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
-        return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, arguments.Json, task.Timeout)
+        var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Into(task.Tool, arguments.Json, TraceOf(cells)) : arguments.Json;
+        return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
         {
             TaskName = task.Id,
             HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
@@ -35,9 +36,12 @@ internal static class Dispatches
     private static WorkerTerms TermsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
     {
         var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : CheckpointOf(cells, task, attempt);
-        var trace = cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
+        var trace = TraceOf(cells);
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default);
     }
+
+    private static string TraceOf(WorkflowCells cells) =>
+        cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
 
     // A retry by hand that keeps the key goes on where the failed attempt was.
     private static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)

@@ -45,7 +45,7 @@ public static class ToolCatalog
 
     private static readonly ValueShape HttpOutput = ValueShape.WithMembers(
         ("status", ValueShape.Number), ("headers", ValueShape.Headers), ("body", ValueShape.Text), ("body_base64", ValueShape.Text),
-        ("json", ValueShape.Unknown));
+        ("body_encoding", ValueShape.Text), ("body_text", ValueShape.Text), ("json", ValueShape.Unknown));
 
     /// <summary>What <see cref="Shell"/> answers with <c>output: json</c>.</summary>
     internal static readonly ValueShape ShellOutputWithJson =

@@ -46,6 +46,9 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
         return new HttpCommand(tool, method, url, headers, body, type);
     }
 
+    /// <summary>True where the server can recognize a repeated request.</summary>
+    public bool HasKey => Headers.Any(static header => Is(header, IdempotencyKey));
+
     /// <summary>The request to send; a new one each time.</summary>
     public HttpRequestMessage ToRequest()
     {
@@ -55,6 +58,9 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
         if (contentType is not null) request.Content?.Headers.TryAddWithoutValidation("Content-Type", contentType);
         foreach (var (name, value) in Headers)
             if (!request.Headers.TryAddWithoutValidation(name, value)) ContentOf(request).Headers.TryAddWithoutValidation(name, value);
+        // Without it a server may use any coding, and a body is never unpacked here.
+        if (!Headers.Any(static header => Is(header, "Accept-Encoding"))) request.Headers.AcceptEncoding.Add(new("identity"));
+        request.Headers.ConnectionClose = true;
         return request;
     }
 

@@ -1,12 +1,10 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
-using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Transport;
 
 namespace Swim.Node.Workers.Http;
 
@@ -15,48 +13,63 @@ internal static class HttpReply
 {
     private const int ShownBytes = 1_024;
 
-    /// <summary>Reads as much of the body as is allowed; a status of 400 or more is a failure, retryable for 429 and from 500 on.</summary>
-    public static async Task<ToolOutcome> ReadAsync(string tool, HttpResponseMessage response, DateTimeOffset now, CancellationToken cancellation)
+    /// <summary>
+    /// Reads as much of the body as is allowed; a status of 400 or more is a failure. <paramref name="isRepeat"/> is true where an
+    /// earlier attempt may have sent the same idempotency key.
+    /// </summary>
+    public static async Task<ToolOutcome> ReadAsync(
+        string tool, HttpResponseMessage response, bool isRepeat, CancellationToken cancellation)
     {
         var isFailure = (int)response.StatusCode >= 400;
         var (body, isWhole) = await BodyAsync(response, isFailure ? ShownBytes : HttpTool.BodyBytesMax, cancellation).ConfigureAwait(false);
-        if (isFailure) return Failed(tool, response, body, now);
+        if (isFailure) return Failed(tool, response, body, isRepeat);
         if (!isWhole) return TooLarge($"{tool}: the body has more than {HttpTool.BodyBytesMax} bytes. Request less, or fetch it with a program that stores it elsewhere.");
         var headers = HeadersOf(response);
         if (headers.Count > HttpTool.ResponseHeadersMax) return TooLarge($"{tool}: the response has {headers.Count} headers; the limit is {HttpTool.ResponseHeadersMax}.");
         var result = new JsonObject { ["status"] = (int)response.StatusCode, ["headers"] = headers };
-        if (!IsText(response.Content.Headers)) result["body"] = Convert.ToBase64String(body);
-        else if (Utf8.IsValid(body)) result["body"] = Encoding.UTF8.GetString(body);
+        if (!BodyText.IsUtf8(response.Content.Headers)) return InBase64(result, body, BodyText.Decode(response.Content.Headers, body));
+        if (Utf8.IsValid(body)) result["body"] = Encoding.UTF8.GetString(body);
         // Said to be text, and none that can be read: who refers to the body is told so.
         else result["body_base64"] = Convert.ToBase64String(body);
-        var plain = ToolOutcome.Succeeded(result);
-        return WithJson(result, body) is { IsSuccess: true } parsed ? parsed : plain;
+        return WithJson(ToolOutcome.Succeeded(result), body);
     }
 
-    // Whatever the Content-Type says: many servers send JSON as plain text. Left out where the output would be too large or deep with it.
-    private static ToolOutcome? WithJson(JsonObject result, byte[] body)
+    private static ToolOutcome InBase64(JsonObject result, byte[] body, string? text)
     {
-        if (!CanonicalJson.TryRead(body, out var json)) return null;
-        result["json"] = json;
-        var outcome = ToolOutcome.Succeeded(result);
-        return JsonDocumentReader.Read(outcome.OutputJson.Span).Root is null ? null : outcome;
+        result["body"] = Convert.ToBase64String(body);
+        if (body.Length > 0) result["body_encoding"] = "base64";
+        var outcome = WithJson(ToolOutcome.Succeeded(result), body);
+        if (string.IsNullOrEmpty(text)) return outcome;
+        if (outcome.Output?["json"] is null) outcome = WithJson(outcome, Encoding.UTF8.GetBytes(text));
+        return With(outcome, "body_text", text);
+    }
+
+    // Whatever the Content-Type says: many servers send JSON as plain text.
+    private static ToolOutcome WithJson(ToolOutcome outcome, byte[] body) =>
+        CanonicalJson.TryRead(body, out var json) ? With(outcome, "json", json) : outcome;
+
+    // The member is left out where the output would be too large or deep with it.
+    private static ToolOutcome With(ToolOutcome outcome, string name, JsonNode? value)
+    {
+        if (outcome.Output?.DeepClone() is not JsonObject result) return outcome;
+        result[name] = value;
+        var more = ToolOutcome.Succeeded(result);
+        return more.IsSuccess && JsonDocumentReader.Read(more.OutputJson.Span).Root is not null ? more : outcome;
     }
 
     public static ToolOutcome TooLarge(string message) => ToolOutcome.Failed(HttpTool.ResponseTooLarge, message);
 
-    private static ToolOutcome Failed(string tool, HttpResponseMessage response, byte[] body, DateTimeOffset now)
+    private static ToolOutcome Failed(string tool, HttpResponseMessage response, byte[] body, bool isRepeat)
     {
         var status = (int)response.StatusCode;
-        var start = IsText(response.Content.Headers) ? OutputText.Of(body).Trim() : "";
-        var message = string.Create(CultureInfo.InvariantCulture, $"{tool}: the answer was {status} {response.ReasonPhrase}{(start.Length == 0 ? "." : ": " + start)}");
-        var retryable = status >= 500 || response.StatusCode == HttpStatusCode.TooManyRequests;
-        return ToolOutcome.Failed(HttpTool.Status, message, retryable, retryable ? RetryAfter(response.Headers.RetryAfter, now) : default);
-    }
-
-    private static TimeSpan RetryAfter(RetryConditionHeaderValue? header, DateTimeOffset now)
-    {
-        var wait = header?.Delta ?? (header?.Date - now) ?? TimeSpan.Zero;
-        return wait <= TimeSpan.Zero ? TimeSpan.Zero : wait < WorkflowLimits.BackoffMax ? wait : WorkflowLimits.BackoffMax;
+        var headers = response.Content.Headers;
+        var start = (BodyText.IsUtf8(headers) ? OutputText.Of(body) : BodyText.Decode(headers, body) ?? "").Trim();
+        var said = start.Length == 0 ? "." : $": {start}";
+        var message = string.Create(CultureInfo.InvariantCulture, $"{tool}: the answer was {status} {response.ReasonPhrase}{said}");
+        var pause = RetryAfter.Of(response);
+        // With 409 a server says that the request of an earlier attempt, which had the same key, is still in progress.
+        var retryable = status is 408 or 425 or 429 or >= 500 || (status == 409 && isRepeat) || pause is not null;
+        return ToolOutcome.Failed(HttpTool.Status, message, retryable, pause ?? default);
     }
 
     private static async Task<(byte[] Body, bool IsWhole)> BodyAsync(HttpResponseMessage response, int bytesMax, CancellationToken cancellation)
@@ -79,14 +92,5 @@ internal static class HttpReply
         }
 
         return new JsonObject(headers.Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value)));
-    }
-
-    // A compressed body is never unpacked, so its bytes are no text whatever their type says.
-    private static bool IsText(HttpContentHeaders headers)
-    {
-        if (headers.NonValidated.Contains("Content-Encoding") || headers.ContentType is not { MediaType: { } media } type) return false;
-        var isUtf8 = type.CharSet?.Trim('"').ToUpperInvariant() is null or "" or "UTF-8" or "UTF8" or "US-ASCII";
-        var ending = media[(media.LastIndexOfAny(['/', '+']) + 1)..].ToUpperInvariant();
-        return isUtf8 && (media.StartsWith("text/", StringComparison.OrdinalIgnoreCase) || ending is "JSON" or "XML" or "YAML" or "JAVASCRIPT" or "X-NDJSON" or "X-WWW-FORM-URLENCODED");
     }
 }

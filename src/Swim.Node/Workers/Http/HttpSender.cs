@@ -30,7 +30,9 @@ internal sealed class HttpSender : IDisposable
             ActivityHeadersPropagator = null,
             MaxResponseHeadersLength = ResponseHeadersKib,
             MaxResponseDrainSize = 0,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(1),
+            // A server may close a kept connection at any time, and only sending the request again would make up for that.
+            PooledConnectionLifetime = TimeSpan.Zero,
+            PlaintextStreamFilter = static (context, _) => new(new SingleRequestStream(context.PlaintextStream)),
             ConnectCallback = ConnectAsync,
         });
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Transport;
 
 namespace Swim.Node.Workers.Http;
 
@@ -44,14 +45,15 @@ internal sealed class HttpTool(HttpAccess access, Func<string, CancellationToken
     {
     }
 
-    /// <summary>Runs the request to its end.</summary>
+    /// <summary>Runs the request to its end. <paramref name="attempt"/> counts the task's attempts from 1.</summary>
     /// <exception cref="OperationCanceledException">Cancelled; the connection is closed.</exception>
-    public async Task<ToolOutcome> RunAsync(string tool, JsonObject arguments, string idempotencyKey, CancellationToken cancellation)
+    public async Task<ToolOutcome> RunAsync(
+        string tool, JsonObject arguments, string idempotencyKey, int attempt, CancellationToken cancellation)
     {
         if (HttpCommand.Read(tool, arguments, idempotencyKey, out var refusal) is not { } command) return refusal;
         try
         {
-            return await FollowAsync(command, cancellation).ConfigureAwait(false);
+            return await FollowAsync(command, attempt, cancellation).ConfigureAwait(false);
         }
         catch (Exception fault) when (fault is HttpRequestException or IOException or HttpRefusedException)
         {
@@ -66,19 +68,20 @@ internal sealed class HttpTool(HttpAccess access, Func<string, CancellationToken
     {
         (HttpRefusedException refused, _) => ToolOutcome.Failed(AddressRefused, $"{tool}: {refused.Message}"),
         (_, HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }) => HttpReply.TooLarge($"{tool}: the headers of the response are too long."),
-        _ => ToolOutcome.Failed(Unreachable, $"{tool}: {fault.Message}", retryable: true),
+        _ => ToolOutcome.Failed(Unreachable, $"{tool}: {CauseText.Of(fault)}", retryable: true),
     };
 
     private static bool IsRedirect(HttpStatusCode status) => (int)status is 301 or 302 or 303 or 307 or 308;
 
-    private async Task<ToolOutcome> FollowAsync(HttpCommand command, CancellationToken cancellation)
+    private async Task<ToolOutcome> FollowAsync(HttpCommand command, int attempt, CancellationToken cancellation)
     {
         for (var redirects = 0; redirects <= RedirectsMax; redirects++)
         {
             using var request = command.ToRequest();
             using var response = await _sender.SendAsync(request, cancellation).ConfigureAwait(false);
+            var isRepeat = attempt > 1 && command.HasKey;
             if (!IsRedirect(response.StatusCode) || !response.Headers.NonValidated.Contains("Location"))
-                return await HttpReply.ReadAsync(command.Tool, response, DateTimeOffset.UtcNow, cancellation).ConfigureAwait(false);
+                return await HttpReply.ReadAsync(command.Tool, response, isRepeat, cancellation).ConfigureAwait(false);
             command = command.Redirected(response.StatusCode, response.Headers.Location);
         }
         return ToolOutcome.Failed(TooManyRedirects, string.Create(CultureInfo.InvariantCulture, $"{command.Tool}: more than {RedirectsMax} redirects: use the address they lead to."));

@@ -97,7 +97,7 @@ public sealed class HttpToolTests
         using var http = new HttpTool(Loopback);
         var arguments = new JsonObject { ["url"] = server.Url(), ["headers"] = new JsonObject(given.Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))) };
         if (tool == ToolCatalog.HttpPost) arguments["body"] = "{}";
-        var outcome = await http.RunAsync(tool, arguments, Key, CancellationToken.None);
+        var outcome = await http.RunAsync(tool, arguments, Key, 1, CancellationToken.None);
         Assert.True(outcome.IsSuccess, outcome.Failure?.Message);
         Assert.All(given, header => Assert.Equal(header.Value, seen![header.Key].ToString()));
     }
@@ -176,7 +176,10 @@ public sealed class HttpToolTests
 
     [Theory]
     [InlineData(404, null, false, 0)]
-    [InlineData(400, "7", false, 0)]
+    [InlineData(409, null, false, 0)]
+    [InlineData(408, null, true, 0)]
+    [InlineData(425, null, true, 0)]
+    [InlineData(403, "7", true, 7_000)]
     [InlineData(429, "7", true, 7_000)]
     [InlineData(503, "2", true, 2_000)]
     [InlineData(500, null, true, 0)]
@@ -239,7 +242,8 @@ public sealed class HttpToolTests
             await aborted.Task;
         });
         using var tool = new HttpTool(Loopback);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => tool.RunAsync(ToolCatalog.HttpGet, new JsonObject { ["url"] = server.Url() }, Key, cancel.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => tool.RunAsync(ToolCatalog.HttpGet, new JsonObject { ["url"] = server.Url() }, Key, 1, cancel.Token));
         await aborted.Task.WaitAsync(TimeSpan.FromSeconds(60));
     }
 
@@ -266,7 +270,8 @@ public sealed class HttpToolTests
         var asked = 0;
         await using var server = await HttpServer.StartAsync(static _ => Task.CompletedTask);
         using var tool = new HttpTool(new HttpAccess([IPNetwork.Parse(allowed + "/32")]), ResolveAsync);
-        var outcome = await tool.RunAsync(ToolCatalog.HttpGet, new JsonObject { ["url"] = server.Url("/", "name.invalid") }, Key, CancellationToken.None);
+        var arguments = new JsonObject { ["url"] = server.Url("/", "name.invalid") };
+        var outcome = await tool.RunAsync(ToolCatalog.HttpGet, arguments, Key, 1, CancellationToken.None);
         Assert.Equal((code, requests, 1), (outcome.Failure?.Code, server.Requests, asked));
         Assert.DoesNotContain("127.0.0.1", outcome.Failure?.Message ?? "", StringComparison.Ordinal);
 
@@ -327,8 +332,9 @@ public sealed class HttpToolTests
             return NamesAsync(context);
         });
         using var tool = new HttpTool(Loopback);
+        var arguments = new JsonObject { ["url"] = server.Url() };
         for (var i = 0; i < 2; i++)
-            Assert.Equal("Host,User-Agent", (string)(await tool.RunAsync(ToolCatalog.HttpGet, new JsonObject { ["url"] = server.Url() }, Key, CancellationToken.None)).Output!["body"]!);
+            Assert.Equal("Host,User-Agent", (string)(await tool.RunAsync(ToolCatalog.HttpGet, arguments, Key, 1, default)).Output!["body"]!);
     }
 
     [Theory]
@@ -370,7 +376,8 @@ public sealed class HttpToolTests
     private static Task NamesAsync(HttpContext context)
     {
         context.Response.ContentType = "text/plain";
-        return context.Response.WriteAsync(string.Join(',', context.Request.Headers.Keys.Order(StringComparer.Ordinal)));
+        var names = context.Request.Headers.Keys.Except(["Accept-Encoding", "Connection"]);
+        return context.Response.WriteAsync(string.Join(',', names.Order(StringComparer.Ordinal)));
     }
 
     private static Task RedirectAsync(HttpContext context, int status, string place)
@@ -390,6 +397,6 @@ public sealed class HttpToolTests
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         using var http = new HttpTool(access ?? Loopback);
-        return await http.RunAsync(tool, arguments, Key, patience.Token);
+        return await http.RunAsync(tool, arguments, Key, 1, patience.Token);
     }
 }

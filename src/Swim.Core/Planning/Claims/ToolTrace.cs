@@ -1,0 +1,36 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.Claims;
+
+/// <summary>
+/// Gives the submitter's W3C trace context to HTTP requests as headers, and to programs as the variables that OpenTelemetry reads. It
+/// travels in the arguments, so an executor of any version passes it on.
+/// </summary>
+public static class ToolTrace
+{
+    // The HTTP tool refuses more.
+    private const int HeadersMax = 64;
+
+    /// <summary>True for the tools that can pass a trace on.</summary>
+    public static bool Concerns(string tool) => tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost or ToolCatalog.Shell;
+
+    /// <summary>The arguments stay as they are where they name a trace themselves, or have no room for one.</summary>
+    internal static ReadOnlyMemory<byte> Into(string tool, ReadOnlyMemory<byte> arguments, string trace)
+    {
+        var (place, parent, state) =
+            tool == ToolCatalog.Shell ? ("env", "TRACEPARENT", "TRACESTATE") : ("headers", "traceparent", "tracestate");
+        if (trace.Length == 0 || !CanonicalJson.TryRead(arguments.Span, out var read) || read is not JsonObject fields) return arguments;
+        if (!fields.ContainsKey(place)) fields[place] = new JsonObject();
+        if (fields[place] is not JsonObject { Count: <= HeadersMax - 2 } named || Has(named, parent) || Has(named, state)) return arguments;
+        var parts = trace.Split(' ', 2);
+        named[parent] = parts[0];
+        if (parts is [_, { Length: > 0 } text] && text.All(static unit => unit is >= ' ' and <= '~')) named[state] = text;
+        var traced = CanonicalJson.Write(fields);
+        return traced.Length <= WorkflowLimits.ArgumentsBytesMax ? traced : arguments;
+    }
+
+    private static bool Has(JsonObject named, string name) => named.Any(one => one.Key.Equals(name, StringComparison.OrdinalIgnoreCase));
+}

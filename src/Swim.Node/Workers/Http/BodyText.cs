@@ -1,0 +1,52 @@
+using System.Net.Http.Headers;
+using System.Text;
+using System.Text.Unicode;
+
+namespace Swim.Node.Workers.Http;
+
+/// <summary>Reads the body of a response as its headers describe it.</summary>
+internal static class BodyText
+{
+    /// <summary>True where the headers say that the body is text in UTF-8.</summary>
+    public static bool IsUtf8(HttpContentHeaders headers) =>
+        IsText(headers) && CharsetOf(headers).ToUpperInvariant() is "" or "UTF-8" or "UTF8" or "US-ASCII";
+
+    /// <summary>The text of a body in the charset that it declares, or of one in UTF-8 that has no type; else null.</summary>
+    public static string? Decode(HttpContentHeaders headers, byte[] body)
+    {
+        if (headers.ContentType is null)
+            return !IsPacked(headers) && Utf8.IsValid(body) && !body.Contains((byte)0) ? Encoding.UTF8.GetString(body) : null;
+        if (!IsText(headers)) return null;
+        try
+        {
+            return EncodingOf(CharsetOf(headers), body).GetString(body).TrimStart('\uFEFF');
+        }
+        catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
+        {
+            // The charset is unknown, or the bytes are not in it.
+            return null;
+        }
+    }
+
+    // The provider is asked directly: to register it would change the application that this node is part of.
+    private static Encoding EncodingOf(string charset, byte[] body)
+    {
+        var (encoder, decoder) = (EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+        if (charset.Equals("UTF-16", StringComparison.OrdinalIgnoreCase) && body is [0xFE, 0xFF, ..]) charset = "UTF-16BE";
+        return CodePagesEncodingProvider.Instance.GetEncoding(charset, encoder, decoder) ?? Encoding.GetEncoding(charset, encoder, decoder);
+    }
+
+    private static string CharsetOf(HttpContentHeaders headers) => headers.ContentType?.CharSet?.Trim('"') ?? "";
+
+    // A compressed body is never unpacked, so its bytes are no text whatever their type says.
+    private static bool IsPacked(HttpContentHeaders headers) => headers.NonValidated.TryGetValues("Content-Encoding", out var codings)
+        && !codings.ToString().Equals("identity", StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsText(HttpContentHeaders headers)
+    {
+        if (IsPacked(headers) || headers.ContentType?.MediaType is not { } media) return false;
+        var ending = media[(media.LastIndexOfAny(['/', '+']) + 1)..].ToUpperInvariant();
+        return media.StartsWith("text/", StringComparison.OrdinalIgnoreCase)
+            || ending is "JSON" or "XML" or "YAML" or "JAVASCRIPT" or "X-NDJSON" or "X-WWW-FORM-URLENCODED";
+    }
+}
