@@ -4,6 +4,7 @@ using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 using Swim.Cli.Output;
 using Swim.Client;
+using Swim.Node.Mcp;
 
 namespace Swim.Cli.Mcp;
 
@@ -29,7 +30,9 @@ internal static class StdioServer
             ToolCollection = [.. ToolsOf(new ClusterTools(run.Client, @namespace), maySubmit)],
         };
         options.Filters.Request.CallToolFilters.Add(WithErrors);
-        var server = McpServer.Create(new StreamServerTransport(run.Terminal.In(), run.Terminal.OutBytes()), options);
+        var tooLarge = $"swim mcp: a request of more than {McpTooLargeException.BytesMax} bytes was dropped.";
+        var requests = new McpLineStream(run.Terminal.In(), _ => run.Terminal.Error.WriteLine(tooLarge));
+        var server = McpServer.Create(new StreamServerTransport(requests, run.Terminal.OutBytes()), options);
         await using (server.ConfigureAwait(false)) await server.RunAsync(cancel).ConfigureAwait(false);
         return ExitCode.Ok;
     }

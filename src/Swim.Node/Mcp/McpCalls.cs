@@ -2,54 +2,59 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using ModelContextProtocol;
-using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
 using Swim.Client.Handlers;
 
 namespace Swim.Node.Mcp;
 
 /// <summary>Runs attempts as calls of tools, on one connection.</summary>
-internal sealed class McpCalls
+internal sealed partial class McpCalls
 {
-    private static readonly TimeSpan CancelPatience = TimeSpan.FromSeconds(2);
-
-    private readonly ConcurrentDictionary<string, (AttemptOutbox Outbox, Task Ended)> _running = new();
+    private readonly ConcurrentDictionary<string, Call> _running = new();
     private readonly TaskCompletionSource<Exception> _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly McpClient _client;
+    private readonly McpLink _link;
+    private readonly McpToolReader _tools;
     private long _lastNumber;
 
-    public McpCalls(McpClient client)
+    public McpCalls(McpLink link, McpToolReader tools)
     {
-        _client = client;
-        _ = client.RegisterNotificationHandler(NotificationMethods.ProgressNotification, OnProgress);
+        (_link, _tools) = (link, tools);
+        link.ForEachSession(client => client.RegisterNotificationHandler(NotificationMethods.ProgressNotification, OnProgress));
     }
 
     /// <summary>Ends when a call has found that the connection is gone.</summary>
     public Task<Exception> Broken => _broken.Task;
 
     /// <summary>Ends when the calls that run now have ended.</summary>
-    public Task EndedAsync() => Task.WhenAll(_running.Values.Select(static call => call.Ended));
+    public Task EndedAsync() => Task.WhenAll(_running.Values.Select(static call => call.Ended.Task));
+
+    /// <summary>Fails the call whose answer was too large to be read, if <paramref name="edges"/> of that name one.</summary>
+    public void OnCut(string edges)
+    {
+        if (_running.TryGetValue(CallId().Match(edges).Groups[1].Value, out var call)) _ = call.TooLarge.CancelAsync();
+    }
 
     /// <summary>Gives the message that ends the attempt, whatever happens.</summary>
     public async Task<V1.WorkerMessage> RunAsync(V1.Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         var id = $"call-{Interlocked.Increment(ref _lastNumber)}";
-        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _running[id] = (outbox, ended.Task);
+        var call = _running[id] = new Call(outbox);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop, call.TooLarge.Token);
         try
         {
-            return McpResult.Of((await _client.SendRequestAsync(RequestOf(id, task), stop).ConfigureAwait(false)).Result);
+            return McpResult.Of(await CallAsync(id, task, over.Token).ConfigureAwait(false));
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             // The SDK passes on whatever its transports and its serializer throw.
-            return await EndOfAsync(id, fault, stop).ConfigureAwait(false);
+            return await EndOfAsync(call.TooLarge.IsCancellationRequested ? new McpTooLargeException() : fault, stop).ConfigureAwait(false);
         }
         finally
         {
             _running.TryRemove(id, out _);
-            ended.SetResult();
+            call.Ended.SetResult();
         }
     }
 
@@ -57,36 +62,37 @@ internal sealed class McpCalls
     {
         var meta = new JsonObject { ["progressToken"] = id, ["swim/idempotencyKey"] = task.IdempotencyKey };
         if (task.Traceparent.Length > 0) meta["traceparent"] = task.Traceparent;
+        if (task.Tracestate.Length > 0) meta["tracestate"] = task.Tracestate;
         var arguments = JsonNode.Parse(task.ArgumentsJson);
         var call = new JsonObject { ["name"] = task.Tool.Split(':')[1], ["arguments"] = arguments, ["_meta"] = meta };
         return new JsonRpcRequest { Id = new RequestId(id), Method = RequestMethods.ToolsCall, Params = call };
     }
 
-    // A server that was restarted answers 404 to its former clients.
-    private bool IsLoss(Exception fault) => _client.Completion.IsCompleted
+    private async Task<JsonNode?> CallAsync(string id, V1.Assignment task, CancellationToken cancel)
+    {
+        try
+        {
+            return await _link.AskAsync(() => RequestOf(id, task), cancel).ConfigureAwait(false);
+        }
+        catch (McpProtocolException refusal) when (refusal.ErrorCode == McpErrorCode.HeaderMismatch)
+        {
+            // The tool has not run. It may want other arguments in headers than the last list said.
+            await _tools.ReadAsync(cancel).ConfigureAwait(false);
+            return await _link.AskAsync(() => RequestOf(id, task), cancel).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsLoss(Exception fault) => _link.Client.Completion.IsCompleted
         || fault is IOException or OperationCanceledException or HttpRequestException { StatusCode: null or HttpStatusCode.NotFound };
 
-    private async Task<V1.WorkerMessage> EndOfAsync(string id, Exception fault, CancellationToken stop)
+    private async Task<V1.WorkerMessage> EndOfAsync(Exception fault, CancellationToken stop)
     {
-        if (stop.IsCancellationRequested) await CancelAsync(id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        else if (IsLoss(fault)) await LoseAsync(fault, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        else return McpResult.Of(fault);
-        return new V1.WorkerMessage { Stopped = true };
-    }
-
-    // The attempt reports nothing, and is lost with its worker. So a call that crashes its server each time is POISONED.
-    private Task LoseAsync(Exception fault, CancellationToken stop)
-    {
+        if (stop.IsCancellationRequested) return new V1.WorkerMessage { Stopped = true };
+        if (!IsLoss(fault)) return McpResult.Of(fault);
+        // The attempt reports nothing, and is lost with its worker. So a call that crashes its server each time is POISONED.
         _broken.TrySetResult(fault);
-        return Task.Delay(Timeout.Infinite, stop);
-    }
-
-    // The SDK does not send this while an HTTP request is open. A server ignores a second one.
-    private async Task CancelAsync(string id)
-    {
-        using var limit = new CancellationTokenSource(CancelPatience);
-        var notice = new CancelledNotificationParams { RequestId = new RequestId(id) };
-        await _client.SendNotificationAsync(NotificationMethods.CancelledNotification, notice, null, limit.Token).ConfigureAwait(false);
+        await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return new V1.WorkerMessage { Stopped = true };
     }
 
     private ValueTask OnProgress(JsonRpcNotification notice, CancellationToken _)
@@ -95,5 +101,16 @@ internal sealed class McpCalls
         if (said is { ProgressToken.Token: string id, Progress: var step } && _running.TryGetValue(id, out var call))
             call.Outbox.Progress(step.Total > 0 ? step.Progress / step.Total.Value : 0, step.Message ?? "");
         return ValueTask.CompletedTask;
+    }
+
+    [GeneratedRegex("\"id\" *: *\"(call-[0-9]+)\"")]
+    private static partial Regex CallId();
+
+    private sealed record Call(AttemptOutbox Outbox)
+    {
+        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // Never disposed: it has no timer.
+        public CancellationTokenSource TooLarge { get; } = new();
     }
 }

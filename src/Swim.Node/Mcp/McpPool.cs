@@ -1,4 +1,4 @@
-using ModelContextProtocol.Client;
+using System.Net;
 using Swim.Client.Handlers;
 using Swim.Core.Contract;
 using Swim.Core.Pools.Elastic;
@@ -19,6 +19,8 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
     // One for the present list of tools. The others finish calls that began under an earlier list.
     private readonly List<McpWorker> _workers = [];
     private V1.WorkerPool? _offered;
+    private bool _isWithdrawn;
+    private List<(string Tool, string Problem)> _told = [];
 
     /// <summary>Until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken stopping)
@@ -31,6 +33,7 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
             var connection = new McpConnection(server, log);
             await using (connection.ConfigureAwait(false)) await UseAsync(connection, skipsDiscovery, stopping).ConfigureAwait(false);
             await Task.Delay(pause.Next(hadConnected: _offered is not null), stopping).ConfigureAwait(false);
+            await Task.Delay(connection.Pause, stopping).ConfigureAwait(false);
         }
     }
 
@@ -41,7 +44,8 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
     {
         try
         {
-            await ServeAsync(await connection.OpenAsync(skipsDiscovery, stopping).ConfigureAwait(false), stopping).ConfigureAwait(false);
+            var link = await connection.OpenAsync(skipsDiscovery, stopping).ConfigureAwait(false);
+            await ServeAsync(connection, link, stopping).ConfigureAwait(false);
         }
         catch (Exception fault) when (!stopping.IsCancellationRequested)
         {
@@ -51,13 +55,15 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
     }
 
     // Ends by throwing why.
-    private async Task ServeAsync(McpClient client, CancellationToken stopping)
+    private async Task ServeAsync(McpConnection connection, McpLink link, CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var calls = new McpCalls(client);
-        var tools = new McpToolList(client, calls);
-        var following = tools.FollowAsync(list => OfferAsync(new McpOffer(server, list), CallAsync), over.Token);
-        var first = await Task.WhenAny(following, calls.Broken, client.Completion).ConfigureAwait(false);
+        var reader = new McpToolReader(server, link);
+        var calls = new McpCalls(link, reader);
+        connection.Cut += calls.OnCut;
+        var tools = new McpToolList(link, reader, calls, () => connection.Pause);
+        var following = tools.FollowAsync(list => OfferAsync(list, CallAsync), OnListRefused, over.Token);
+        var first = await Task.WhenAny(following, calls.Broken, link.ClosedAsync()).ConfigureAwait(false);
         await over.CancelAsync().ConfigureAwait(false);
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stopping.IsCancellationRequested) await DrainAsync().ConfigureAwait(false);
@@ -76,16 +82,29 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         }
     }
 
-    private async Task OfferAsync(McpOffer offer, RunAttempt run)
+    // Behind a proxy, a status is all that is seen of a server that is down: new tasks wait then, in place of failing one by one.
+    private void OnListRefused(Exception refusal)
     {
+        log.ListRefused(server.Name, AttemptOutbox.Cut(refusal.Message));
+        if (refusal is not HttpRequestException { StatusCode: not HttpStatusCode.TooManyRequests }) return;
+        _workers.ForEach(static worker => worker.State.Drain());
+        _isWithdrawn = true;
+        metrics.Tools(server.Name, 0);
+    }
+
+    private async Task OfferAsync(McpTools tools, RunAttempt run)
+    {
+        var offer = new McpOffer(server, tools.Usable);
         await RemoveAsync(static worker => worker.State is { IsDraining: true, IsDrained: true }).ConfigureAwait(false);
-        if (offer.Pool.Equals(_offered)) return;
-        _offered = offer.Pool;
+        var problems = tools.Problems.Concat(offer.Problems).ToList();
+        foreach (var (tool, problem) in problems.Except(_told)) log.ToolLimited(server.Name, tool, problem);
+        _told = problems;
+        if (offer.Pool.Equals(_offered) && !_isWithdrawn) return;
+        (_offered, _isWithdrawn) = (offer.Pool, false);
         _workers.ForEach(static worker => worker.State.Drain());
         if (offer.Pool.Tasks.Count > 0) _workers.Add(new McpWorker(parts, offer.Pool, run, why => log.Unavailable(server.Name, why)));
         metrics.Tools(server.Name, offer.Pool.Tasks.Count);
         log.Offers(server.Name, offer.Pool.Tasks.Count);
-        foreach (var (tool, problem) in offer.Problems) log.ToolLimited(server.Name, tool, problem);
     }
 
     private async Task RemoveAsync(Predicate<McpWorker> isDue)

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using ModelContextProtocol;
 using Swim.Client.Handlers;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Node.Mcp;
 
@@ -14,15 +15,19 @@ internal static class McpResult
     /// <summary>The tool ran, and says that it failed.</summary>
     public const string ToolError = "MCP_TOOL_ERROR";
 
+    private const string OtherError = "MCP_ERROR";
+
     private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The output has the same three members for every tool, so no reference to one of them can fail.</summary>
     public static V1.WorkerMessage Of(JsonNode? result)
     {
+        if (result?["resultType"] is { } type && $"{type}" != "complete")
+            return Failure(OtherError, $"The server's result has the type '{type}'; only 'complete' is supported.", isPermanent: false);
         var isText = (result?["content"]?.AsArray() ?? []).OfType<JsonObject>().ToLookup(static block => $"{block["type"]}" == "text");
         var text = string.Join('\n', isText[true].Select(static block => $"{block["text"]}"));
         if (result?["isError"]?.GetValueKind() == JsonValueKind.True)
-            return Failure(ToolError, text.Length > 0 ? text : "The tool reported an error without a text.", isPermanent: false);
+            return Failure(ToolError, ErrorText(text, result["structuredContent"]), isPermanent: false);
         var output = new JsonObject
         {
             ["text"] = text,
@@ -32,9 +37,25 @@ internal static class McpResult
         return new V1.WorkerMessage { OutputJson = output.ToJsonString(Unescaped) };
     }
 
-    public static V1.WorkerMessage Of(Exception fault) => fault is McpProtocolException { ErrorCode: McpErrorCode.InvalidParams }
-        ? Failure("INVALID_ARGUMENT", fault.Message, isPermanent: true)
-        : Failure("MCP_ERROR", fault.Message, isPermanent: false);
+    public static V1.WorkerMessage Of(Exception fault)
+    {
+        var end = fault switch
+        {
+            McpProtocolException { ErrorCode: McpErrorCode.InvalidParams } => Failure("INVALID_ARGUMENT", fault.Message, isPermanent: true),
+            McpTooLargeException => Failure(ToolFailureCode.ResultTooLarge, fault.Message, isPermanent: true),
+            _ => Failure(OtherError, fault.Message, isPermanent: false),
+        };
+        if (fault is McpRefusal refusal) end.Failure.RetryAfterMs = (long)refusal.RetryAfter.TotalMilliseconds;
+        return end;
+    }
+
+    // Many servers repeat the structured content as the text.
+    private static string ErrorText(string text, JsonNode? details)
+    {
+        if (details is not null && !JsonNode.DeepEquals(JsonIn(text), details))
+            return $"{text}\n{details.ToJsonString(Unescaped)}".TrimStart();
+        return text.Length > 0 ? text : "The tool reported an error without a text.";
+    }
 
     private static JsonNode? JsonIn(string text) => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text)).Root?.ToJsonNode();
 

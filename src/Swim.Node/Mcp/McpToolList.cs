@@ -1,12 +1,19 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using ModelContextProtocol;
 using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
+using Swim.Core.Pools.Elastic;
 
 namespace Swim.Node.Mcp;
 
 /// <summary>Follows which tools a server has. Asking for them is also the health check: newer protocol versions have no ping.</summary>
-internal sealed class McpToolList
+/// <param name="link">To the server.</param>
+/// <param name="reader">Reads the list once.</param>
+/// <param name="calls">The calls that run meanwhile.</param>
+/// <param name="askedPause">What is left of the pause that the server asked for.</param>
+internal sealed class McpToolList(McpLink link, McpToolReader reader, McpCalls calls, Func<TimeSpan> askedPause)
 {
     private const string SubscriptionsSince = "2026-07-28";
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -15,33 +22,39 @@ internal sealed class McpToolList
     private static readonly TimeSpan FirstPatience = TimeSpan.FromMinutes(1);
 
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
-    private readonly McpClient _client;
-    private readonly McpCalls _calls;
-
-    public McpToolList(McpClient client, McpCalls calls)
-    {
-        (_client, _calls) = (client, calls);
-        _ = client.RegisterNotificationHandler(NotificationMethods.ToolListChangedNotification, (_, _) =>
-        {
-            AskSoon();
-            return ValueTask.CompletedTask;
-        });
-    }
 
     public void AskSoon() => _due.Writer.TryWrite(true);
 
-    /// <summary>Gives the list again and again, changed or not. Ends only by an exception.</summary>
-    public async Task FollowAsync(Func<IEnumerable<Tool>, Task> onList, CancellationToken cancel)
+    /// <summary>
+    /// Gives the list again and again, changed or not. Ends only by an exception. A server that has given a list once and then answers
+    /// with an error is still there, and so are the calls that it runs: that goes to <paramref name="onRefused"/>.
+    /// </summary>
+    public async Task FollowAsync(Func<McpTools, Task> onList, Action<Exception> onRefused, CancellationToken cancel)
     {
         using var timer = new Timer(_ => AskSoon(), null, Period, Period);
-        Subscribe(cancel);
-        for (var patience = FirstPatience; ; patience = Patience)
+        link.ForEachSession(client => Listen(client, cancel));
+        await onList(await ListAsync(FirstPatience, cancel).ConfigureAwait(false)).ConfigureAwait(false);
+        var backoff = new RestartPause();
+        for (var wasRefused = false; ;)
         {
-            await onList(await ListAsync(patience, cancel).ConfigureAwait(false)).ConfigureAwait(false);
-            await Task.Delay(Pause, cancel).ConfigureAwait(false);
-            await _due.Reader.ReadAsync(cancel).ConfigureAwait(false);
+            await Task.Delay(Pause + backoff.Next(hadConnected: !wasRefused), cancel).ConfigureAwait(false);
+            if (!wasRefused) await _due.Reader.ReadAsync(cancel).ConfigureAwait(false);
+            await Task.Delay(askedPause(), cancel).ConfigureAwait(false);
+            try
+            {
+                await onList(await ListAsync(Patience, cancel).ConfigureAwait(false)).ConfigureAwait(false);
+                wasRefused = false;
+            }
+            catch (Exception refusal) when (IsAnswer(refusal))
+            {
+                onRefused(refusal);
+                wasRefused = true;
+            }
         }
     }
+
+    private static bool IsAnswer(Exception fault) =>
+        fault is McpProtocolException or McpTooLargeException or HttpRequestException { StatusCode: not (null or HttpStatusCode.NotFound) };
 
     private static async Task<bool> EndsWithinAsync(Task task, TimeSpan time)
     {
@@ -50,21 +63,28 @@ internal sealed class McpToolList
     }
 
     // A server with one thread answers nothing during a call. Each call has its own timeout.
-    private async Task<IEnumerable<Tool>> ListAsync(TimeSpan patience, CancellationToken cancel)
+    private async Task<McpTools> ListAsync(TimeSpan patience, CancellationToken cancel)
     {
-        var listing = _client.ListToolsAsync(cancellationToken: cancel).AsTask();
+        var listing = reader.ReadAsync(cancel);
         if (!await EndsWithinAsync(listing, patience).ConfigureAwait(false))
-            await Task.WhenAny(listing, _calls.EndedAsync()).ConfigureAwait(false);
+            await Task.WhenAny(listing, calls.EndedAsync()).ConfigureAwait(false);
         if (!await EndsWithinAsync(listing, patience).ConfigureAwait(false)) throw new TimeoutException("It does not answer.");
-        return (await listing.ConfigureAwait(false)).Select(static tool => tool.ProtocolTool);
+        return await listing.ConfigureAwait(false);
     }
 
-    // If this request fails, changes are still found once in each period.
-    private void Subscribe(CancellationToken cancel)
+    private void Listen(McpClient client, CancellationToken cancel)
     {
-        if (string.CompareOrdinal(_client.NegotiatedProtocolVersion, SubscriptionsSince) < 0) return;
-        if (_client.ServerCapabilities.Tools is not { ListChanged: true }) return;
+        _ = client.RegisterNotificationHandler(NotificationMethods.ToolListChangedNotification, (_, _) =>
+        {
+            AskSoon();
+            return ValueTask.CompletedTask;
+        });
+        // A server that has forgotten its sessions may be a new version.
+        if (client != link.Client) AskSoon();
+        if (string.CompareOrdinal(client.NegotiatedProtocolVersion, SubscriptionsSince) < 0) return;
+        if (client.ServerCapabilities.Tools is not { ListChanged: true }) return;
+        // If this request fails, changes are still found once in each period.
         var wanted = new JsonObject { ["notifications"] = new JsonObject { ["toolsListChanged"] = true } };
-        _ = _client.SendRequestAsync(new JsonRpcRequest { Method = RequestMethods.SubscriptionsListen, Params = wanted }, cancel);
+        _ = client.SendRequestAsync(new JsonRpcRequest { Method = RequestMethods.SubscriptionsListen, Params = wanted }, cancel);
     }
 }

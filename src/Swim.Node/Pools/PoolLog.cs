@@ -29,6 +29,9 @@ internal sealed partial class PoolLog(ILogger logger)
     [LoggerMessage(1312, LogLevel.Warning, "MCP server {Server}: the tool '{Tool}' {Problem}")]
     public partial void ToolLimited(string server, string tool, string problem);
 
+    [LoggerMessage(1313, LogLevel.Warning, "MCP server {Server} does not list its tools, asking again; running calls go on: {Reason}")]
+    public partial void ListRefused(string server, string reason);
+
     private static string WordsOf(ExitReason reason) => reason switch
     {
         ExitReason.Hung => "a handler ignored its cancel",

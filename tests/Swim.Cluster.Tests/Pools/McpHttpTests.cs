@@ -27,7 +27,8 @@ public sealed class McpHttpTests
         _nextStatus = 404;
         Assert.Contains("\"json\":{\"sum\":3}", (await cluster.RunAsync("mcp/s:add", Sum)).OutputJson);
 
-        Assert.Equal(2, cluster.Logged(1310));
+        // A server with sessions is given a new one, and its pool stays as it is.
+        Assert.Equal(isStateless ? 2 : 1, cluster.Logged(1310));
         Assert.Contains("swim_mcp_calls_total{server=\"s\",outcome=\"Failed\"} 1", await cluster.MetricsAsync());
     }
 

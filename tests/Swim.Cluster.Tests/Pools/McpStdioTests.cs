@@ -22,6 +22,8 @@ public sealed class McpStdioTests
         var refused = (await cluster.RunAsync("mcp/s:refuse")).Error;
         Assert.Equal(("MCP_TOOL_ERROR", true), (refused.Code, refused.Message.Contains("Out of paper.")));
         Assert.Equal("RESULT_TOO_LARGE", (await cluster.RunAsync("mcp/s:large")).Error.Code);
+        var unread = (await cluster.RunAsync("mcp/s:large", "arguments: { mib: 33 }, at_most_once: true, timeout_ms: 2m")).Error;
+        Assert.Equal(("RESULT_TOO_LARGE", true), (unread.Code, unread.Message.StartsWith("The server's answer has more than")));
         await McpHttpTests.AssertProgressAndCancelAsync(cluster);
     }
 

@@ -23,7 +23,7 @@ internal sealed class TestTools
     public static ImageContentBlock Picture() => ImageContentBlock.FromBytes("abc"u8.ToArray(), "image/png");
 
     [McpServerTool]
-    public static string Large() => new('x', 3 << 20);
+    public static string Large(int mib = 3) => new('x', mib << 20);
 
     [McpServerTool]
     public static void Refuse() => throw new McpException("Out of paper.");

@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using ModelContextProtocol;
+using ModelContextProtocol.Protocol;
+using Swim.Client.Handlers;
+using Swim.Core.Pools.Files;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Node.Mcp;
+
+/// <summary>The tools of a server that can be called, and the names of those that cannot, each with its problem.</summary>
+internal sealed record McpTools(List<Tool> Usable, List<(string Tool, string Problem)> Problems);
+
+/// <summary>
+/// Reads the list of tools as JSON, so that one malformed tool does not keep the others out. The SDK is told of each, because it
+/// copies some arguments into headers. Its own way to list tools forgets all of them first, and calls fail meanwhile.
+/// </summary>
+internal sealed class McpToolReader
+{
+    private const int PagesMax = 10_000;
+
+    private readonly ConcurrentDictionary<string, Tool> _known = new();
+    private readonly McpServerSettings _server;
+    private readonly McpLink _link;
+
+    public McpToolReader(McpServerSettings server, McpLink link)
+    {
+        (_server, _link) = (server, link);
+        link.ForEachSession(client => client.AddKnownTools(_known.Values));
+    }
+
+    public async Task<McpTools> ReadAsync(CancellationToken cancel)
+    {
+        var tools = new McpTools([], []);
+        var (pages, length) = (0, 0L);
+        JsonNode? cursor = null;
+        do
+        {
+            var page = await _link.AskAsync(() => RequestOf(cursor), cancel).ConfigureAwait(false);
+            length += page?.ToJsonString().Length ?? 0;
+            if (length > McpTooLargeException.BytesMax) throw new McpTooLargeException();
+            if (++pages > PagesMax) throw new McpException($"Its list of tools has more than {PagesMax} pages.");
+            foreach (var entry in page?["tools"]?.AsArray() ?? []) Add(entry, tools);
+            cursor = page?["nextCursor"];
+        }
+        while (cursor is not null);
+
+        var gone = _known.Keys.Except(tools.Usable.Select(static tool => tool.Name)).ToList();
+        _link.Client.RemoveKnownTools(gone);
+        gone.ForEach(name => _known.TryRemove(name, out _));
+        return tools;
+    }
+
+    private static JsonRpcRequest RequestOf(JsonNode? cursor) => new()
+    {
+        Method = RequestMethods.ToolsList,
+        Params = cursor is null ? [] : new JsonObject { ["cursor"] = cursor.DeepClone() },
+    };
+
+    private void Add(JsonNode? entry, McpTools tools)
+    {
+        var name = $"{(entry as JsonObject)?["name"]}";
+        if (!_server.Allows(name)) return;
+        try
+        {
+            var tool = entry.Deserialize<Tool>(McpJsonUtilities.DefaultOptions) ?? throw new JsonException("It is null.");
+            _link.Client.AddKnownTools([tool]);
+            tools.Usable.Add(_known[name] = tool);
+        }
+        catch (Exception fault) when (fault is JsonException or ArgumentException or InvalidOperationException)
+        {
+            tools.Problems.Add((DocumentPath.Shorten(name), AttemptOutbox.Cut($"is left out: it breaks the protocol. {fault.Message}")));
+        }
+    }
+}
