@@ -33,11 +33,14 @@ internal sealed class DocumentFile
     {
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
         var named = new Queue<string>(WorkflowDocument.PathsIn(document, Format(parsed)).Select(static path => IncludedPath.Of("", path)));
+        var length = 0;
         while (found.Count < IncludedMax && named.TryDequeue(out var path))
         {
             var file = Path.Combine(Path.GetDirectoryName(Name(parsed)) ?? "", path);
             if (found.ContainsKey(path) || !IsDocument(file)) continue;
             var text = found[path] = await ReadFileAsync(file, cancel).ConfigureAwait(false);
+            if ((length += text.Length) > BytesMax)
+                throw new BadInputException($"The documents that 'run' names have more than {BytesMax} bytes, the limit of every node.");
             foreach (var next in WorkflowDocument.PathsIn(text, WorkflowDocument.FormatOf(path)))
                 named.Enqueue(IncludedPath.Of(path, next));
         }

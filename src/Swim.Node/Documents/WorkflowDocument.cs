@@ -13,7 +13,7 @@ public static class WorkflowDocument
         DocumentErrorCode.ResourceExhausted, "the documents that 'run' names exceed 16 MiB, counted at each use: use 'foreach'.", 0, 0,
         "$");
 
-    /// <summary>The workflow or its errors. An empty <paramref name="format"/> means JSON where the text begins with a brace, else YAML.</summary>
+    /// <summary>The workflow or its errors. An empty <paramref name="format"/> means JSON if it looks like that, else YAML.</summary>
     public static WorkflowReading Read(
         string document, string format, ReaderOptions options, IReadOnlyDictionary<string, string>? included = null)
     {
@@ -29,6 +29,13 @@ public static class WorkflowDocument
 
     /// <summary>The format of a file, by its extension.</summary>
     public static string FormatOf(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase) ? "json" : "yaml";
+
+    /// <summary>
+    /// True for a text that begins with a brace, unless its first name is written as only YAML allows. To try YAML after any fault of
+    /// JSON would turn a missing value into null, and a misspelled <c>true</c> into a text.
+    /// </summary>
+    internal static bool LooksLikeJson(string text) => text.AsSpan().TrimStart("\uFEFF \t\r\n") is ['{', .. var rest]
+        && !(rest.TrimStart() is [var first, ..] && (char.IsLetter(first) || first is '\'' or '#' or '$' or '_'));
 
     private static IEnumerable<string> PathsIn(DocumentNode node) => node.Members.SelectMany(static member => member switch
     {
@@ -50,8 +57,8 @@ public static class WorkflowDocument
     private static DocumentReading? ReadTree(string document, string format) => format switch
     {
         "json" => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document)),
-        "yaml" => YamlDocumentReader.Read(Encoding.UTF8.GetBytes(document)),
-        "" => ReadTree(document, document.AsSpan().TrimStart("\uFEFF \t\r\n").StartsWith("{") ? "json" : "yaml"),
+        "yaml" => YamlDocumentReader.ReadText(document),
+        "" => ReadTree(document, LooksLikeJson(document) ? "json" : "yaml"),
         _ => null,
     };
 }

@@ -12,11 +12,15 @@ namespace Swim.Node.Documents;
 /// </summary>
 public static class YamlDocumentReader
 {
+    /// <summary>As for bytes; a text beyond the limit is not copied.</summary>
+    public static DocumentReading ReadText(string text) => Encoding.UTF8.GetByteCount(text) is > DocumentLimits.YamlBytesMax and var bytes
+        ? TooLarge(bytes)
+        : Read(Encoding.UTF8.GetBytes(text));
+
     /// <summary>The tree, or the first error with its place.</summary>
     public static DocumentReading Read(ReadOnlySpan<byte> utf8)
     {
-        if (utf8.Length > DocumentLimits.YamlBytesMax)
-            return Refuse(DocumentErrorCode.ResourceExhausted, $"The YAML document has {utf8.Length} bytes; the limit is {DocumentLimits.YamlBytesMax}. Send JSON, or pass large data by reference.");
+        if (utf8.Length > DocumentLimits.YamlBytesMax) return TooLarge(utf8.Length);
         if (!Utf8.IsValid(utf8)) return RefuseAt(utf8, TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
         // The library takes it for the end of the text.
@@ -42,5 +46,8 @@ public static class YamlDocumentReader
         return new DocumentReading(new DocumentError(DocumentErrorCode.InvalidArgument, message, line, column, "$"));
     }
 
-    private static DocumentReading Refuse(string code, string message) => new(new DocumentError(code, message, 0, 0, "$"));
+    private static DocumentReading TooLarge(int bytes) => new(new DocumentError(
+        DocumentErrorCode.ResourceExhausted,
+        $"The YAML document has {bytes} bytes; the limit is {DocumentLimits.YamlBytesMax}. Send JSON, or pass large data by reference.",
+        0, 0, "$"));
 }

@@ -33,7 +33,10 @@ internal sealed partial class YamlSyntax(string text)
     // Behind a colon or a dash, or in the indentation: elsewhere it is part of a text.
     private ((int Line, int Column) At, string Reason)? OddSpace(int line)
     {
-        for (var at = Math.Max(1, line - 1); at <= line; at++)
+        // The library notices it only at the next line that has content.
+        var before = line - 1;
+        while (before > 1 && LineAt(before).TrimStart(' ', '\t') is "" or ['#', ..]) before--;
+        foreach (var at in new[] { before, line })
         {
             if (Indicated().Match(LineAt(at)) is not { Success: true } match) continue;
             var space = match.Groups["space"];

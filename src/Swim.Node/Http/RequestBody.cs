@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -69,17 +70,52 @@ internal static class RequestBody
 
     private static HttpRefusal Unsupported(string message) => new(StatusCodes.Status415UnsupportedMediaType, "UNSUPPORTED_MEDIA_TYPE", message);
 
+    private static HttpRefusal TooLarge(string message) => new(StatusCodes.Status413PayloadTooLarge, "RESOURCE_EXHAUSTED", message);
+
     private static async Task<string> TextOfAsync(HttpRequest request)
     {
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = BytesMax;
         using var bytes = new MemoryStream();
-        await request.Body.CopyToAsync(bytes, request.HttpContext.RequestAborted).ConfigureAwait(false);
+        var piece = new byte[16 << 10];
+        // Counted here too: in an application the server's limit may be fixed already, or a middleware may unpack the body.
+        while (await request.Body.ReadAsync(piece, request.HttpContext.RequestAborted).ConfigureAwait(false) is > 0 and var length)
+        {
+            if (bytes.Length + length > BytesMax) throw TooLarge($"The body has more than {BytesMax} bytes. Pass large data by reference.");
+            bytes.Write(piece, 0, length);
+        }
+
         return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var fault) ?? throw ApiErrors.Invalid($"The body {fault}.");
     }
 
     // Broken JSON is left to the reader of documents, which names the place.
-    private static JsonObject? MessageOf(string text) =>
-        JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text)).TryGet(out var root, out _) && root.Members.Any(static member => member.Name == DocumentField)
+    private static JsonObject? MessageOf(string text)
+    {
+        var utf8 = Encoding.UTF8.GetBytes(text);
+        if (utf8.Length > DocumentLimits.JsonBytesMax && IsMessage(utf8))
+            throw TooLarge($"The request has {utf8.Length} bytes, with its document and input; as JSON it can have "
+                + $"{DocumentLimits.JsonBytesMax}. Pass large data by reference.");
+        return JsonDocumentReader.Read(utf8).TryGet(out var root, out _) && root.Members.Any(static member => member.Name == DocumentField)
             ? root.ToJsonObject()
             : null;
+    }
+
+    // Builds no tree.
+    private static bool IsMessage(byte[] utf8)
+    {
+        var reader = new Utf8JsonReader(utf8);
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader.TokenType == JsonTokenType.PropertyName && reader.CurrentDepth == 1 && reader.ValueTextEquals(DocumentField))
+                    return true;
+            }
+
+            return false;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
 }

@@ -54,7 +54,7 @@ internal sealed class PoolFiles
     private static DocumentReading TreeOf(string path, string text)
     {
         var (ending, utf8) = (Path.GetExtension(path).ToUpperInvariant(), Encoding.UTF8.GetBytes(text));
-        var isJson = ending == ".JSON" || (ending is not (".YAML" or ".YML") && text.TrimStart().StartsWith('{'));
+        var isJson = ending == ".JSON" || (ending is not (".YAML" or ".YML") && WorkflowDocument.LooksLikeJson(text));
         var isEmpty = text.Split('\n').All(static line => line.Trim() is "" or ['#', ..]);
         if (isEmpty) return new(new DocumentError(DocumentErrorCode.InvalidArgument, "It is empty: fill it, or omit it.", 0, 0, "$"));
         return isJson ? JsonDocumentReader.Read(utf8) : YamlDocumentReader.Read(utf8);
