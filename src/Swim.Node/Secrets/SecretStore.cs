@@ -65,12 +65,19 @@ internal sealed class SecretStore(string? source)
         why = "start it with --secrets";
         if (source is null || !IsPlain(name)) return null;
         if (Prefix is null)
-            return Read(IsPlain(@namespace) && Path.Combine(source, @namespace, name) is var own && File.Exists(own)
+            return Read(Path.Combine(source, FolderOf(@namespace), name) is var own && File.Exists(own)
                 ? own
                 : Path.Combine(source, name), out why);
         var variable = Prefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
         why = $"the variable {variable} is not set";
         return Environment.GetEnvironmentVariable(variable) is [_, ..] value ? value : null;
+    }
+
+    // Any name gets a folder of its own, directly in the directory: never that of another namespace, nor a hidden one.
+    private static string FolderOf(string @namespace)
+    {
+        var folder = @namespace.Replace("%", "%25").Replace("/", "%2F").Replace("\\", "%5C");
+        return folder.StartsWith('.') ? $"%2E{folder[1..]}" : folder;
     }
 
     private static bool IsPlain(string name) => WorkerTool.IsName(name) && name[0] != '.';

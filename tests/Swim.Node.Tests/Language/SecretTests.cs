@@ -41,6 +41,23 @@ public sealed class SecretTests
         Assert.DoesNotContain("from-a-variable", (await _nodes.RunAsync(Shell("env", "none", "variables"))).ToString());
     }
 
+    [Theory]
+    [InlineData("team a", "team a")]
+    [InlineData("équipe (2)", "équipe (2)")]
+    [InlineData("org/team", "org%2Fteam")]
+    [InlineData("org%2Fteam", "org%252Fteam")]
+    [InlineData("..", "%2E.")]
+    [InlineData("../secrets/green", "%2E.%2Fsecrets%2Fgreen")]
+    [InlineData("green/", "green%2F")]
+    public async Task Any_namespace_has_a_folder_of_its_own_and_reaches_no_other(string space, string folder)
+    {
+        _nodes.Save("token", "outside-the-directory");
+        _nodes.Save("secrets/green/token", "token-of-green");
+        Assert.Equal(Secret, await GivenAsync("$SECRET[token]", space: space));
+        _nodes.Save($"secrets/{folder}/token", "token-of-its-own");
+        Assert.Equal("token-of-its-own", await GivenAsync("$SECRET[token]", space: space));
+    }
+
     [Fact]
     public async Task A_namespace_has_its_own_secrets_before_those_of_all()
     {
