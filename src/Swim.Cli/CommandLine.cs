@@ -21,6 +21,7 @@ public static class CommandLine
     /// <summary>Parses and runs; answers the exit code (<see cref="ExitCode"/>).</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal, CancellationToken interrupted)
     {
+        terminal = terminal with { Out = new GuardedWriter(terminal.Out), Error = new GuardedWriter(terminal.Error) };
         var root = Root(terminal);
         var parsed = root.Parse([.. args.Select(word => Plain(word, root))], Parser);
         var faults = UsageFaults.In(parsed);

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Swim.Cli;
+using Swim.Cli.Output;
 
 using var interrupted = new CancellationTokenSource();
 
@@ -38,6 +39,6 @@ catch (Exception fault) when (OutputFault.Is(fault))
 catch (Exception fault)
 #pragma warning restore CA1031
 {
-    await Console.Error.WriteLineAsync($"swim: internal error, please report it: {fault.GetType().Name}: {fault.Message}");
+    await Console.Error.WriteLineAsync(Printable.Line($"swim: internal error, please report it: {fault.GetType().Name}: {fault.Message}"));
     return ExitCode.Failed;
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Cli.Output;
 
 namespace Swim.Cli.Live;
 
@@ -57,7 +58,7 @@ public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
 
     private void Write(StringBuilder text)
     {
-        writer.Write(text.ToString());
+        GuardedWriter.Unguarded(writer).Write(text.ToString());
         writer.Flush();
     }
 }

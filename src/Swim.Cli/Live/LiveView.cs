@@ -69,7 +69,8 @@ public sealed class LiveView
         {
             _painter.Erase();
             var columns = _screen.Size().Columns - 1;
-            foreach (var line in WorkflowFrame.RenderEnd(workflow, Setting())) _terminal.Out.WriteLine(line.ToText(columns, hasColour: true));
+            var screen = GuardedWriter.Unguarded(_terminal.Out);
+            foreach (var line in WorkflowFrame.RenderEnd(workflow, Setting())) screen.WriteLine(line.ToText(columns, hasColour: true));
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Swim.Node.Observability;
 
 namespace Swim.Cli.Output;
 
@@ -27,15 +28,11 @@ public static class Printable
         foreach (var rune in text.EnumerateRunes())
         {
             var kept = replace(rune);
-            shown.Append((kept == rune && IsDangerous(rune) ? Rune.ReplacementChar : kept).ToString());
+            shown.Append((kept == rune && ControlCharacters.Has(rune) ? Rune.ReplacementChar : kept).ToString());
         }
 
         return shown.ToString();
     }
 
     private static bool IsLineEnd(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
-
-    private static bool IsDangerous(Rune rune) =>
-        (Rune.IsControl(rune) && rune.Value is not ('\n' or '\t'))
-        || rune.Value is 0x061C or 0x200E or 0x200F or (>= 0x202A and <= 0x202E) or (>= 0x2066 and <= 0x2069);
 }

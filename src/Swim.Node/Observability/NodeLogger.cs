@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Node.Observability;
 
 /// <summary>
-/// Gives every line the field Node, and leaves its text alone: several nodes may share a process, and many a place where logs are kept.
-/// Not a scope, which would belong to a flow of calls: the node's loops have threads of their own.
+/// Every line of a node passes here. It gets the field Node: several nodes may share a process, and many a place where logs are kept.
+/// That is not a scope, which would belong to a flow of calls: the node's loops have threads of their own. And it loses its
+/// <see cref="ControlCharacters"/>, since codes, names and messages in it come from users.
 /// </summary>
 internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 {
@@ -15,7 +16,28 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (inner.IsEnabled(logLevel)) inner.Log(logLevel, eventId, new Line<TState>(node, state, formatter), exception, static (line, exception) => line.Format(exception));
+        if (!inner.IsEnabled(logLevel)) return;
+        try
+        {
+            var line = new Line<TState>(node, state, formatter);
+            inner.Log(logLevel, eventId, line, Clean(exception), static (line, exception) => line.Format(exception));
+        }
+        catch (AggregateException)
+        {
+            // A provider of the application has thrown, and the others have the line. That must not end the loop that wrote it.
+        }
+    }
+
+    private static string Clean(string text) => ControlCharacters.Escape(text).Replace('\n', ' ');
+
+    private static Exception? Clean(Exception? exception) =>
+        exception?.ToString() is { } text && ControlCharacters.Escape(text) is var clean && clean != text
+            ? new EscapedException(Clean(exception.Message), clean)
+            : exception;
+
+    private sealed class EscapedException(string message, string text) : Exception(message)
+    {
+        public override string ToString() => text;
     }
 
     private sealed class Line<TState>(string node, TState state, Func<TState, Exception?, string> formatter) : IReadOnlyList<KeyValuePair<string, object?>>
@@ -24,9 +46,12 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 
         public int Count => _fields.Count + 1;
 
-        public KeyValuePair<string, object?> this[int index] => index == 0 ? KeyValuePair.Create<string, object?>("Node", node) : _fields[index - 1];
+        // Some providers make their own text of the fields.
+        public KeyValuePair<string, object?> this[int index] => index == 0 ? new("Node", node)
+            : _fields[index - 1] is { Value: string text } field ? new(field.Key, Clean(text))
+            : _fields[index - 1];
 
-        public string Format(Exception? exception) => formatter(state, exception);
+        public string Format(Exception? exception) => Clean(formatter(state, exception));
 
         public IEnumerator<KeyValuePair<string, object?>> GetEnumerator()
         {

@@ -1,0 +1,37 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+
+namespace Swim.Node.Observability;
+
+/// <summary>
+/// The characters that a terminal would obey rather than show, and those that turn the direction of writing. Line feeds and tabs are
+/// not among them.
+/// </summary>
+internal static class ControlCharacters
+{
+    private static readonly SearchValues<char> All = SearchValues.Create(
+    [
+        .. Between('\0', '\b'), .. Between('\v', '\u001F'), .. Between('\u007F', '\u009F'),
+        '\u061C', '\u200E', '\u200F', .. Between('\u2028', '\u202E'), .. Between('\u2066', '\u2069'),
+    ]);
+
+    public static bool Has(Rune rune) => rune.IsBmp && All.Contains((char)rune.Value);
+
+    /// <summary>With each of them written as in a JSON string. So JSON stays valid, and keeps its value.</summary>
+    public static string Escape(string text)
+    {
+        if (!text.AsSpan().ContainsAny(All)) return text;
+        var escaped = new StringBuilder(text.Length);
+        foreach (var unit in text)
+        {
+            if (All.Contains(unit)) escaped.Append(CultureInfo.InvariantCulture, $"\\u{(int)unit:x4}");
+            else escaped.Append(unit);
+        }
+
+        return escaped.ToString();
+    }
+
+    private static IEnumerable<char> Between(char first, char last) =>
+        Enumerable.Range(first, last - first + 1).Select(static code => (char)code);
+}
