@@ -9,12 +9,6 @@ x-settings: &settings
 
 x-node: &node
   image: ${SWIM_IMAGE:-swim-orchestrator:local}
-  build:
-    context: .
-    target: ${SWIM_TARGET:-final}
-    args:
-      RUNTIME_IMAGE: ${SWIM_RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/aspnet:10.0}
-      SDK_IMAGE: ${SWIM_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
   init: true
   read_only: true
   tmpfs: [/tmp]
@@ -25,9 +19,21 @@ x-node: &node
   # Longer than a node takes to say goodbye.
   stop_grace_period: 20s
 
+x-other: &other
+  <<: *node
+  # n0 builds or pulls the image for all.
+  pull_policy: never
+
 services:
   n0:
     <<: *node
+    # Only here: compose builds services at the same time, and builds of one name collide.
+    build:
+      context: .
+      target: ${SWIM_TARGET:-final}
+      args:
+        RUNTIME_IMAGE: ${SWIM_RUNTIME_IMAGE:-mcr.microsoft.com/dotnet/aspnet:10.0}
+        SDK_IMAGE: ${SWIM_SDK_IMAGE:-mcr.microsoft.com/dotnet/sdk:10.0}
     hostname: n0
     environment:
       <<: *settings
@@ -39,7 +45,7 @@ services:
     volumes: ["n0:/data"]
 
   n1:
-    <<: *node
+    <<: *other
     hostname: n1
     environment:
       <<: *settings
@@ -50,7 +56,7 @@ services:
     volumes: ["n1:/data"]
 
   n2:
-    <<: *node
+    <<: *other
     hostname: n2
     environment:
       <<: *settings
@@ -61,7 +67,7 @@ services:
     volumes: ["n2:/data"]
 
   n3:
-    <<: *node
+    <<: *other
     hostname: n3
     environment:
       <<: *settings
@@ -72,7 +78,7 @@ services:
     volumes: ["n3:/data"]
 
   n4:
-    <<: *node
+    <<: *other
     hostname: n4
     environment:
       <<: *settings
