@@ -15,9 +15,13 @@ namespace Swim.Client.Security;
 internal sealed record NodeProof(string Node, string Pin, string? Fault)
 {
     public const string NodeUri = "swim:node:", RootUri = "swim:root:";
+    private const string NamesOid = "2.5.29.17";
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
     private static readonly NodeProof Foreign =
         new("", "", "is not signed with a known key: it is of another cluster, or keys were changed");
+
+    private static readonly NodeProof NoNode =
+        new("", "", "is not signed with a known key, and is not that of a node. If a proxy ends TLS there, let it pass TCP through");
 
     /// <summary>SHA-256 of a root's public key, in hexadecimal digits. The root's other bytes differ from node to node.</summary>
     public static string PinOf(PublicKey key) => Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
@@ -38,6 +42,7 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
         try
         {
             if (presented is not X509Certificate2 leaf) return Foreign;
+            if (!HasRoot(leaf)) return NoNode;
             using var root = RootOf(leaf);
             var pin = PinOf(root.PublicKey);
             return isTrusted(pin) && IsSigned(leaf, root) ? new NodeProof(NameIn(leaf, NodeUri), pin, TimeFault(leaf, now)) : Foreign;
@@ -51,6 +56,8 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
     /// <summary>The root that a certificate claims.</summary>
     public static X509Certificate2 RootOf(X509Certificate2 leaf) =>
         X509CertificateLoader.LoadCertificate(Base64Url.DecodeFromChars(NameIn(leaf, RootUri)));
+
+    private static bool HasRoot(X509Certificate2 leaf) => leaf.Extensions[NamesOid] is not null && FindName(leaf, RootUri) is not null;
 
     private static bool IsSigned(X509Certificate2 leaf, X509Certificate2 root)
     {
@@ -67,10 +74,13 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
         return now >= from && now <= to ? null : $"holds from {from:u} to {to:u}, but here it is {now:u}: one of the two clocks is wrong";
     }
 
+    private static string NameIn(X509Certificate2 leaf, string prefix) =>
+        FindName(leaf, prefix) ?? throw new FormatException($"The certificate has no name {prefix}.");
+
     // The framework lists the DNS names and addresses of this extension, but not its URIs.
-    private static string NameIn(X509Certificate2 leaf, string prefix)
+    private static string? FindName(X509Certificate2 leaf, string prefix)
     {
-        var names = new AsnReader(leaf.Extensions["2.5.29.17"]?.RawData, AsnEncodingRules.DER).ReadSequence();
+        var names = new AsnReader(leaf.Extensions[NamesOid]?.RawData, AsnEncodingRules.DER).ReadSequence();
         while (names.HasData)
         {
             if (names.PeekTag() != UriTag) names.ReadEncodedValue();
@@ -78,6 +88,6 @@ internal sealed record NodeProof(string Node, string Pin, string? Fault)
                 && uri.StartsWith(prefix, StringComparison.Ordinal)) return uri[prefix.Length..];
         }
 
-        throw new FormatException($"The certificate has no name {prefix}.");
+        return null;
     }
 }

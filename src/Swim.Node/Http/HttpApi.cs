@@ -50,7 +50,9 @@ internal sealed class HttpApi
     public static RequestDelegate Guarded(HttpRoute route) => context =>
     {
         var isForeign = route.Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request.Host);
-        if (isForeign) throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED", "Web pages of another origin cannot change anything here.");
+        if (isForeign)
+            throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED",
+                "Web pages of another origin cannot change anything here. A proxy in between must pass the Host header on.");
         return route.Handle(context);
     };
 
