@@ -62,8 +62,9 @@ public sealed class ControlCharacterTests(TwoNodes nodes)
     {
         var provider = new Throwing();
         using var loggers = LoggerFactory.Create(logging => logging.AddProvider(provider));
+        var write = LoggerMessage.Define<string>(LogLevel.Error, 1, "Code {Code}");
 
-        new NodeLogger(loggers.CreateLogger("c"), "n").LogError(new IOException(Odd), "Code {Code}", Odd + "\n");
+        write(new NodeLogger(loggers.CreateLogger("c"), "n"), Odd + "\n", new IOException(Odd));
 
         Assert.Equal([$"Code {Escaped} ", "n", $"{Escaped} ", "Code {Code}", Escaped, $"System.IO.IOException: {Escaped}"], provider.Seen);
     }

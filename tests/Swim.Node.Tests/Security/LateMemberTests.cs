@@ -9,9 +9,15 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 namespace Swim.Node.Tests.Security;
 
 /// <summary><c>swim node --join</c> where the member in the token does not answer at first.</summary>
-public sealed class LateMemberTests
+public sealed class LateMemberTests : IDisposable
 {
     private readonly Lines _out = new(), _error = new();
+
+    public void Dispose()
+    {
+        _out.Dispose();
+        _error.Dispose();
+    }
 
     [Fact]
     public async Task It_says_that_it_waits_and_joins_once_the_member_has_started()

@@ -78,6 +78,7 @@ public sealed class HttpAnswerTests : IDisposable
     [InlineData(null, "FF00", null)]
     [InlineData("text/plain; charset=unheard-of", "61", null)]
     [InlineData("image/png", "61", null)]
+    [InlineData("image/png", "00FF80", null)]
     public async Task A_body_in_base64_is_marked_and_has_its_text_beside_it(string? type, string hex, string? text)
     {
         await using var server = await ServeAsync(200, type, Convert.FromHexString(hex));

@@ -114,17 +114,6 @@ public sealed class HttpToolTests
         Assert.Equal("mine", (string)(await GetAsync(server.Url(), new JsonObject { ["user-agent"] = "mine" })).Output!["body"]!);
     }
 
-    [Fact]
-    public async Task Bytes_come_back_in_base64()
-    {
-        await using var server = await HttpServer.StartAsync(static context =>
-        {
-            context.Response.ContentType = "image/png";
-            return context.Response.Body.WriteAsync(new byte[] { 0, 255, 128 }).AsTask();
-        });
-        Assert.Equal("AP+A", (string)(await GetAsync(server.Url())).Output!["body"]!);
-    }
-
     [Theory]
     [InlineData("\"plain é\"", "plain é", "text/plain; charset=utf-8")]
     [InlineData("{\"b\":1,\"a\":[2]}", "{\"a\":[2],\"b\":1}", "application/json")]

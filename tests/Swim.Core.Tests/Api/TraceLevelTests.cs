@@ -1,0 +1,18 @@
+using Swim.Core.Api;
+using Swim.Core.Contract;
+using Xunit;
+
+namespace Swim.Core.Tests.Api;
+
+public sealed class TraceLevelTests
+{
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(1, "parent state")]
+    [InlineData(2, "parent state")]
+    public void An_owner_of_the_first_release_is_sent_a_submission_without_its_trace(int level, string trace)
+    {
+        var submit = new SubmitCommand(default, "default", "", default, default, AckLevel.K) { Trace = "parent state" };
+        Assert.Equal(trace, Assert.IsType<SubmitCommand>(NeededLevel.ReadableAt(level, submit)).Trace);
+    }
+}
