@@ -27,6 +27,9 @@ internal sealed partial class NodeLog(ILogger logger)
     /// <summary>The lines about stalls and memory.</summary>
     public LimitLog Limits { get; } = new(logger);
 
+    /// <summary>The lines about exceptions that do not stop the node.</summary>
+    public FaultLog Faults { get; } = new(logger);
+
     /// <summary>Something a core wants the operator to know.</summary>
     public void Notice(Notice notice)
     {
