@@ -240,7 +240,11 @@ public sealed class NodeHost : IAsyncDisposable
         _membership = new MembershipLoop(
             new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, pulls, _options.Membership.ProtocolPeriod,
             _disk, _counters, _metrics, _log, OnFatal);
-        _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost);
+        _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost)
+        {
+            QueueBytesMax = Math.Min(PeerStream.UsualQueueBytes, _options.Memory.OfBuffer),
+            OnFault = fault => _log.Faults.Tell("Sending to a peer", fault),
+        };
         _membership.Changed += _state.OnMembers;
         _membership.Measured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;

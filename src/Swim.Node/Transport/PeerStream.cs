@@ -13,8 +13,10 @@ namespace Swim.Node.Transport;
 /// </summary>
 internal sealed class PeerStream : IAsyncDisposable
 {
+    /// <summary>What a queue holds on a node with memory to spare.</summary>
+    public const long UsualQueueBytes = 64 << 20;
+
     private const int QueueMax = 8_192;
-    private const long QueueBytesMax = 64 << 20;
     private const int BatchFramesMax = 64;
     private const int BatchBytesMax = 256 * 1024;
     private const long WindowFrames = 1_024;
@@ -39,10 +41,16 @@ internal sealed class PeerStream : IAsyncDisposable
     /// <summary>Gives the token that says when the channel of this moment is replaced.</summary>
     public Func<CancellationToken> Replaced { get; init; } = static () => CancellationToken.None;
 
+    /// <summary>An empty queue also takes one frame that is larger.</summary>
+    public long QueueBytesMax { get; init; } = UsualQueueBytes;
+
+    /// <summary>Is told of what broke a stream, unless that was the network.</summary>
+    public Action<Exception> OnFault { get; init; } = static _ => { };
+
     /// <summary>Queues a frame.</summary>
     public void Send(byte[] frame)
     {
-        var isWithin = Interlocked.Add(ref _queuedBytes, frame.Length) <= QueueBytesMax;
+        var isWithin = Interlocked.Add(ref _queuedBytes, frame.Length) <= Math.Max(QueueBytesMax, frame.Length);
         if (isWithin && _queue.Writer.TryWrite(frame)) return;
         Interlocked.Add(ref _queuedBytes, -frame.Length);
         _counters.Add("peer_frames_dropped");
@@ -55,6 +63,10 @@ internal sealed class PeerStream : IAsyncDisposable
         _stop.Dispose();
     }
 
+    // A call that has ended refuses further writes with InvalidOperationException.
+    private static bool IsOfNetwork(Exception fault) =>
+        fault is RpcException or HttpRequestException or IOException or OperationCanceledException or InvalidOperationException;
+
     private async Task RunAsync()
     {
         while (!_stop.IsCancellationRequested)
@@ -66,11 +78,12 @@ internal sealed class PeerStream : IAsyncDisposable
                 using var call = _client().Exchange(_identity, cancellationToken: _stop.Token);
                 await PumpAsync(call, over.Token).ConfigureAwait(false);
             }
-            catch (Exception)
+            catch (Exception fault)
             {
                 // The gRPC client passes on what HTTP, TLS and the socket throw, so no list of types is complete.
                 if (_stop.IsCancellationRequested) return;
                 _counters.Add("peer_streams_broken");
+                if (!IsOfNetwork(fault)) OnFault(fault);
                 await Task.Delay(ReopenAfter, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

@@ -24,6 +24,12 @@ internal sealed class PeerStreams(
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];
 
+    /// <inheritdoc cref="PeerStream.QueueBytesMax"/>
+    public long QueueBytesMax { get; init; } = PeerStream.UsualQueueBytes;
+
+    /// <inheritdoc cref="PeerStream.OnFault"/>
+    public Action<Exception> OnFault { get; init; } = static _ => { };
+
     /// <summary>What every call between nodes carries.</summary>
     public static Metadata IdentityOf(NodeId self, ulong clusterId) => new()
     {
@@ -53,6 +59,8 @@ internal sealed class PeerStreams(
                 () => new Peer.PeerClient(channels.To(address)), identity, counters, () => onClosed(to))
             {
                 Replaced = () => channels.Replaced,
+                QueueBytesMax = QueueBytesMax,
+                OnFault = OnFault,
             };
         metrics.FrameSent(message, frame.Length);
         stream.Send(frame);

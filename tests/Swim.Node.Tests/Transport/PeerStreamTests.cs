@@ -68,20 +68,22 @@ public sealed class PeerStreamTests
     }
 
     [Theory]
-    [InlineData(typeof(HttpRequestException))]
-    [InlineData(typeof(System.Security.Authentication.AuthenticationException))]
-    [InlineData(typeof(OperationCanceledException))]
-    public async Task Whatever_a_write_throws_the_next_frame_is_sent_and_the_end_is_orderly(Type thrown)
+    [InlineData(typeof(HttpRequestException), 0)]
+    [InlineData(typeof(System.Security.Authentication.AuthenticationException), 1)]
+    [InlineData(typeof(OperationCanceledException), 0)]
+    public async Task Whatever_a_write_throws_the_next_frame_is_sent_and_the_end_is_orderly(Type thrown, int told)
     {
         var broken = new SilentPeer { Fault = (Exception)Activator.CreateInstance(thrown)! };
         var (whole, counters) = (new SilentPeer(), new Counters());
         Peer.PeerClient Open() => (counters["peer_streams_broken"] == 0 ? broken : whole).Client();
-        await using var stream = new PeerStream(Open, [], counters, static () => { });
+        var faults = new List<Exception>();
+        await using var stream = new PeerStream(Open, [], counters, static () => { }) { OnFault = faults.Add };
         stream.Send(BitConverter.GetBytes(1));
         await Security.ClosedCluster.UntilAsync(() => counters["peer_streams_broken"] == 1);
         stream.Send(BitConverter.GetBytes(2));
         await whole.WaitForAsync(1, Patience);
         Assert.Equal([2], whole.Received);
+        Assert.Equal(told, faults.Count);
     }
 
     /// <summary>Reads what comes and gives credit only when told to.</summary>
