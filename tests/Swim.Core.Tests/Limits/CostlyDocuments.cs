@@ -145,5 +145,8 @@ internal sealed class CostlyDocuments(ulong seed)
     }
 
     private Costly Placeholders() =>
-        Many(1, Echo($"\"{Join(Near(2_000_000), static _ => "${{a}}", "")}\"")) with { Refusal = "repeats too much" };
+        Many(1, Echo($"\"{Join(Near(2_000_000), static n => n % 1_000 == 0 ? "$INPUT " : "${{a}}", "")}\"")) with
+        {
+            Refusal = "repeats too much",
+        };
 }

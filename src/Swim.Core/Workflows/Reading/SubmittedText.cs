@@ -22,6 +22,7 @@ internal sealed partial class SubmittedText
     private readonly ReadingWork _work;
     private readonly StringBuilder _stored = new();
     private int _at;
+    private int _nextVariable = -1;
 
     private SubmittedText(string text, KnownValues values, Scope scope, ReadingWork work) =>
         (_text, _values, _scope, _work) = (text, values, scope, work);
@@ -139,10 +140,18 @@ internal sealed partial class SubmittedText
     {
         if (!IsAt(at, ExpressionMarker)) return false;
         if (_scope.HasFlag(Scope.Expressions)) return true;
+        if (NextVariable(at) - at >= LookAheadMax) return false;
         var ahead = Ahead(at);
         var end = ahead.IndexOf("}}", StringComparison.Ordinal);
-        if (end < 0 || !OurVariable().IsMatch(ahead)) return false;
+        if (end < 0) return false;
         return OurVariable().IsMatch(ahead[..Math.Max(end, Expression.EndOfEmbedded(ahead.ToString(), ExpressionMarker.Length))]);
+    }
+
+    // The text is searched once, however many braces it has.
+    private int NextVariable(int from)
+    {
+        if (_nextVariable < from) _nextVariable = OurVariable().Match(_text, from) is { Success: true } found ? found.Index : int.MaxValue;
+        return _nextVariable;
     }
 
     [GeneratedRegex(@"(?<!\$)\$(?:(?:OUTPUT|STATE|SECRET)\[|(?:INPUT|RUN)\b)", RegexOptions.CultureInvariant)]
