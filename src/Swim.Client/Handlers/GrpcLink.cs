@@ -20,24 +20,58 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
     {
         var server = _pool.Current;
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var call = new Workers.WorkersClient(_pool.InvokerOf(server)).Connect(cancellationToken: over.Token);
-        var writing = WriteAsync(outgoing, call.RequestStream, over.Token);
-        var reason = await ReadAsync(call.ResponseStream, onMessage, _pool.AddressOf(server)).ConfigureAwait(false);
-        await over.CancelAsync().ConfigureAwait(false);
-        // It fails only for the reason that reading gave.
-        await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _pool.Leave(server);
-        return reason;
+        try
+        {
+            return await TalkAsync(server, outgoing, onMessage, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            _pool.Leave(server);
+        }
     }
 
     public void Dispose() => _pool.Dispose();
 
-    private static async Task WriteAsync(
-        IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationToken over)
+    private async Task<string> TalkAsync(
+        int server, IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
     {
-        await foreach (var message in outgoing.WithCancellation(over).ConfigureAwait(false))
-            await stream.WriteAsync(message, over).ConfigureAwait(false);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var call = new Workers.WorkersClient(_pool.InvokerOf(server)).Connect(cancellationToken: over.Token);
+        var writing = WriteAsync(outgoing, call.RequestStream, over);
+        try
+        {
+            return await ReadAsync(call.ResponseStream, onMessage, _pool.AddressOf(server)).ConfigureAwait(false);
+        }
+        finally
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+            await writing.ConfigureAwait(false);
+        }
+    }
+
+    // Throws only where the fault is not the stream's: of that, reading gives the reason.
+    private static async Task WriteAsync(
+        IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationTokenSource over)
+    {
+        try
+        {
+            await foreach (var message in outgoing.WithCancellation(over.Token).ConfigureAwait(false))
+            {
+                var sending = stream.WriteAsync(message, over.Token);
+                await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!sending.IsCompletedSuccessfully) return;
+            }
+        }
+        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        {
+            // The connection has ended.
+        }
+        catch
+        {
+            // A worker that only listens would take tasks and never answer.
+            await over.CancelAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     private static async Task<string> ReadAsync(
@@ -54,7 +88,7 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
                 ? $"{server} has a version without workers. Upgrade it."
                 : CallFailure.Describe(failure, server.ToString()).Message;
         }
-        catch (Exception failure) when (failure is RpcException or OperationCanceledException or IOException)
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException or IOException or HttpRequestException)
         {
             return $"{server} does not answer.";
         }

@@ -22,4 +22,10 @@ internal static partial class WorkerLog
 
     [LoggerMessage(2015, LogLevel.Error, "A service of {Tool} threw while it was disposed")]
     public static partial void NotDisposed(ILogger log, string tool, Exception fault);
+
+    [LoggerMessage(EventId = 2016, Message = "The connection to the node failed in this process. Trying again")]
+    public static partial void LinkFailed(ILogger log, LogLevel level, Exception fault);
+
+    [LoggerMessage(2017, LogLevel.Error, "A callback of the cancellation token of {Tool} threw")]
+    public static partial void CallbackFailed(ILogger log, string tool, Exception fault);
 }

@@ -50,34 +50,64 @@ internal sealed class WorkerService(HandlerTable handlers, WorkerState state, IN
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         _turn.TrySetResult();
-        await _drained.ConfigureAwait(false);
-        await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await _drained.ConfigureAwait(false);
+        }
+        finally
+        {
+            await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        for (var failures = 0; !stoppingToken.IsCancellationRequested;)
+        try
         {
-            var reason = await ConnectAsync(stoppingToken).ConfigureAwait(false);
+            await StayConnectedAsync(stoppingToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            state.StopAll("the application has stopped.");
+        }
+    }
+
+    private async Task StayConnectedAsync(CancellationToken stopping)
+    {
+        for (var failures = 0; !stopping.IsCancellationRequested;)
+        {
+            var (reason, fault) = await ConnectAsync(stopping).ConfigureAwait(false);
             failures = state.Ping is null ? failures + 1 : 1;
             state.OnDisconnected();
-            var isNews = link.IsRemote && int.IsPow2(failures) && !stoppingToken.IsCancellationRequested;
-            WorkerLog.Disconnected(state.Log, isNews ? LogLevel.Warning : LogLevel.Debug, reason);
-            await Task.Delay(Backoff.After(failures, TimeSpan.Zero), stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var isNews = int.IsPow2(failures) && !stopping.IsCancellationRequested;
+            if (fault is not null) WorkerLog.LinkFailed(state.Log, isNews ? LogLevel.Error : LogLevel.Debug, fault);
+            else WorkerLog.Disconnected(state.Log, isNews && link.IsRemote ? LogLevel.Warning : LogLevel.Debug, reason);
+            await Task.Delay(Backoff.After(failures, TimeSpan.Zero), stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        state.StopAll("the application has stopped.");
     }
 
-    private async Task<string> ConnectAsync(CancellationToken stopping)
+    private async Task<(string Reason, Exception? Fault)> ConnectAsync(CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var connection = link.ConnectAsync(state.OutgoingAsync(CancellationToken.None), OnMessage, over.Token);
-        if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false)) await over.CancelAsync().ConfigureAwait(false);
-        return await connection.ConfigureAwait(false);
+        try
+        {
+            var connection = OpenAsync(over.Token);
+            if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false)) await over.CancelAsync().ConfigureAwait(false);
+            return (await connection.ConfigureAwait(false), null);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // A link runs code of the application, such as its token provider. Whatever that throws ends only this connection.
+            await over.CancelAsync().ConfigureAwait(false);
+            return ("", fault);
+        }
     }
+
+    // Also a link that throws at once gives a task, so that the lease is looked at.
+    private async Task<string> OpenAsync(CancellationToken over) =>
+        await link.ConnectAsync(state.OutgoingAsync(CancellationToken.None), OnMessage, over).ConfigureAwait(false);
 
     // Counted in ticks: a process that stood still first reads what came meanwhile.
     private async Task<bool> IsSilentAsync(Task connection)

@@ -14,7 +14,7 @@ internal delegate Task<WorkerMessage> RunAttempt(Assignment task, string node, A
 /// <summary>The attempts of this worker, which outlast its connections, and what it says on the one that it has.</summary>
 internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> hello, RunAttempt runAsync, ILogger log) : IHealthCheck
 {
-    private readonly ConcurrentDictionary<string, Attempt> _attempts = new();
+    private readonly ConcurrentDictionary<string, RunningAttempt> _attempts = new();
     private volatile ChannelWriter<Func<List<WorkerMessage>>>? _toSend;
     private volatile WorkerPing? _ping;
     private volatile TaskCompletionSource _accepted = new();
@@ -96,50 +96,24 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
 
     private void Start(string token, Assignment task)
     {
-        var attempt = new Attempt(new AttemptOutbox(token, outbox => _toSend?.TryWrite(outbox.Take)), new CancellationTokenSource());
+        var outbox = new AttemptOutbox(token, ready => _toSend?.TryWrite(ready.Take));
+        var attempt = new RunningAttempt(outbox, fault => WorkerLog.CallbackFailed(Log, task.Tool, fault));
         if (!_attempts.TryAdd(token, attempt)) return;
         if (task.LeaseUntilUnixMs > 0) attempt.StopAt(task.LeaseUntilUnixMs);
         var node = _ping?.Node ?? "";
+        ThreadReserve.Enter();
         _ = Task.Run(() => runAsync(task, node, attempt.Outbox, attempt.Stopping))
-            .ContinueWith(run => attempt.End(EndOf(run)), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            .ContinueWith(run => End(attempt, run), default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    }
+
+    private static void End(RunningAttempt attempt, Task<WorkerMessage> run)
+    {
+        ThreadReserve.Leave();
+        attempt.End(EndOf(run));
     }
 
     // The runner fails only where a logger or a listener of the application throws.
     private static WorkerMessage EndOf(Task<WorkerMessage> run) => run.IsCompletedSuccessfully
         ? run.Result
         : new WorkerMessage { Failure = new() { Code = "TOOL_CRASHED", Message = AttemptOutbox.Cut(run.Exception?.Message ?? "") } };
-
-    // The source is never disposed: a stop may come while the attempt ends.
-    private sealed class Attempt(AttemptOutbox outbox, CancellationTokenSource stop)
-    {
-        private volatile bool _hasEnded;
-
-        public AttemptOutbox Outbox => outbox;
-
-        public bool HasEnded => _hasEnded;
-
-        public CancellationToken Stopping => stop.Token;
-
-        public void End(WorkerMessage end)
-        {
-            _hasEnded = true;
-            stop.CancelAfter(Timeout.Infinite);
-            outbox.End(end);
-        }
-
-        // False where there was nothing to stop. The handler's callbacks run on another thread.
-        public bool Stop()
-        {
-            if (_hasEnded || stop.IsCancellationRequested) return false;
-            _ = stop.CancelAsync();
-            return true;
-        }
-
-        public void StopAt(long unixMs)
-        {
-            var leftMs = Math.Min(unixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), int.MaxValue);
-            if (leftMs > 0) stop.CancelAfter((int)leftMs);
-            else Stop();
-        }
-    }
 }

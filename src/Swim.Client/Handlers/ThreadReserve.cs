@@ -1,0 +1,83 @@
+namespace Swim.Client.Handlers;
+
+/// <summary>
+/// Keeps the thread pool moving while handlers block its threads. Heartbeats, sockets and timers all need the pool, and by itself it adds
+/// only a thread or two each second. A scheduler of our own would not do: a handler leaves it at its first <c>ConfigureAwait(false)</c>.
+/// </summary>
+internal static class ThreadReserve
+{
+    // A handler may also wait for work that it has started.
+    private const int ThreadsPerAttempt = 4;
+    private const int StepMin = 8;
+    private const int IdleLooksMax = 100;
+
+    // Threads that each end more items than this between two looks are busy, not blocked. More of them would not help.
+    private const int ItemsOfBusyThread = 10;
+
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly Lock Gate = new();
+
+    private static int _attempts;
+    private static bool _isWatching;
+    private static volatile bool _isProbeWaiting;
+
+    // The pool's minimum as the application had it, and as it was raised here; null while it is the application's.
+    private static (int Own, int Raised)? _minimum;
+
+    /// <summary>An attempt begins.</summary>
+    public static void Enter()
+    {
+        lock (Gate)
+        {
+            _attempts++;
+            if (_isWatching) return;
+            new Thread(Watch) { IsBackground = true, Name = "Swim thread reserve" }.UnsafeStart();
+            _isWatching = true;
+        }
+    }
+
+    /// <summary>Its handler has returned.</summary>
+    public static void Leave()
+    {
+        lock (Gate) _attempts--;
+    }
+
+    private static void Watch()
+    {
+        for (var idleLooks = 0; ;)
+        {
+            var completed = ThreadPool.CompletedWorkItemCount;
+            Probe();
+            Thread.Sleep(LookPeriod);
+            var isStarved = _isProbeWaiting && ThreadPool.CompletedWorkItemCount - completed < ItemsOfBusyThread * ThreadPool.ThreadCount;
+            lock (Gate)
+            {
+                Adjust(isStarved);
+                idleLooks = _attempts == 0 ? idleLooks + 1 : 0;
+                _isWatching = idleLooks < IdleLooksMax;
+                if (!_isWatching) return;
+            }
+        }
+    }
+
+    private static void Probe()
+    {
+        if (_isProbeWaiting) return;
+        _isProbeWaiting = true;
+        ThreadPool.UnsafeQueueUserWorkItem(static _ => _isProbeWaiting = false, null);
+    }
+
+    // Up to its minimum, the pool starts threads without delay.
+    private static void Adjust(bool isStarved)
+    {
+        ThreadPool.GetMinThreads(out var present, out var ports);
+        ThreadPool.GetMaxThreads(out var most, out _);
+        var own = _minimum is { } known && known.Raised == present ? known.Own : present;
+        var threads = ThreadPool.ThreadCount;
+        var wanted = isStarved ? Math.Max(present, threads + Math.Max(StepMin, threads / 2)) : present;
+        // The minimum falls again as handlers return.
+        var allowed = _attempts == 0 ? own : own + StepMin + (ThreadsPerAttempt * _attempts);
+        var next = Math.Min(wanted, Math.Min(allowed, most));
+        if (next == present || ThreadPool.SetMinThreads(next, ports)) _minimum = next == own ? null : (own, next);
+    }
+}
