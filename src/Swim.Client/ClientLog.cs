@@ -13,4 +13,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(2003, LogLevel.Debug, "Following {WorkflowId} continues after {Code}")]
     public static partial void FollowingOn(ILogger log, string workflowId, string code);
+
+    [LoggerMessage(2004, LogLevel.Warning, "A value does not arrive as it left: {Loss}")]
+    public static partial void ValueChanged(ILogger log, string loss);
 }

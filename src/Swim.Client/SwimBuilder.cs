@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
 
 namespace Swim.Client;
@@ -56,6 +57,14 @@ public sealed class SwimBuilder
     /// </summary>
     public SwimBuilder AddJsonContext(JsonSerializerContext context) =>
         Configure(options => options.Json.TypeInfoResolverChain.Add(context));
+
+    /// <summary>Sets <see cref="SwimClientOptions.Json"/> of the application's client to the options of its handlers.</summary>
+    public SwimBuilder ShareJsonWithClient()
+    {
+        Services.AddOptions<SwimClientOptions>()
+            .Configure<IOptions<SwimWorkerOptions>>(static (client, handlers) => client.Json = handlers.Value.Json);
+        return this;
+    }
 
     /// <summary>Sets slots, capabilities and the like.</summary>
     public SwimBuilder Configure(Action<SwimWorkerOptions> configure)

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Client.Values;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -29,6 +29,7 @@ public sealed partial class SwimClient : IDisposable
         options = options with { Servers = [.. options.ServersInUse] };
         _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance);
         _follower = new Follower(_caller, options);
+        Json = new ClientJson(options.Json, _caller.Log);
     }
 
     /// <summary>The most that <see cref="GetAsync"/> can be asked to wait: 30 s.</summary>
@@ -36,7 +37,7 @@ public sealed partial class SwimClient : IDisposable
 
     /// <summary>
     /// Stores a workflow and gives it to hold on to: <see cref="SubmitAsync"/>, with a handle in place of the bare answer. The document
-    /// is YAML or JSON; <paramref name="input"/>, as JSON with names in camel case, is what it refers to as <c>$INPUT</c>.
+    /// is YAML or JSON; <paramref name="input"/>, written as <see cref="SwimClientOptions.Json"/> says, is its <c>$INPUT</c>.
     /// </summary>
     /// <exception cref="SwimException">As <c>SubmitWorkflow</c> in workflows.proto says, or no server answered.</exception>
     [RequiresUnreferencedCode("Serializes the input by reflection. Instead, set input_json in a SubmitWorkflowRequest.")]
@@ -44,7 +45,7 @@ public sealed partial class SwimClient : IDisposable
     public Task<WorkflowHandle> StartAsync(string document, object? input = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(document);
-        var json = input is null ? "" : JsonSerializer.Serialize(input, JsonSerializerOptions.Web);
+        var json = input is null ? "" : WriteJson(input);
         return StartAsync(new SubmitWorkflowRequest { Document = document, InputJson = json }, cancel);
     }
 
@@ -54,7 +55,12 @@ public sealed partial class SwimClient : IDisposable
     {
         var @namespace = request?.Namespace ?? "";
         var submitted = await SubmitAsync(request!, cancel).ConfigureAwait(false);
-        return new WorkflowHandle(this, submitted.WorkflowId, @namespace) { IsExisting = submitted.Existing, Acked = submitted.Acked };
+        return new WorkflowHandle(this, submitted.WorkflowId, @namespace)
+        {
+            IsExisting = submitted.Existing,
+            Acked = submitted.Acked,
+            Warnings = [.. submitted.Warnings],
+        };
     }
 
     /// <summary>Gives a workflow that was submitted before, here or elsewhere, to hold on to. Asks no server: one that does not exist is refused later.</summary>

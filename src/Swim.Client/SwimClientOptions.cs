@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Swim.Client.Security;
 
 namespace Swim.Client;
@@ -30,6 +31,13 @@ public sealed record SwimClientOptions
 
     /// <summary>Gives the token for each call, and must be quick. It counts before the other two.</summary>
     public Func<string>? TokenProvider { get; set; }
+
+    /// <summary>
+    /// How inputs are written and outputs read, such as <see cref="SwimWorkerOptions.Json"/> of the handlers. Default null: the options of
+    /// the web, with fields; enums are written as numbers, and also read by name. The input is a part of the ID of a workflow, so a
+    /// submission that is repeated under an idempotency key needs the same options.
+    /// </summary>
+    public JsonSerializerOptions? Json { get; set; }
 
     /// <summary>If set, a server that has no TLS is called in clear text, without the token, and this is told.</summary>
     internal Action<ServerAddress>? OnClearText { get; init; }

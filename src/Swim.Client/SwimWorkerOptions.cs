@@ -21,12 +21,13 @@ public sealed class SwimWorkerOptions
     public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// For inputs, outputs and checkpoints. Default: those of the web, with fields, enums by name, and a constructor parameter is required
-    /// unless it is nullable or has a default.
+    /// For inputs, outputs and checkpoints. Default: those of the web, with fields, enums by name, NaN and infinities as text, and a
+    /// constructor parameter is required unless it is nullable or has a default.
     /// </summary>
     public JsonSerializerOptions Json { get; } = new(JsonSerializerDefaults.Web)
     {
         RespectRequiredConstructorParameters = true,
+        NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals,
         // Or a tuple would become {} without a word.
         IncludeFields = true,
         // It never goes into a web page, and escapes would count against the limits.

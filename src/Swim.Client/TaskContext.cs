@@ -1,8 +1,8 @@
 using System.Text;
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers;
+using Swim.Client.Values;
 
 namespace Swim.Client;
 
@@ -41,7 +41,7 @@ public sealed class TaskContext
     /// <summary>Cancelled when the workflow is, after a timeout, when the lease is lost, and when the application stops.</summary>
     public CancellationToken CancellationToken { get; init; }
 
-    internal JsonSerializerOptions Json { get => field ??= new SwimWorkerOptions().Json; init; }
+    internal ValueJson Json { get => field ??= new ValueJson(ValueJson.Complete(new SwimWorkerOptions().Json), Logger); init; }
 
     internal string CheckpointJson { get; set; } = "";
 
@@ -50,14 +50,13 @@ public sealed class TaskContext
     /// <summary>
     /// The latest checkpoint of this attempt or an earlier one, wherever that ran; the type's default where there is none.
     /// </summary>
-    public T? LastCheckpoint<T>() =>
-        CheckpointJson is { Length: > 0 } json ? JsonSerializer.Deserialize<T>(json, Json) : default;
+    public T? LastCheckpoint<T>() => CheckpointJson is { Length: > 0 } json ? Json.Read<T>(json) : default;
 
     /// <summary>Saves where another attempt can continue. The latest is stored every 5 s at most, and when the attempt ends.</summary>
     /// <exception cref="TaskFailedException">It has more than 32 KiB as JSON.</exception>
     public void Checkpoint<T>(T value)
     {
-        var json = JsonSerializer.Serialize(value, Json);
+        var json = Json.Write(value, typeof(T));
         if (Encoding.UTF8.GetByteCount(json) is > CheckpointBytesMax and var bytes)
         {
             var message = $"The checkpoint has {bytes} bytes, and {CheckpointBytesMax} are allowed: save a position, not the data.";

@@ -45,7 +45,7 @@ public static class TaskResult
     public static TaskResult<T> Workflow<T>(string document, object? input = null)
     {
         ArgumentNullException.ThrowIfNull(document);
-        return new(_ => document, input, input?.GetType() ?? typeof(void));
+        return new(_ => document, input, input is null ? typeof(void) : typeof(object));
     }
 
     /// <summary>The task goes on as this flow.</summary>

@@ -27,6 +27,9 @@ public sealed class WorkflowHandle
     /// <summary>How far the submission had spread when it was answered; unspecified for a handle of <see cref="SwimClient.Workflow"/>.</summary>
     public AckLevel Acked { get; internal init; }
 
+    /// <summary>What the node found doubtful in a new submission, such as a time in the input that its wait will refuse.</summary>
+    public IReadOnlyList<string> Warnings { get; internal init; } = [];
+
     /// <summary>The workflow as it is now.</summary>
     /// <exception cref="SwimException">The workflow cannot be read, or no server answered.</exception>
     public Task<Workflow> StatusAsync(CancellationToken cancel = default) => _client.GetAsync(Id, Namespace, cancel: cancel);
@@ -50,7 +53,7 @@ public sealed class WorkflowHandle
 
     /// <summary>
     /// The output of the workflow as a <typeparamref name="T"/>, once every task has succeeded. Read by <paramref name="options"/>; without,
-    /// by those of the web: names in any case, numbers also as text.
+    /// as <see cref="SwimClientOptions.Json"/> says.
     /// </summary>
     /// <exception cref="WorkflowFailedException">It ended otherwise: in part, failed or cancelled.</exception>
     /// <exception cref="JsonException">Its output is no <typeparamref name="T"/>.</exception>
@@ -59,7 +62,7 @@ public sealed class WorkflowHandle
     [RequiresUnreferencedCode("Deserializes the output by reflection. Instead, pass a JsonTypeInfo.")]
     [RequiresDynamicCode("Deserializes the output by reflection. Instead, pass a JsonTypeInfo.")]
     public Task<T?> ResultAsync<T>(JsonSerializerOptions? options = null, CancellationToken cancel = default) =>
-        ResultAsync(output => JsonSerializer.Deserialize<T>(output, options ?? JsonSerializerOptions.Web), cancel);
+        ResultAsync(output => _client.Json.Read<T>(output, options), cancel);
 
     /// <summary>As the other, by a generated contract: for programs that are trimmed or compiled ahead of time.</summary>
     /// <exception cref="WorkflowFailedException">It ended otherwise: in part, failed or cancelled.</exception>
@@ -82,7 +85,7 @@ public sealed class WorkflowHandle
     /// <inheritdoc/>
     public override string ToString() => Id;
 
-    private async Task<T?> ResultAsync<T>(Func<string, T?> read, CancellationToken cancel)
+    internal async Task<T?> ResultAsync<T>(Func<string, T?> read, CancellationToken cancel)
     {
         var workflow = await ResultAsync(cancel).ConfigureAwait(false);
         if (workflow.OutputError.Length > 0) throw new InvalidOperationException($"Workflow {Id} has no output. {workflow.OutputError}");

@@ -46,7 +46,7 @@ public sealed class RegistrationTests
         var settable = typeof(SwimClientOptions).GetProperties().Where(static property => property.SetMethod is { IsPublic: true }).Select(static property => property.Name);
         Assert.Equal(
             ["Servers", "Token", "TokenFile", "CallTimeout", "ServerTimeout", "RoundsMax", "BackoffMin", "BackoffMax", "FollowPatience"],
-            settable.Except([nameof(SwimClientOptions.TokenProvider)]));
+            settable.Except([nameof(SwimClientOptions.TokenProvider), nameof(SwimClientOptions.Json)]));
     }
 
     [Fact]

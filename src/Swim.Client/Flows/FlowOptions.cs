@@ -1,12 +1,12 @@
 using System.Text.Json;
-using Swim.Client.Handlers;
+using Swim.Client.Values;
 
 namespace Swim.Client.Flows;
 
 /// <summary>The settings of a flow as a whole, and of its submission.</summary>
 public sealed record FlowOptions
 {
-    private static readonly JsonSerializerOptions UsualJson = HandlerTable.JsonOf(new SwimWorkerOptions().Json);
+    private static readonly JsonSerializerOptions UsualJson = ValueJson.Complete(new SwimWorkerOptions().Json);
 
     /// <summary>The name of the workflow. Default <c>flow</c>.</summary>
     public string Name { get; init; } = "flow";
@@ -26,8 +26,15 @@ public sealed record FlowOptions
     /// <summary>Labels to find the workflow by. Default none.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
-    /// <summary>Must agree with <see cref="SwimWorkerOptions.Json"/> of the handlers, and has the same default.</summary>
-    public JsonSerializerOptions Json { get; init => field = value.IsReadOnly ? value : HandlerTable.JsonOf(value); } = UsualJson;
+    /// <summary>
+    /// Must agree with <see cref="SwimWorkerOptions.Json"/> of the handlers. Default: <see cref="SwimClientOptions.Json"/> where that
+    /// is set, else the default of the handlers.
+    /// </summary>
+    public JsonSerializerOptions Json { get; init => field = value.IsReadOnly ? value : ValueJson.Complete(value); } = UsualJson;
 
     internal static FlowOptions Default { get; } = new();
+
+    /// <summary>These options, with the JSON of the client unless they have their own.</summary>
+    internal FlowOptions For(SwimClient client) =>
+        ReferenceEquals(Json, UsualJson) && client.Json.Chosen is { } chosen ? this with { Json = chosen } : this;
 }

@@ -1,5 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
+using Swim.Client.Values;
 
 namespace Swim.Client.Flows;
 
@@ -13,18 +12,20 @@ public static class FlowRuns
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(flow);
-        options ??= FlowOptions.Default;
-        var output = (JsonTypeInfo<TOut>)options.Json.GetTypeInfo(typeof(TOut));
+        options = (options ?? FlowOptions.Default).For(client);
+        // An output type without JSON is refused before anything runs.
+        options.Json.GetTypeInfo(typeof(TOut));
+        var json = client.Json.With(options.Json);
         var request = new V1.SubmitWorkflowRequest
         {
             Document = flow.ToDocument(options),
             Format = "json",
-            InputJson = JsonSerializer.Serialize(input, options.Json.GetTypeInfo(typeof(TIn))),
+            InputJson = json.Write(input, typeof(TIn)),
             Namespace = options.Namespace,
             IdempotencyKey = options.IdempotencyKey,
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
-        return new FlowHandle<TOut>(await client.StartAsync(request, cancel).ConfigureAwait(false), output);
+        return new FlowHandle<TOut>(await client.StartAsync(request, cancel).ConfigureAwait(false), json);
     }
 
     /// <summary>Starts the flow and waits for its output. <paramref name="cancel"/> ends the wait, not the workflow.</summary>
@@ -46,9 +47,9 @@ public static class FlowRuns
 /// <summary>A flow that was started.</summary>
 public sealed class FlowHandle<TOut>
 {
-    private readonly JsonTypeInfo<TOut> _output;
+    private readonly ValueJson _json;
 
-    internal FlowHandle(WorkflowHandle workflow, JsonTypeInfo<TOut> output) => (Workflow, _output) = (workflow, output);
+    internal FlowHandle(WorkflowHandle workflow, ValueJson json) => (Workflow, _json) = (workflow, json);
 
     /// <summary>Its workflow, to watch, signal or cancel.</summary>
     public WorkflowHandle Workflow { get; }
@@ -57,5 +58,5 @@ public sealed class FlowHandle<TOut>
     /// <exception cref="WorkflowFailedException">A step failed, or the workflow was cancelled.</exception>
     /// <exception cref="InvalidOperationException">The output is too large, or a last Select reads a property of null.</exception>
     public async Task<TOut> ResultAsync(CancellationToken cancel = default) =>
-        (await Workflow.ResultAsync(_output, cancel).ConfigureAwait(false))!;
+        (await Workflow.ResultAsync(_json.Read<TOut>, cancel).ConfigureAwait(false))!;
 }

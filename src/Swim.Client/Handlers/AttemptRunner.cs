@@ -1,7 +1,8 @@
-using System.Text;
+using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Values;
 using Swim.V1;
 
 namespace Swim.Client.Handlers;
@@ -18,6 +19,7 @@ internal sealed class AttemptRunner(
         LoggerMessage.DefineScope<string, string, int, string>("Workflow {Workflow}, task {Task}, attempt {Attempt}, node {Node}");
 
     private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
+    private readonly ValueJson _json = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
 
     public Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop) =>
         telemetry.MeasureAsync(task, async () =>
@@ -54,9 +56,10 @@ internal sealed class AttemptRunner(
         return new WorkerMessage { Failure = failure };
     }
 
-    private WorkerMessage EndOf(Assignment task, ITaskResult result)
+    private async Task<WorkerMessage> EndOfAsync(Assignment task, ITaskResult result, CancellationToken stop)
     {
-        var json = result.Content.Type == typeof(void) ? "" : Write(task, result.Content.Value, result.Content.Type);
+        var (value, type) = result.Content;
+        var json = type == typeof(void) ? "" : await WriteAsync(task, value, type, stop).ConfigureAwait(false);
         if (DocumentOf(task, result) is not { } document) return new WorkerMessage { OutputJson = json };
         var child = new ChildWorkflow { Document = document, InputJson = json };
         // A message that is too large would end the stream of all attempts.
@@ -86,7 +89,9 @@ internal sealed class AttemptRunner(
         try
         {
             var output = await handler.CallAsync(input, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
-            return output is ITaskResult result ? EndOf(task, result) : new() { OutputJson = Write(task, output, handler.Output!) };
+            return output is ITaskResult result
+                ? await EndOfAsync(task, result, stop).ConfigureAwait(false)
+                : new() { OutputJson = await WriteAsync(task, output, handler.Output!, stop).ConfigureAwait(false) };
         }
         finally
         {
@@ -118,7 +123,7 @@ internal sealed class AttemptRunner(
         IdempotencyKey = task.IdempotencyKey,
         FencingToken = task.FencingToken,
         CancellationToken = stop,
-        Json = handlers.Json,
+        Json = _json,
         CheckpointJson = task.CheckpointJson,
         Outbox = outbox,
     };
@@ -128,7 +133,7 @@ internal sealed class AttemptRunner(
         var contract = handlers.Json.GetTypeInfo(type);
         try
         {
-            return JsonSerializer.Deserialize(task.ArgumentsJson, contract);
+            return _json.Read(task.ArgumentsJson, type);
         }
         catch (Exception fault) when (fault is JsonException or NotSupportedException)
         {
@@ -136,22 +141,28 @@ internal sealed class AttemptRunner(
         }
     }
 
-    private string Write(Assignment task, object? output, Type type)
+    private async Task<string> WriteAsync(Assignment task, object? output, Type type, CancellationToken stop)
     {
         if (output is null) return "null";
-        byte[] json;
+        using var json = new ResultBuffer(OutputBytesMax);
+        var trail = WriteTrail.Begin();
         try
         {
-            json = JsonSerializer.SerializeToUtf8Bytes(output, handlers.Json.GetTypeInfo(type));
+            await _json.WriteAsync(json, output, type, stop).ConfigureAwait(false);
+            return _json.TextOf(json.ToArray());
+        }
+        catch (IOException) when (json.IsFull)
+        {
+            var message = $"The result has more than {OutputBytesMax} bytes: store it elsewhere and return a reference.";
+            throw Permanent("RESULT_TOO_LARGE", message);
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
+            // The body of an iterator or a query is a part of the handler, though it runs only now.
+            if (trail.OfSequence(fault) is { } own) ExceptionDispatchInfo.Throw(own);
             // Getters may throw anything. The handler has had its effect, so it must not run again.
             var message = $"{task.Tool} returned a {output.GetType().Name}, which cannot be written as JSON. 'swim logs' shows why.";
             throw Permanent("INVALID_RESULT", message, fault);
         }
-
-        return json.Length <= OutputBytesMax ? Encoding.UTF8.GetString(json) : throw Permanent(
-            "RESULT_TOO_LARGE", $"The result has {json.Length} bytes, and {OutputBytesMax} are allowed: store it elsewhere and return a reference.");
     }
 }

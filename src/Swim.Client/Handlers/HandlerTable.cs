@@ -1,7 +1,7 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Swim.Client.Values;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Client.Handlers;
@@ -16,7 +16,7 @@ internal sealed class HandlerTable(
     private readonly ILookup<string, Handler> _byName =
         classes.Distinct().SelectMany(static one => one.Handlers()).Concat(lambdas).ToLookup(static handler => handler.Settings.Name);
 
-    public JsonSerializerOptions Json { get; } = JsonOf(options.Value.Json);
+    public JsonSerializerOptions Json { get; } = ValueJson.Complete(options.Value.Json);
 
     public int Count => _byName.Count;
 
@@ -45,24 +45,6 @@ internal sealed class HandlerTable(
         }
 
         if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The task handlers cannot start:")));
-    }
-
-    /// <summary>The options as handlers use them.</summary>
-    public static JsonSerializerOptions JsonOf(JsonSerializerOptions given)
-    {
-        var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
-        var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetNullablesBeMissing);
-        var json = new JsonSerializerOptions(given) { TypeInfoResolver = resolver };
-        json.MakeReadOnly();
-        return json;
-    }
-
-    private static void LetNullablesBeMissing(JsonTypeInfo contract)
-    {
-        foreach (var property in contract.Properties)
-        {
-            if (property.AssociatedParameter is { IsNullable: true, IsMemberInitializer: false }) property.IsRequired = false;
-        }
     }
 
     private static V1.WorkerTask TaskOf(SwimTaskAttribute task) => new()

@@ -1,7 +1,8 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Flows;
+using Swim.Client.Values;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -28,6 +29,8 @@ internal sealed class VirtualRun
 
     public Principal? Submitter { get; init; }
 
+    private ValueJson Json => field ??= new(Options.Json, NullLogger.Instance);
+
     public static byte[] Bytes(string json) => json.Length == 0 ? [] : CanonicalJson.Write(JsonNode.Parse(json));
 
     /// <summary>The bytes that the ID of a workflow is hashed from.</summary>
@@ -52,7 +55,7 @@ internal sealed class VirtualRun
     }
 
     public VirtualRun Start<TIn, TOut>(Flow<TIn, TOut> flow, TIn input) =>
-        Start(flow.ToDocument(Options), JsonSerializer.Serialize(input, Options.Json));
+        Start(flow.ToDocument(Options), Json.Write(input, typeof(TIn)));
 
     public TOut Run<TIn, TOut>(Flow<TIn, TOut> flow, TIn input) => Start(flow, input).Result<TOut>();
 
@@ -68,6 +71,6 @@ internal sealed class VirtualRun
         var end = End(node);
         var tasks = end.Tasks.Select(static task => $"{task.Id} {task.State} {task.Failure?.Message}");
         Assert.True(end.State == WorkflowState.Succeeded, string.Join("; ", tasks));
-        return JsonSerializer.Deserialize<T>(Encoding.UTF8.GetString(end.Output.Span), Options.Json)!;
+        return Json.Read<T>(Encoding.UTF8.GetString(end.Output.Span))!;
     }
 }

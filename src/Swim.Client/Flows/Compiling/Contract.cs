@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Swim.Client.Values;
 
 namespace Swim.Client.Flows.Compiling;
 
@@ -38,7 +39,11 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         if (input is Wire.Members) return input;
         if (_info is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } || Written.Any(static one => one.IsExtensionData))
             throw new InvalidOperationException($"The input of {tool}, {type.Name}, has no fixed properties: put it into a record.");
-        return new Wire.Members(Carried.ToDictionary(static property => property.Name, property => Pick(input, property)));
+        var arguments = Carried.ToDictionary(static property => property.Name, property => Pick(input, property));
+        var restored = new ReadOnlyMembers(_info).Places;
+        foreach (var property in Written.Where(one => restored.ContainsKey(one.Name)))
+            arguments.TryAdd(property.Name, PickIfThere(input, property));
+        return new Wire.Members(arguments);
     }
 
     // A parameter of a constructor may differ from its property in case.
@@ -57,8 +62,29 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         _ => throw new InvalidOperationException($"The {type.Name} that the flow builds has no '{property.Name}': compute it in a step."),
     };
 
-    private string OrDefault(string path, JsonPropertyInfo property) => !MayBeMissing(property) ? path
-        : DefaultOf(property.PropertyType, json) is { } value ? $"default({path}, json({Spelling.Quote(value.ToJsonString())}))"
+    // A record that a lambda builds has no member without a setter, and may come here through a task.
+    private Wire PickIfThere(Wire whole, JsonPropertyInfo property) => whole is Wire.Computed source && HasDefault(property.PropertyType)
+        ? new Wire.Computed(() => WithDefault($"{source.Text()}[{Spelling.Quote(property.Name)}]", property))
+        : Pick(whole, property);
+
+    private bool HasDefault(Type member)
+    {
+        try
+        {
+            DefaultOf(member, json);
+            return true;
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // The default of a struct may be unusable, as that of an ImmutableArray is.
+            return false;
+        }
+    }
+
+    private string OrDefault(string path, JsonPropertyInfo property) => MayBeMissing(property) ? WithDefault(path, property) : path;
+
+    private string WithDefault(string path, JsonPropertyInfo property) =>
+        DefaultOf(property.PropertyType, json) is { } value ? $"default({path}, json({Spelling.Quote(value.ToJsonString())}))"
         : $"default({path}, null)";
 
     private bool MayBeMissing(JsonPropertyInfo property) => (property.IsGetNullable && Carried.Contains(property))

@@ -1,0 +1,101 @@
+using System.Collections;
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+
+namespace Swim.Client.Values;
+
+/// <summary>Finds out how the members of a type use its fields.</summary>
+internal static class BackingFields
+{
+    private const BindingFlags Own = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+
+    // These show all elements of a collection, unchanged.
+    private static readonly HashSet<string> Views =
+    [
+        ".ctor", "AsReadOnly", "AsEnumerable", "ToArray", "ToList", "ToHashSet", "ToImmutableArray", "ToImmutableList",
+        "ToImmutableHashSet", "ToImmutableDictionary",
+    ];
+
+    /// <summary>The field whose value a member shows as it is; null for a member that is computed.</summary>
+    public static FieldInfo? Of(MemberInfo? member)
+    {
+        if (member is not PropertyInfo { GetMethod: { } getter } property) return member as FieldInfo;
+        if (getter.IsDefined(typeof(CompilerGeneratedAttribute)) && AutomaticOf(property) is { } automatic) return automatic;
+        var steps = Instruction.Of(getter);
+        var used = steps.Select(static step => step.Member).OfType<FieldInfo>().Distinct().ToList();
+        if (used is not [{ IsStatic: false } field]) return null;
+        var isCollection = IsCollection(property.PropertyType) && IsCollection(field.FieldType);
+        if (!isCollection && property.PropertyType != field.FieldType) return null;
+        return steps.TrueForAll(step => OnlyPasses(step) || (isCollection && OnlyShows(step))) ? field : null;
+    }
+
+    /// <summary>The fields of its object that a getter reads, also through other members. One that it fills itself is a cache.</summary>
+    public static IEnumerable<FieldInfo> ReadBy(MemberInfo? member, Type type)
+    {
+        if (member is not PropertyInfo { GetMethod: { } getter }) return [];
+        var (steps, seen, open) = (new List<Instruction>(), new HashSet<MethodInfo> { getter }, new Stack<MethodInfo>([getter]));
+        while (open.TryPop(out var method))
+        {
+            var own = Instruction.Of(method).FindAll(step => step.Member?.DeclaringType?.IsAssignableFrom(type) == true);
+            steps.AddRange(own);
+            foreach (var called in own.Select(static step => step.Member).OfType<MethodInfo>().Where(seen.Add)) open.Push(called);
+        }
+
+        return steps.Select(static step => step.Member).OfType<FieldInfo>().Distinct()
+            .Where(field => !field.IsStatic && !steps.Exists(step => step.Stores(field)));
+    }
+
+    /// <summary>
+    /// True for a number or text that reading makes anew: the only constructor computes it from constants, or from the parameters that
+    /// <paramref name="reading"/> is given.
+    /// </summary>
+    public static bool IsSettled(FieldInfo field, ConstructorInfo? reading)
+    {
+        var isScalar = Type.GetTypeCode(Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType) != TypeCode.Object;
+        if (!field.IsInitOnly || !isScalar || ConstructorsOf(field).ToList() is not [var only]) return false;
+        var isUsed = reading?.HasSameMetadataDefinitionAs(only) == true;
+        if (field.DeclaringType!.IsValueType && !isUsed) return false;
+        // The first step of an assignment loads the object itself.
+        return AssignmentsIn(only, field).ToList() is [var steps] && steps.SkipWhile(static step => !step.Is("ldarg")).Skip(1)
+            .All(step => step.Is("ldarg") ? isUsed : !step.Is("ldloc", "ldsfld", "ldfld", "call", "newobj") || IsArithmetic(step));
+    }
+
+    /// <summary>True where the constructors make the field's collection themselves, so that no other object has it.</summary>
+    public static bool IsUnshared(FieldInfo field) =>
+        ConstructorsOf(field).SelectMany(constructor => AssignmentsIn(constructor, field)).ToList() is { Count: > 0 } all
+        && all.TrueForAll(static steps => steps.Exists(static step => step.Is("newobj"))
+            && !steps[^1].Is("ldsfld", "ldfld", "ldarg") && steps[^1].Member is not MethodInfo { Name: not ("Add" or "set_Item") });
+
+    private static FieldInfo? AutomaticOf(PropertyInfo property) =>
+        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Own);
+
+    private static bool IsCollection(Type type) => type != typeof(string) && type.IsAssignableTo(typeof(IEnumerable));
+
+    // A build for debugging returns through a variable.
+    private static bool OnlyPasses(Instruction step) =>
+        step.Is("nop", "ldarg.0", "ldfld", "stloc", "ldloc", "ret") || step.Code == OpCodes.Br_S;
+
+    // The collection may also be made at its first use.
+    private static bool OnlyShows(Instruction step) =>
+        step.Member is MethodBase called ? Views.Contains(called.Name) : step.Is("box", "dup", "brtrue", "pop", "stfld");
+
+    private static bool IsArithmetic(Instruction step) =>
+        step.Member?.DeclaringType is { } type && (type == typeof(decimal) || type == typeof(string) || type == typeof(Math));
+
+    // A record has one more, which copies it.
+    private static IEnumerable<ConstructorInfo> ConstructorsOf(FieldInfo field) => field.DeclaringType!.GetConstructors(Own)
+        .Where(constructor => constructor.GetParameters() is not [var only] || only.ParameterType != field.DeclaringType);
+
+    // Each is the steps since the assignment before it, or since the constructor of the base.
+    private static IEnumerable<List<Instruction>> AssignmentsIn(ConstructorInfo constructor, FieldInfo field)
+    {
+        var steps = new List<Instruction>();
+        foreach (var step in Instruction.Of(constructor))
+        {
+            if (step.Stores(field)) yield return steps;
+            if (step.Code == OpCodes.Stfld || (step.Code == OpCodes.Call && step.Member is ConstructorInfo)) steps = [];
+            else steps.Add(step);
+        }
+    }
+}

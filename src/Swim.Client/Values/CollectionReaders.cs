@@ -1,0 +1,74 @@
+using System.Collections.Concurrent;
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Collections.ObjectModel;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Swim.Client.Values;
+
+/// <summary>Reads the collections that System.Text.Json writes, and then reads upside down or not at all.</summary>
+internal sealed class CollectionReaders : JsonConverterFactory
+{
+    private static readonly Dictionary<Type, MethodInfo> ByCollection = typeof(Makers)
+        .GetMethods(BindingFlags.Public | BindingFlags.Static).ToDictionary(static make => make.ReturnType.GetGenericTypeDefinition());
+
+    public static bool Has(Type type) => type.IsGenericType && ByCollection.ContainsKey(type.GetGenericTypeDefinition());
+
+    public override bool CanConvert(Type typeToConvert) => Has(typeToConvert);
+
+    public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
+    {
+        var make = ByCollection[typeToConvert.GetGenericTypeDefinition()].MakeGenericMethod(typeToConvert.GenericTypeArguments);
+        var reader = typeof(Reader<,>).MakeGenericType(make.GetParameters()[0].ParameterType, typeToConvert);
+        return (JsonConverter)Activator.CreateInstance(reader, make)!;
+    }
+
+    // Each makes its collection of one that can be read.
+    [SuppressMessage("Performance", "CA1859", Justification = "The type that a method returns says what it reads.")]
+    private static class Makers
+    {
+        public static ReadOnlyCollection<T> List<T>(List<T> items) => new(items);
+
+        public static ReadOnlyObservableCollection<T> Observable<T>(ObservableCollection<T> items) => new(items);
+
+        public static ReadOnlySet<T> Set<T>(HashSet<T> items) => new(items);
+
+        public static IReadOnlySet<T> AnySet<T>(HashSet<T> items) => new ReadOnlySet<T>(items);
+
+        public static FrozenSet<T> Frozen<T>(HashSet<T> items) => items.ToFrozenSet();
+
+        public static ConcurrentBag<T> Bag<T>(List<T> items) => [.. Enumerable.Reverse(items)];
+
+        public static ImmutableStack<T> Stack<T>(List<T> items) => ImmutableStack.CreateRange(Enumerable.Reverse(items));
+
+        public static IImmutableStack<T> AnyStack<T>(List<T> items) => Stack(items);
+
+        public static ReadOnlyDictionary<TKey, T> Map<TKey, T>(Dictionary<TKey, T> items)
+            where TKey : notnull => new(items);
+
+        public static FrozenDictionary<TKey, T> FrozenMap<TKey, T>(Dictionary<TKey, T> items)
+            where TKey : notnull => items.ToFrozenDictionary();
+    }
+
+    private sealed class Reader<TRead, T>(MethodInfo make) : JsonConverter<T>
+    {
+        private readonly Func<TRead, T> _make = make.CreateDelegate<Func<TRead, T>>();
+
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            _make(JsonSerializer.Deserialize<TRead>(ref reader, options)!);
+
+        // Converters of the application may write with the options that they are given for reading.
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value, WithoutReaders(options));
+
+        private static JsonSerializerOptions WithoutReaders(JsonSerializerOptions options)
+        {
+            var plain = new JsonSerializerOptions(options);
+            plain.Converters.Remove(options.Converters.OfType<CollectionReaders>().First());
+            return plain;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Numerics;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Swim.Client.Values;
+
+/// <summary>The members of a type that System.Text.Json writes and does not read. Each is restored, computed or lost.</summary>
+internal sealed class ReadOnlyMembers
+{
+    private readonly JsonTypeInfo _type;
+    private readonly List<FieldInfo> _carried;
+
+    /// <summary>Looks at a type as the application's own options write it.</summary>
+    public ReadOnlyMembers(JsonTypeInfo type)
+    {
+        _type = type;
+        var unread = type.Properties.Where(IsUnread).ToList();
+        _carried = unread.Count == 0 ? [] : [.. type.Properties.Except(unread).Select(FieldOf).OfType<FieldInfo>()];
+        var open = new List<JsonPropertyInfo>();
+        foreach (var property in unread)
+        {
+            if (!TryPlace(property)) open.Add(property);
+        }
+
+        Lost = [.. open.Where(ShowsLostState).Select(static property => MemberOf(property)!.Name)];
+    }
+
+    /// <summary>By the name in JSON: the private setter or the field that takes the value.</summary>
+    public Dictionary<string, MemberInfo> Places { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The names in C# of those that show a field which nothing restores.</summary>
+    public List<string> Lost { get; }
+
+    private static MemberInfo? MemberOf(JsonPropertyInfo property) => property.AttributeProvider as MemberInfo;
+
+    private static FieldInfo? FieldOf(JsonPropertyInfo property) => BackingFields.Of(MemberOf(property));
+
+    // The fields of the platform's types keep rules that only their own code knows.
+    private static bool IsOfPlatform(Type type) => type != typeof(Complex) && type.Namespace?.Split('.')[0] is "System" or "Microsoft";
+
+    private static bool IsReadable(Type type, JsonSerializerOptions json, HashSet<Type> seen)
+    {
+        var contract = json.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+        if (!seen.Add(contract.Type) || contract.PolymorphismOptions is not null) return true;
+        if (contract.Kind == JsonTypeInfoKind.None)
+            return !type.IsAssignableTo(typeof(MemberInfo)) && !type.IsAssignableTo(typeof(Delegate));
+        if (contract.Kind != JsonTypeInfoKind.Object) return CanBeFilled(contract) && IsReadable(contract.ElementType!, json, seen);
+        var parameters = (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length;
+        var bound = contract.Properties.Count(static one => one.AssociatedParameter is { IsMemberInitializer: false });
+        return (contract.CreateObject is not null || parameters == bound) && contract.Properties
+            .Where(static one => one.Set is not null || one.AssociatedParameter is not null)
+            .All(one => one.CustomConverter is not null || IsReadable(one.PropertyType, json, seen));
+    }
+
+    private static bool CanBeFilled(JsonTypeInfo collection)
+    {
+        try
+        {
+            return CollectionReaders.Has(collection.Type)
+                || JsonSerializer.Deserialize(collection.Kind == JsonTypeInfoKind.Dictionary ? "{}" : "[]", collection) is not null;
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Its constructor is the application's, and may throw anything.
+            return false;
+        }
+    }
+
+    private bool IsUnread(JsonPropertyInfo property)
+    {
+        if (property is not { Get: not null, Set: null, AssociatedParameter: null } || MemberOf(property) is not { } member) return false;
+        if (member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.WhenReading }) return false;
+        var isLeftOut = member is FieldInfo ? _type.Options.IgnoreReadOnlyFields : _type.Options.IgnoreReadOnlyProperties;
+        return !isLeftOut || _type.Options.GetTypeInfo(property.PropertyType).ElementType is not null;
+    }
+
+    // False where the property is computed, or has no place that can be used.
+    private bool TryPlace(JsonPropertyInfo property)
+    {
+        var (member, field) = (MemberOf(property)!, FieldOf(property));
+        var setter = (member as PropertyInfo)?.SetMethod;
+        if (setter is null && (field is null || IsCarried(field))) return false;
+        var isSettled = setter is null && BackingFields.IsSettled(field!, _type.ConstructorAttributeProvider as ConstructorInfo);
+        if (!isSettled)
+        {
+            if (IsOfPlatform(member.DeclaringType!)) return false;
+            if (property.CustomConverter is null && !IsReadable(property.PropertyType, _type.Options, [])) return false;
+            Places[property.Name] = (MemberInfo?)setter ?? field!;
+        }
+
+        _carried.AddRange(field is null ? BackingFields.ReadBy(member, _type.Type) : [field]);
+        return true;
+    }
+
+    private bool IsCarried(FieldInfo field) => _carried.Exists(field.HasSameMetadataDefinitionAs);
+
+    private bool ShowsLostState(JsonPropertyInfo property)
+    {
+        if (property.ObjectCreationHandling == JsonObjectCreationHandling.Populate) return false;
+        var shown = FieldOf(property) is { } own ? [own] : BackingFields.ReadBy(MemberOf(property), _type.Type);
+        return shown.Any(field => !IsCarried(field) && !field.IsDefined(typeof(JsonIgnoreAttribute)));
+    }
+}

@@ -1,0 +1,89 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Swim.Client.Values;
+
+/// <summary>Changes how types are read, so that all that was written arrives.</summary>
+/// <param name="given">The application's options, which tell what is written.</param>
+/// <param name="warn">Is told what cannot arrive, each time it is read.</param>
+internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn)
+{
+    private static readonly Type[] Stacks = [typeof(Stack), typeof(Stack<>), typeof(ConcurrentStack<>)];
+
+    public void Apply(JsonTypeInfo contract)
+    {
+        if (contract.Kind == JsonTypeInfoKind.Enumerable && IsStack(contract.Type)) contract.OnDeserialized += TurnOver;
+        if (contract.Kind != JsonTypeInfoKind.Object || contract.Properties.All(static one => one.Set is not null)) return;
+        var members = new ReadOnlyMembers(given.GetTypeInfo(contract.Type));
+        foreach (var property in contract.Properties)
+        {
+            if (members.Places.GetValueOrDefault(property.Name) is { } place) Restore(property, place);
+        }
+
+        if (members.Lost.Count == 0) return;
+        var message = $"{string.Join(", ", members.Lost.Select(name => $"{contract.Type.Name}.{name}"))} is written and cannot be read "
+            + "back. Add a setter or a constructor parameter, or mark it with [JsonIgnore].";
+        contract.OnDeserialized += _ => warn(message);
+    }
+
+    private static bool IsStack(Type? type) =>
+        type is not null && (Stacks.Contains(type.IsGenericType ? type.GetGenericTypeDefinition() : type) || IsStack(type.BaseType));
+
+    // A stack is written from its top, and pushed in that order.
+    private static void TurnOver(object stack)
+    {
+        var items = ((IEnumerable)stack).Cast<object?>().ToList();
+        var push = stack.GetType().GetMethods().First(static method => method.Name == nameof(Stack.Push));
+        stack.GetType().GetMethod(nameof(Stack.Clear), Type.EmptyTypes)!.Invoke(stack, null);
+        foreach (var item in items) push.Invoke(stack, [item]);
+    }
+
+    // The collection that the constructor made has its comparer, its views and its listeners. Its first elements were written too.
+    private static bool TryRefill<T>(object? target, object? read)
+    {
+        if (target is not ICollection<T> { IsReadOnly: false } collection || read is not IEnumerable<T> items) return false;
+        collection.Clear();
+        foreach (var item in items) collection.Add(item);
+        return true;
+    }
+
+    private static Func<object?, object?, bool>? RefillOf(FieldInfo field)
+    {
+        var elements = field.FieldType.GetInterfaces().Append(field.FieldType)
+            .FirstOrDefault(static one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IEnumerable<>));
+        if (elements is null || field.FieldType.IsValueType || !BackingFields.IsUnshared(field)) return null;
+        return typeof(ReadRules).GetMethod(nameof(TryRefill), BindingFlags.NonPublic | BindingFlags.Static)!
+            .MakeGenericMethod(elements.GenericTypeArguments).CreateDelegate<Func<object?, object?, bool>>();
+    }
+
+    private void Restore(JsonPropertyInfo property, MemberInfo place)
+    {
+        var set = place is FieldInfo field
+            ? SetterOf(field, property)
+            : (owner, value) => ((MethodInfo)place).Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+        var mayBeNull = property.IsGetNullable;
+        // A flow passes null for what its source lacks.
+        property.Set = (owner, value) =>
+        {
+            if (value is not null || mayBeNull) set(owner, value);
+        };
+        if (!property.PropertyType.IsValueType || mayBeNull) property.IsSetNullable = true;
+    }
+
+    private Action<object, object?> SetterOf(FieldInfo field, JsonPropertyInfo property)
+    {
+        var refill = RefillOf(field);
+        return (owner, value) =>
+        {
+            if (value is not null && ReferenceEquals(value, field.GetValue(owner))) return;
+            if (refill?.Invoke(field.GetValue(owner), value) == true) return;
+            // The property may show the elements as another kind of collection than the field has.
+            if (value is not null && !field.FieldType.IsInstanceOfType(value))
+                value = JsonSerializer.SerializeToElement(value, given).Deserialize(field.FieldType, property.Options);
+            field.SetValue(owner, value);
+        };
+    }
+}

@@ -1,0 +1,80 @@
+using System.Collections.Concurrent;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Client.Values;
+
+/// <summary>Writes values as the application's options say, and reads them so that they arrive as they left.</summary>
+internal sealed class ValueJson
+{
+    private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
+    private readonly JsonSerializerOptions _writing;
+    private readonly JsonSerializerOptions _reading;
+    private readonly ILogger _log;
+
+    /// <summary>The options must be read-only.</summary>
+    public ValueJson(JsonSerializerOptions given, ILogger log)
+    {
+        (Options, _log) = (given, log);
+        _writing = new(given) { TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply) };
+        _reading = new(given)
+        {
+            TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new ReadRules(given, Warn).Apply),
+            // Nodes sort names, so the mark of a derived type may stand anywhere.
+            AllowOutOfOrderMetadataProperties = true,
+            Converters = { new CollectionReaders() },
+        };
+        _reading.Converters.Insert(0, new EnumReaders(given));
+        _writing.MakeReadOnly();
+        _reading.MakeReadOnly();
+    }
+
+    /// <summary>As they were given.</summary>
+    public JsonSerializerOptions Options { get; }
+
+    /// <summary>A read-only copy of the options of handlers, with what they need besides.</summary>
+    public static JsonSerializerOptions Complete(JsonSerializerOptions given)
+    {
+        var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
+        var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetNullablesBeMissing);
+        // It comes last, so that a converter of the application goes before it.
+        var json = new JsonSerializerOptions(given) { TypeInfoResolver = resolver, Converters = { new BigIntegerConverter() } };
+        json.MakeReadOnly();
+        return json;
+    }
+
+    public string Write(object? value, Type type) => TextOf(JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type)));
+
+    /// <summary>Also writes sequences that are asynchronous. Their token is <paramref name="cancel"/>.</summary>
+    public Task WriteAsync(Stream target, object? value, Type type, CancellationToken cancel) =>
+        JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel);
+
+    /// <summary>What was written, as a node can take it.</summary>
+    public string TextOf(byte[] written) => Encoding.UTF8.GetString(
+        Options.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written);
+
+    public T? Read<T>(string json) => (T?)Read(json, typeof(T));
+
+    public object? Read(string json, Type type)
+    {
+        var keepsReferences = Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
+        return JsonSerializer.Deserialize(keepsReferences ? ReferenceOrder.Mend(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
+    }
+
+    /// <summary>Logs what does not arrive, unless that was done before.</summary>
+    public void Warn(string loss)
+    {
+        if (!_told.ContainsKey(loss) && _told.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
+    }
+
+    private static void LetNullablesBeMissing(JsonTypeInfo contract)
+    {
+        foreach (var property in contract.Properties)
+        {
+            if (property.AssociatedParameter is { IsNullable: true, IsMemberInitializer: false }) property.IsRequired = false;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Specialized;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Swim.Client.Values;
+
+/// <summary>Watches what is written, and changes no byte of it.</summary>
+/// <param name="warn">Is told what is left out.</param>
+internal sealed class WriteRules(Action<string> warn)
+{
+    private readonly ConcurrentDictionary<(Type Slot, Type Value), bool> _seen = new();
+
+    public void Apply(JsonTypeInfo contract)
+    {
+        var (type, isObject) = (contract.Type, contract.Kind == JsonTypeInfoKind.Object);
+        if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(type) is not null) return;
+        var isList = contract.Kind == JsonTypeInfoKind.Enumerable;
+        contract.OnSerializing += value => WriteTrail.Enter(isLazy: isList && value is not ICollection);
+        contract.OnSerialized += static _ => WriteTrail.Leave();
+        if (isObject && !type.IsSealed) contract.OnSerializing += value => WarnOfDerived(type, value.GetType());
+        if (!isObject && LossOf(type) is { } loss) contract.OnSerializing += _ => warn(loss);
+    }
+
+    private static string? LossOf(Type collection)
+    {
+        var isOrdered = collection == typeof(OrderedDictionary)
+            || (collection.IsGenericType && collection.GetGenericTypeDefinition() == typeof(OrderedDictionary<,>));
+        if (isOrdered) return "An OrderedDictionary loses its order, since nodes sort names. Use a list of pairs.";
+        var own = collection.GetProperties().FirstOrDefault(static property => property.CanWrite && property.GetIndexParameters() is []
+            && property.DeclaringType!.Namespace?.Split('.')[0] is not ("System" or "Microsoft" or "Google"));
+        return own is null ? null
+            : $"{collection.Name}.{own.Name} is left out, since only the elements of a collection are written. Put both into a record.";
+    }
+
+    private void WarnOfDerived(Type slot, Type value)
+    {
+        if (slot == value || !_seen.TryAdd((slot, value), true)) return;
+        warn($"A {value.Name} is written as a {slot.Name}, and what it adds is left out. "
+            + $"Mark {slot.Name} with [JsonDerivedType] for it, or declare the value as a {value.Name}.");
+    }
+}
