@@ -36,9 +36,10 @@ internal sealed class PoolCheck(NodeParts parts)
     }
 
     /// <summary>What its tasks would wait for, and what is probably a slip.</summary>
-    public IEnumerable<string> Warnings(WorkflowDefinition definition) =>
+    public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
         NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
-            .Select(static missing => $"{missing} A task will wait.").Concat(WorkflowWarnings.Of(definition).Take(NamedMax)).Distinct();
+            .Select(static missing => $"{missing} A task will wait.")
+            .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
     // True where a worker has the tool, or had it a moment ago.
     private bool IsServed(string tool) => Groups.Any(group => group.Has(tool));

@@ -43,7 +43,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
             WorkflowId = reply.Id.ToString(),
             Acked = ProtoMapping.ToProto(reply.Acked),
             Existing = reply.Existing,
-            Warnings = { reply.Existing ? [] : _pools.Warnings(read) },
+            Warnings = { reply.Existing ? [] : _pools.Warnings(read, inputBytes) },
         };
     }
 

@@ -43,7 +43,8 @@ internal sealed partial class FlowClients(Workload work, Submission submission)
 
     private void Signal(string name, int id)
     {
-        var payload = Formula.Fields(("n", _prng.Next(3)), ("approved", _prng.Chance(850)), ("by", _prng.Next(1_000)));
+        var answer = id % 2 == 0 ? "approved" : "Approved";
+        var payload = Formula.Fields(("n", _prng.Next(3)), (answer, _prng.Chance(850)), ("by", _prng.Next(1_000)));
         Ask(new SignalCommand(Namespace, submission.Id, name, $"e{id}", CanonicalJson.Write(payload)));
     }
 

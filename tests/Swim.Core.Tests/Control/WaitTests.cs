@@ -47,6 +47,20 @@ public sealed class WaitTests
     }
 
     [Theory]
+    [InlineData("{Approved:false}", "REJECTED")]
+    [InlineData("{APPROVED:No}", "REJECTED")]
+    [InlineData("{approved:true, Approved:false}", "REJECTED")]
+    [InlineData("{approved:false, Approved:true}", "REJECTED")]
+    [InlineData("{Approved:true, order:{approved:false}}", "succeeded")]
+    [InlineData("[{approved:false}]", "succeeded")]
+    public void A_no_counts_in_any_letter_case(string payload, string end)
+    {
+        var cluster = Submit("{id:w, wait_for:{event:approval}}");
+        cluster.Signal("approval", payload);
+        Assert.Equal(end, FlowCluster.StatesOf(cluster.End()));
+    }
+
+    [Theory]
     [InlineData("wait_for:{event:e}")]
     [InlineData("tasks:[{id:x, wait_for:{event:e}}], output:$OUTPUT[x]")]
     public void Each_round_takes_the_next_event(string action)

@@ -71,9 +71,13 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
 
     // With 'until', the document itself says what to make of a refusal.
     private static ControlEnd EndOf(TaskDefinition task, string name, byte[] payload) =>
-        task.Flow.Until is null && Values.Of(payload).At("approved") is { } approved && SaysNo(approved)
+        task.Flow.Until is null && Values.Of(payload).Members.Any(IsRefusal)
             ? ControlEnd.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}")
             : new ControlEnd(payload);
+
+    // .NET writes 'Approved'. Where a payload has several spellings, one no is enough.
+    private static bool IsRefusal(DocumentMember member) =>
+        member.Name.Equals("approved", StringComparison.OrdinalIgnoreCase) && SaysNo(member.Value);
 
     // Forms and shell scripts send text.
     private static bool SaysNo(DocumentNode answer) =>

@@ -45,6 +45,8 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
 
     private static string? Compare(FlowEnd end, FlowEnd due) => $"{end}" == $"{due}" ? null : $"is {end} and must be {due}";
 
+    private static bool Rejects(JsonNode payload) => !(payload["approved"] ?? payload["Approved"])!.GetValue<bool>();
+
     private static bool IsOfEarlierRound(FlowWrite write) => write.Status.State == TaskState.Succeeded
         && write.Status.Detail.StartedUnixMs != write.State.Cells.StatusOf(write.Task)!.Detail.StartedUnixMs;
 
@@ -75,7 +77,7 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
 
     private FlowEnd DueOf(FlowState state, int task, FlowClaim claim) =>
         EventFor(state, task, claim) is not var (_, payload) ? FlowEnd.Failure("TIMEOUT")
-        : claim.Written.Until is null && !payload["approved"]!.GetValue<bool>() ? FlowEnd.Failure("REJECTED")
+        : claim.Written.Until is null && Rejects(payload) ? FlowEnd.Failure("REJECTED")
         : RoundsAreRightChecker.AfterUntil(Ledger, state, task, FlowEnd.Success(payload));
 
     private List<(WorkflowCells Root, string Round, ulong Stamp)> MetOf(FlowWrite write)
