@@ -108,6 +108,7 @@ public static class PeerCodec
             case PermitAnswers m: Head(ref writer, 53, 1); writer.WriteList(m.Answers, SchedulingCodec.WriteAnswer); break;
             case Dispatch { ForWorker: { } terms } m: Head(ref writer, 44, 14); WorkerCodec.Write(ref writer, m, terms); break;
             case AttemptsHeld m: Head(ref writer, 45, 2); writer.Write(m.ExecutorEpoch); writer.WriteList(m.Attempts, WorkerCodec.WriteHeld); break;
+            case AttemptHasKey m: Head(ref writer, 59, 1); m.Attempt.Write(ref writer); break;
             case AttemptNotes m: Head(ref writer, 46, 2); m.Attempt.Write(ref writer); WorkerCodec.Write(ref writer, m); break;
             case AttemptNotesAck m: Head(ref writer, 47, 5); WorkerCodec.Write(ref writer, m); break;
             case AttemptEnded { IsPlain: false } m:
@@ -177,6 +178,7 @@ public static class PeerCodec
             (42, 3) => new WorkerCatalogAck(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadCount()),
             (44, 14) => WorkerCodec.ReadDispatch(ref reader),
             (45, 2) => new AttemptsHeld(reader.ReadUInt64(), reader.ReadList(WorkerCodec.ReadHeld)),
+            (59, 1) => new AttemptHasKey(AttemptId.Read(ref reader)),
             (46, 2) => WorkerCodec.ReadNotes(AttemptId.Read(ref reader), ref reader),
             (47, 5) => WorkerCodec.ReadNotesAck(ref reader),
             (48, 5) => WorkerCodec.ReadRest(new AttemptEnded(AttemptId.Read(ref reader), ReadOutcome(ref reader)), ref reader),

@@ -20,6 +20,22 @@ public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt
     public override PeerLane Lane => PeerLane.Tasks;
 }
 
+/// <summary>
+/// The answer to <see cref="AttemptsHeld"/> for an attempt that has a concurrency key. Its end frees the key, so the executor waits for a
+/// handler that goes on after it was told to stop. Repeated every second, so it also reaches a node that the worker has moved to.
+/// </summary>
+public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
+{
+    /// <summary>The language level that has it.</summary>
+    public const int Level = 3;
+
+    /// <inheritdoc/>
+    public override PeerLane Lane => PeerLane.Tasks;
+
+    /// <inheritdoc/>
+    public override bool IsForScheduler => true;
+}
+
 /// <summary>What an attempt has logged and saved, and no owner has stored yet. Sent again until one has.</summary>
 /// <param name="Attempt">Which one.</param>
 /// <param name="Source">Names this stay of the attempt on the sender; the numbers count within it.</param>

@@ -15,6 +15,12 @@ public static class WorkerTiming
     /// <summary>A worker that was told to stop an attempt has so long to report its end.</summary>
     public static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
+    /// <summary>The same for an attempt with a concurrency key. A handler that never returns must not keep the key for ever.</summary>
+    public static readonly TimeSpan KeyGrace = TimeSpan.FromMinutes(10);
+
+    /// <summary>A planner's word that an attempt has a key counts for so long: enough for another planner to take over.</summary>
+    public static readonly TimeSpan KeyNotice = TimeSpan.FromSeconds(30);
+
     /// <summary>Tasks stay known for so long after their last worker has gone.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromSeconds(30);
 }

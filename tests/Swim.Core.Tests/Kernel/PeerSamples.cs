@@ -136,6 +136,7 @@ internal static class PeerSamples
             Attempt, 1, 2, 3, "a:b", json, default)
         { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };
         yield return new AttemptsHeld(2, [new HeldAttempt(Attempt, null), new HeldAttempt(Attempt, progress)]);
+        yield return new AttemptHasKey(Attempt);
         yield return notes;
         yield return new Forward(1, new GetCommand("default", Workflow, default) { Page = (5, 2) });
         yield return new ForwardAnswer(1, new Shown(View()) { Page = (5, 9) });

@@ -15,6 +15,7 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     private long _deadlineTicks = begun.Ticks;
     private long _aliveTicks = begun.Ticks;
     private long _stoppedTicks;
+    private long _keyUntilTicks = long.MinValue;
 
     public AttemptId Id => token.Attempt;
 
@@ -65,6 +66,12 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
 
     /// <summary>True when its worker has had its time to stop it.</summary>
     public bool IsOverdue(Now now) => Verdict is not null && now.Since(_stoppedTicks) >= WorkerTiming.StopGrace;
+
+    /// <summary>Its planner says that it has a concurrency key. That holds only while a planner keeps saying so.</summary>
+    public void OnKey(Now now) => _keyUntilTicks = now.After(WorkerTiming.KeyNotice);
+
+    /// <summary>True while its end would give its key to another task, although its handler may still run.</summary>
+    public bool KeepsKey(Now now) => now.Ticks < _keyUntilTicks && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
 
     /// <summary>The time limit that it has passed, or null.</summary>
     public TaskFailure? TimeoutAt(Now now)

@@ -73,6 +73,8 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         return true;
     }
 
+    public void OnKey(ExecutorCall call, AttemptId id) => Running(id)?.OnKey(call.Now);
+
     public void OnLeases(ExecutorCall call, LeaseExtended extended)
     {
         foreach (var id in extended.Attempts)
@@ -127,6 +129,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     private void Judge(ExecutorCall call, WorkerAttempt attempt)
     {
         attempt.Worker.Hangs |= attempt.Worker.IsSupervised && attempt.IsOverdue(call.Now);
+        if (attempt.IsOverdue(call.Now) && attempt.KeepsKey(call.Now)) return;
         if (attempt.IsOverdue(call.Now)) End(call, attempt, attempt.Verdict!.Value, null);
         else if (attempt.TimeoutAt(call.Now) is { } timeout) Stop(call, attempt, AttemptOutcomeKind.Failed, timeout);
         else if (attempt.LeaseUntilUnixMs > 0 && call.Now.WallMs >= attempt.LeaseUntilUnixMs) TryStop(call, attempt.Id);
@@ -155,11 +158,13 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         Reports.OnProgress(call, attempt);
     }
 
-    // A success stands even if it was told to stop: its effect has happened. Only a broken limit is final.
+    // A success stands even if it was told to stop: its effect has happened. Only a broken limit is final. One that was awaited only for
+    // its key comes too late, as it would without a key.
     private void OnResult(ExecutorCall call, WorkerAttempt attempt, ResultInput result)
     {
         var said = (result.Kind, result.Failure);
-        var stands = result.Kind == AttemptOutcomeKind.Succeeded && attempt.Verdict is not { Failure.Retryable: false };
+        var stands = result.Kind == AttemptOutcomeKind.Succeeded && attempt.Verdict is not { Failure.Retryable: false }
+            && !(attempt.IsOverdue(call.Now) && attempt.KeepsKey(call.Now));
         End(call, attempt, stands ? said : attempt.Verdict ?? said, result);
         if (InjectedBugs.Is(Mutant.ResultReleasedEarly)) OnStored(call, attempt.Id);
     }

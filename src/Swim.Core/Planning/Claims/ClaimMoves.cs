@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -27,6 +28,7 @@ internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
         if (hasMoved && !InjectedBugs.Is(Mutant.ClaimStaysBehind)) Move(cells, attempt, status, executor, epoch);
         claims.Watch(attempt, cells.StatusOf(attempt.Task)!);
         if (claim.Executor == executor) claims.OnHeard(attempt, claim);
+        TellOfKey(cells, attempt, claim);
         return held.Progress is { } progress && Show(run, attempt, progress);
     }
 
@@ -58,6 +60,15 @@ internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
         run.Progress[attempt.Task] = (attempt.Token, progress);
         run.Shown?.Forget(attempt.Task);
         return true;
+    }
+
+    // Progress may come fifty times a second.
+    private void TellOfKey(WorkflowCells cells, AttemptId attempt, ClaimWatch claim)
+    {
+        if (state.Now.Ticks < claim.KeyDueTicks || state.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
+        claim.KeyDueTicks = state.Now.After(WorkerTiming.PingPeriod / 2);
+        if (cells.Definition!.Tasks[attempt.Task].Scheduling.Limits.Any(static limit => !limit.IsRate))
+            state.Send(claim.Executor, new AttemptHasKey(attempt));
     }
 
     private void Move(WorkflowCells cells, AttemptId attempt, TaskStatus status, NodeId executor, ulong epoch)

@@ -23,6 +23,9 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
     public bool HandedBack { get; set; }
     public bool StopSent { get; set; }
 
+    // When its executor is told again that it has a concurrency key.
+    public long KeyDueTicks { get; set; }
+
     // Why it is stopped, where only its task is cancelled.
     public TaskFailure? Cancellation { get; set; }
 

@@ -1,0 +1,96 @@
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
+using Xunit;
+
+namespace Swim.Core.Tests.Execution;
+
+/// <summary>The workers of these tests answer pings, and their handlers go on after they were told to stop.</summary>
+public sealed class KeptKeyTests
+{
+    private const string Keyed = ""","concurrency":"books","timeout_ms":2000""";
+
+    private readonly WorkerKernel _node = new() { SameId = "w" };
+
+    [Fact]
+    public void The_key_of_a_timed_out_attempt_is_free_when_its_handler_has_returned()
+    {
+        var first = Begin(Keyed);
+        _node.Pass(120_000);
+        Assert.Equal("TIMEOUT", Assert.Single(_node.Cancelled).Reason);
+        Assert.Empty(_node.Assigned);
+
+        _node.End(first);
+        _node.Pass(500);
+
+        Assert.Single(_node.Assigned);
+        Assert.Equal("TIMEOUT", TaskOf(first).Failure?.Code);
+    }
+
+    [Fact]
+    public void The_key_of_a_cancelled_attempt_is_kept_from_other_workflows()
+    {
+        var first = Begin(""","concurrency":"books" """);
+        _node.Ask(new CancelCommand("default", first.Dispatch.Attempt.Workflow));
+        _node.Ask(_node.Submission(fields: ""","concurrency":"books" """));
+        _node.Pass(120_000);
+        Assert.Empty(_node.Assigned);
+
+        _node.End(first, hasFailed: true);
+        _node.Pass(500);
+
+        Assert.NotEqual(first.Dispatch.Attempt.Workflow, Assert.Single(_node.Assigned).Dispatch.Attempt.Workflow);
+        Assert.Equal(TaskState.Cancelled, TaskOf(first).State);
+    }
+
+    [Fact]
+    public void A_handler_that_never_returns_keeps_its_key_for_ten_minutes_also_over_a_new_connection()
+    {
+        var first = Begin(Keyed);
+        _node.Pass(60_000);
+        _node.Connect(slots: 2, token: first.Token);
+        _node.Pass(530_000);
+        Assert.Empty(_node.Assigned);
+
+        _node.Pass(15_000);
+
+        Assert.Single(_node.Assigned);
+    }
+
+    [Fact]
+    public void The_key_is_free_when_the_worker_is_lost()
+    {
+        var first = Begin(Keyed);
+        _node.Pass(60_000);
+        _node.Say(first.Connection, new WorkerGone());
+        _node.SameId = "other";
+        _node.Connect();
+        _node.Pass(12_000);
+
+        Assert.Single(_node.Assigned);
+        Assert.Equal("TIMEOUT", TaskOf(first).Failure?.Code);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(""","rate":"5/1s" """)]
+    public void An_attempt_without_a_key_ends_five_seconds_after_its_timeout(string limit)
+    {
+        var first = Begin($""","timeout_ms":2000{limit}""");
+        _node.Pass(8_000);
+
+        Assert.Equal("TIMEOUT", TaskOf(first).Failure?.Code);
+    }
+
+    private AssignToWorker Begin(string fields)
+    {
+        _node.Connect(slots: 2);
+        _node.Ask(_node.Submission(tasks: 2, fields: fields));
+        _node.Pass(1_000);
+        return _node.Assigned.Dequeue();
+    }
+
+    private TaskView TaskOf(AssignToWorker attempt) =>
+        ((Shown)_node.Ask(new GetCommand("default", attempt.Dispatch.Attempt.Workflow, default))!)
+            .View.Tasks[attempt.Dispatch.Attempt.Task];
+}
