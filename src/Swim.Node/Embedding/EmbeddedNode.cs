@@ -75,10 +75,13 @@ internal sealed class EmbeddedNode(
         await DisposeAsync().ConfigureAwait(false);
     }
 
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) => Task.FromResult(
-        Running is { Parts.IsReady: true }
-            ? HealthCheckResult.Healthy()
-            : HealthCheckResult.Unhealthy("Not ready. 'swim status' shows why."));
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var why = Running is { } node ? node.Parts.WhyNotReady
+            : _starting is { IsCompleted: true } ? "The node has stopped. The application's log shows why."
+            : "The node has not started yet.";
+        return Task.FromResult(why is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(why));
+    }
 
     // Not after an internal error or a failed disk: nothing more may be written then.
     public async ValueTask DisposeAsync()

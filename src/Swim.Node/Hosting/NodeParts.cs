@@ -33,7 +33,14 @@ internal sealed record NodeParts(
     public CancellationToken Stopping { get; init; }
 
     /// <summary>True while it has joined, its clock is not off, and its disk takes what it writes: new work is best sent here.</summary>
-    public bool IsReady => Membership.IsReady && !State.IsClockOff && !State.IsDiskFull;
+    public bool IsReady => WhyNotReady is null;
+
+    /// <summary>What keeps it from being ready, and what to do; null while it is ready.</summary>
+    public string? WhyNotReady =>
+        !Membership.IsReady ? "The node has not joined the cluster: none of its seeds has answered. Check the seeds."
+        : State.IsClockOff ? "The node's clock differs from the cluster's; it accepts no writes. Correct the clock."
+        : State.IsDiskFull ? "The node's disk is full; it accepts no writes. Free some space."
+        : null;
 
     /// <summary>True when a member that is up, or this node, can run <paramref name="tool"/>.</summary>
     public bool CanSomebodyRun(string tool) =>

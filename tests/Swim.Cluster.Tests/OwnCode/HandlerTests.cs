@@ -43,11 +43,34 @@ public sealed partial class HandlerTests
     }
 
     [Fact]
+    public async Task A_value_arrives_through_the_input_and_through_a_signal_whose_no_counts()
+    {
+        const string Document = """
+            tasks:
+              - { id: ask, wait_for: { event: approval } }
+              - { id: t, tool: 'a:pair', arguments: { item1: $INPUT.item1, item2: '$OUTPUT[ask].item2' } }
+            output: $OUTPUT[t]
+            """;
+        await using var app = await TestApp.NodeAsync(static swim =>
+            swim.AddTask("a:pair", static (Tuple<DayOfWeek, Stack<double>> pair) => (pair.Item1, pair.Item2.Peek())));
+
+        var approved = await app.Client.StartAsync(Document, (DayOfWeek.Friday, 0));
+        await approved.SignalAsync("approval", app.Client.WriteJson((0, new Stack<double>([1, double.MaxValue]))));
+        var rejected = await app.Client.StartAsync(Document, (DayOfWeek.Friday, 0));
+        await rejected.SignalAsync("approval", System.Text.Json.JsonSerializer.Serialize(new { Approved = false }));
+        var doubtful = await app.Client.StartAsync("tasks: [{ id: w, wait_for: { time: $INPUT.due } }]", new { Due = DateTime.MinValue });
+
+        Assert.Equal((DayOfWeek.Friday, double.MaxValue), await approved.ResultAsync<(DayOfWeek, double)>().WaitAsync(TestApp.Patience));
+        Assert.Equal("REJECTED", (await TestApp.EndOfAsync(rejected)).Error.Code);
+        Assert.Contains("offset", Assert.Single(doubtful.Warnings));
+    }
+
+    [Fact]
     public async Task Values_that_do_not_fit_fail_at_once_and_are_named()
     {
         await using var app = await TestApp.NodeAsync(static swim => swim.AddJsonContext(Generated.Default)
             .AddTask("a:echo", static (Charge charge) => ValueTask.FromResult(charge.Amount), attempts: 3)
-            .AddTask("a:odd", static object () => new Unwritable(double.NaN), attempts: 3)
+            .AddTask("a:odd", static object () => new Unwritable(typeof(int)), attempts: 3)
             .AddTask("a:large", static () => new string('x', 100 << 20), attempts: 3)
             .AddTask("a:save", static (TaskContext task) => task.Checkpoint(new string('x', 40_000)), attempts: 3));
 
@@ -120,7 +143,7 @@ public sealed partial class HandlerTests
 
     internal sealed record Charge(decimal Amount, string? Note, DayOfWeek Day = DayOfWeek.Monday);
 
-    private sealed record Unwritable(double Number);
+    private sealed record Unwritable(Type Kind);
 
     [JsonSerializable(typeof(Charge))]
     private sealed partial class Generated : JsonSerializerContext;

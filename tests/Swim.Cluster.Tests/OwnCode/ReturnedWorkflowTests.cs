@@ -18,7 +18,7 @@ public sealed class ReturnedWorkflowTests
         (TaskResult.Workflow<int>(TestApp.One("shell:exec", "arguments: { argv: [x] }")), "^INVALID_WORKFLOW .*--allow-shell"),
         (TaskResult.Workflow(Flow.Step<int, int>("a:case"), 1), "^INVALID_WORKFLOW .*into a record"),
         (TaskResult.Workflow<int>(new string(' ', 9 << 20)), "^RESULT_TOO_LARGE "),
-        (TaskResult.Workflow<int>(Sum, double.NaN), "^INVALID_RESULT "),
+        (TaskResult.Workflow<int>(Sum, typeof(int)), "^INVALID_RESULT "),
         (new[] { TaskResult.Workflow<int>(Sum) }, "^INVALID_RESULT "),
         (TaskResult.Workflow<int>(Sum, new { Count = 41 }), "^42 $"),
         (TaskResult.Workflow<int>(TestApp.One("builtin:fail", "arguments: { message: sold out }")), "^CHILD_FAILED .*sold out"),

@@ -85,6 +85,19 @@ public sealed class StartTests
     }
 
     [Fact]
+    public async Task The_health_check_says_why_the_node_is_not_ready()
+    {
+        using var silent = new System.Net.Sockets.TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        await using var app = await TestApp.NodeAsync(static _ => { }, null, $"ConnectionStrings:swim={silent.LocalEndpoint}");
+
+        var health = (await app.Web.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["swim"];
+
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Contains("none of its seeds has answered", health.Description);
+    }
+
+    [Fact]
     public async Task An_open_watch_does_not_keep_the_application_from_stopping()
     {
         await using var app = await TestApp.NodeAsync(
