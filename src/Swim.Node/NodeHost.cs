@@ -96,6 +96,8 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>Among how many live members, itself one of them, this node serves and plans; 0 until it has exchanged state with all of them.</summary>
     public int PlansAmong => _state.PlansAmong;
 
+    internal FaultLog Faults => _log.Faults;
+
     /// <summary>Ends when the node has stopped; faults when it had to: a broken invariant or a disk that fails. The process must end then.</summary>
     public Task Completion => _completion.Task;
 

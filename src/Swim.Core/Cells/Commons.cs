@@ -19,6 +19,9 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
 
     public HeldMemory Memory { get; } = new();
 
+    /// <summary>True while nothing is to be kept that can be made again.</summary>
+    public bool IsTight => Memory.Bytes >= Shares.RefusesAt;
+
     public InHand InHand { get; } = new();
 
     /// <summary>

@@ -18,6 +18,11 @@ public sealed class InHand
     /// </summary>
     public Subject Subject { get; private set; }
 
+    /// <summary>
+    /// Rises with each workflow of a pass over all that are held, as after a start. Such a call may be long without standing still.
+    /// </summary>
+    public long Passed { get; internal set; }
+
     /// <summary>It is in hand until the result is disposed of.</summary>
     internal Holding Take(Subject subject)
     {

@@ -107,6 +107,9 @@ public sealed partial class WorkflowCells
         Follower?.OnTaken();
     }
 
+    /// <summary>A pass over all workflows is done with this one.</summary>
+    internal void NotePassed() => _commons.InHand.Passed++;
+
     /// <summary>The core works on its tree until the result is disposed of.</summary>
     internal InHand.Holding TakeInHand() => _commons.InHand.Take(new Subject(RootId));
 

@@ -235,6 +235,7 @@ public sealed partial class ReplicaCore
             var next = _dirty.Min;
             _dirty.Remove(next);
             PlanIfMine(next);
+            if (_state.Store.Commons.IsTight) _table.RestEnded();
         }
 
         _commands.Schedules.Tend();
@@ -242,6 +243,7 @@ public sealed partial class ReplicaCore
         _state.Store.TakeChanged(_changed);
         _changed.SortOnce();
         _commands.Review(_changed);
+        if (_state.Store.Commons.IsTight) _table.RestEnded();
     }
 
     private void Tick()

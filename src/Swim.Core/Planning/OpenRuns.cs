@@ -25,9 +25,16 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
         {
             if (!state.PlansSomeOf(Buckets.BucketOf(id.Place)) || state.Store.Find(id) is not { } workflow || !state.Plans(workflow))
                 continue;
-            if (!workflow.IsOpen && !ReplacedResults.IsDue(workflow) && !DerivedRun.Of(workflow).IsToReview) continue;
-            workflow.Run!.TouchAll();
-            mine.Add(id);
+            var derived = DerivedRun.Of(workflow);
+            var wasAwake = derived.IsAwake;
+            if (workflow.IsOpen || ReplacedResults.IsDue(workflow) || derived.IsToReview)
+            {
+                workflow.Run!.TouchAll();
+                mine.Add(id);
+            }
+
+            if (!wasAwake && !workflow.IsOpen && state.Store.Commons.IsTight) derived.Rest();
+            workflow.NotePassed();
         }
 
         return mine;

@@ -78,7 +78,15 @@ internal sealed class Planner
     /// <summary>Does all that can be done now for the tasks of a workflow that moved, or were touched (<see cref="RunState.TakeTouched"/>).</summary>
     public void Plan(WorkflowId id)
     {
-        if (_state.Store.Find(id) is not { Run: not null } cells) return;
+        if (_state.Store.Find(id) is not { } cells) return;
+        // Its states would take memory, and nothing could be done with them in this call.
+        if (_state.Store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
+        {
+            _flow.Agenda.Soon(id);
+            return;
+        }
+
+        if (cells.Run is null) return;
         using var holding = cells.TakeInHand();
         Waiting.Follow();
         foreach (var rival in cells.Rivals) YieldKey(rival);

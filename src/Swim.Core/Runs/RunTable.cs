@@ -21,6 +21,7 @@ internal sealed class RunTable
     private List<DerivedRun> _ended = [];
     private List<DerivedRun> _resting = [];
     private long _restAt;
+    private bool _hasLooked;
 
     /// <summary>How many workflows are held.</summary>
     public int Count { get; private set; }
@@ -72,6 +73,14 @@ internal sealed class RunTable
         (_ended, _resting) = (_resting, _ended);
     }
 
+    /// <summary>Memory is tight: runs that have ended rest at once, unless they may have something to plan.</summary>
+    public void RestEnded()
+    {
+        Look();
+        _resting.RemoveAll(TryRest);
+        _ended.RemoveAll(TryRest);
+    }
+
     /// <summary>The run changed, or its states are made: it is looked at before anybody asks which are open.</summary>
     public void Note(DerivedRun run)
     {
@@ -98,6 +107,13 @@ internal sealed class RunTable
 
     private static Placed PlaceOf(DerivedRun run) => new(new ListPlace(run.Created, run.Cells.Id), run);
 
+    private bool TryRest(DerivedRun run)
+    {
+        if (_open.Contains(run.Cells.Id)) return false;
+        if (run is { IsAwake: true, IsGone: false }) run.Rest();
+        return true;
+    }
+
     private void Look()
     {
         if (_moved.Count == 0) return;
@@ -107,7 +123,10 @@ internal sealed class RunTable
         {
             if (!run.IsGone) Look(run);
             run.IsMoved = false;
+            if (!_hasLooked) run.Cells.NotePassed();
         }
+
+        _hasLooked = true;
     }
 
     private void Look(DerivedRun run)

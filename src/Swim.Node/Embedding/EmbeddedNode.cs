@@ -19,6 +19,7 @@ internal sealed class EmbeddedNode(
     ILoggerFactory loggers, IHostApplicationLifetime application) : IHostedLifecycleService, IHealthCheck, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(1);
 
     // For the last writes to reach the other owners, which would else run those tasks again.
     private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(300);
@@ -71,7 +72,12 @@ internal sealed class EmbeddedNode(
 
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
-        if (Running is { } node) await Task.WhenAny(DrainAsync(node, cancellationToken), node.Completion).ConfigureAwait(false);
+        if (Running is { } node)
+        {
+            var drained = node.Faults.TryAsync("Draining", () => DrainAsync(node, cancellationToken));
+            await Task.WhenAny(drained, node.Completion).ConfigureAwait(false);
+        }
+
         await DisposeAsync().ConfigureAwait(false);
     }
 
@@ -117,9 +123,17 @@ internal sealed class EmbeddedNode(
     {
         var state = node.Parts.State;
         state.SetDraining(true, node.Parts.Membership.AnnounceDraining);
-        while (Stopwatch.GetElapsedTime(_stoppingSince) < worker.Value.DrainTimeout
-            && (await state.LookAsync().ConfigureAwait(false)).SlotsBusy > 0)
-            await Task.Delay(LookPeriod, cancel).ConfigureAwait(false);
-        if (node.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(false);
+        while (Stopwatch.GetElapsedTime(_stoppingSince) < worker.Value.DrainTimeout && !cancel.IsCancellationRequested
+            && await MayBeBusyAsync(state).ConfigureAwait(false))
+            await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
+        if (node.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // A loop that stands still never answers.
+    private static async Task<bool> MayBeBusyAsync(StateLoop state)
+    {
+        var look = state.LookAsync();
+        var first = await Task.WhenAny(look, Task.Delay(LookPatience)).ConfigureAwait(false);
+        return first != look || (await look.ConfigureAwait(false)).SlotsBusy > 0;
     }
 }

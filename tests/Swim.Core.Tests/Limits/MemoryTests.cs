@@ -76,6 +76,25 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    public void A_start_does_not_keep_the_states_of_all_ended_workflows_at_once()
+    {
+        const string Failing = "{tasks:[{id:t, foreach:`${{ range(300) }}`, tool:`flow:fail`, arguments:{message:`no`}}]}";
+        var nodes = new KernelCluster(1, adjust: static (_, usual) => usual with { MemoryBytes = 8 * Mib });
+        for (var count = 0; count < 80; count++)
+        {
+            End(nodes, Submit(nodes, $"k{count}", Failing));
+            nodes.RunFor(2_500);
+        }
+
+        var (resting, most) = (Held(nodes, 1), 0L);
+        nodes.Kill(1);
+        nodes.Restart(1);
+        nodes.RunUntil(() => (most = Math.Max(most, Held(nodes, 1))) < 0, 5_000);
+
+        Assert.InRange(most, resting, 5 * Mib);
+    }
+
+    [Fact]
     public void What_is_deleted_is_counted_no_longer_and_a_restart_counts_the_same()
     {
         var grace = new ForgettingOptions

@@ -113,6 +113,16 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
         Assert.Equal((0, null), (watch.Looks, watch.Culprit));
     }
 
+    [Fact]
+    public void A_long_pass_over_all_workflows_is_no_stall_until_it_stays_at_one()
+    {
+        var watch = new StallWatch();
+        for (var passed = 1; passed <= 100; passed++) watch.Look(7, passed: passed);
+        Assert.Equal(0, watch.Looks);
+        watch.Look(7, passed: 100);
+        Assert.Equal(1, watch.Looks);
+    }
+
     ILogger ILoggerProvider.CreateLogger(string categoryName) => this;
 
     IDisposable? ILogger.BeginScope<TState>(TState state) => null;

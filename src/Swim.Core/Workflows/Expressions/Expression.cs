@@ -41,13 +41,13 @@ internal sealed class Expression
     /// <summary>
     /// The index of the <c>}}</c> that closes the expression which begins at <paramref name="start"/>; -1 if there is none.
     /// </summary>
-    public static int EndOfEmbedded(string text, int start)
+    public static int EndOfEmbedded(ReadOnlySpan<char> text, int start)
     {
         var (open, inComment) = (0, false);
         for (var at = start; at < text.Length; at++)
         {
-            if (open == 0 && text.AsSpan(at) is ['}', '}', ..]) return at;
-            if (inComment || text.AsSpan(at) is ['/', '/', ..]) inComment = text[at] != '\n';
+            if (open == 0 && text[at..] is ['}', '}', ..]) return at;
+            if (inComment || text[at..] is ['/', '/', ..]) inComment = text[at] != '\n';
             else if (text[at] == '{') open++;
             else if (text[at] == '}' && open > 0) open--;
             else if (StringLiteral.Begins(text, at)) at = StringLiteral.End(text, at) - 1;

@@ -144,7 +144,7 @@ internal sealed partial class SubmittedText
         var ahead = Ahead(at);
         var end = ahead.IndexOf("}}", StringComparison.Ordinal);
         if (end < 0) return false;
-        return OurVariable().IsMatch(ahead[..Math.Max(end, Expression.EndOfEmbedded(ahead.ToString(), ExpressionMarker.Length))]);
+        return OurVariable().IsMatch(ahead[..Math.Max(end, Expression.EndOfEmbedded(ahead, ExpressionMarker.Length))]);
     }
 
     // The text is searched once, however many braces it has.

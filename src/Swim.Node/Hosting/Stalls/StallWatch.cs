@@ -10,6 +10,7 @@ internal sealed class StallWatch
 {
     private readonly Dictionary<Subject, int> _seen = [];
     private long _steps;
+    private long _passed;
 
     /// <summary>How many looks in a row have found the same input.</summary>
     public int Looks { get; private set; }
@@ -17,12 +18,12 @@ internal sealed class StallWatch
     /// <summary>What was in hand at most of those; null for nothing.</summary>
     public Subject? Culprit => _seen.Where(seen => 2 * seen.Value > Looks).Select(static seen => (Subject?)seen.Key).FirstOrDefault();
 
-    /// <summary>One look; <paramref name="steps"/> is <see cref="InputLoop.Steps"/>.</summary>
-    public void Look(long steps, Subject inHand)
+    /// <summary>One look; <paramref name="steps"/> is <see cref="InputLoop.Steps"/>, the rest of <see cref="InHand"/>.</summary>
+    public void Look(long steps, Subject inHand = default, long passed = 0)
     {
-        if (steps != _steps || long.IsEvenInteger(steps))
+        if (steps != _steps || passed != _passed || long.IsEvenInteger(steps))
         {
-            (_steps, Looks) = (steps, 0);
+            (_steps, _passed, Looks) = (steps, passed, 0);
             _seen.Clear();
             return;
         }

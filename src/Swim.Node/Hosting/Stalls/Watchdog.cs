@@ -61,8 +61,8 @@ internal sealed class Watchdog : IDisposable
 
     private void Look()
     {
-        _ofState.Look(_state.Loop.Steps, _state.InHand.Subject);
-        _ofMembership.Look(_membership.IsSilenced ? 0 : _membership.Loop.Steps, default);
+        _ofState.Look(_state.Loop.Steps, _state.InHand.Subject, _state.InHand.Passed);
+        _ofMembership.Look(_membership.IsSilenced ? 0 : _membership.Loop.Steps);
         var time = Math.Max(_ofState.Looks, _ofMembership.Looks) * _times.Period;
         if (_stall is null && time >= _times.Notice) Begin(time);
         else if (_stall is not null && time < _times.Notice) End();

@@ -6,15 +6,15 @@ namespace Swim.Core.Workflows.Expressions.Syntax;
 /// <summary>CEL's strings: in one or three quotes of either kind, and without escapes after an <c>r</c>.</summary>
 internal static class StringLiteral
 {
-    public static bool Begins(string text, int at) => text.AsSpan(at) is ['"' or '\'', ..] or ['r' or 'R', '"' or '\'', ..];
+    public static bool Begins(ReadOnlySpan<char> text, int at) => text[at..] is ['"' or '\'', ..] or ['r' or 'R', '"' or '\'', ..];
 
     /// <summary>The index after the closing quotes; -1 if there are none.</summary>
-    public static int End(string text, int start)
+    public static int End(ReadOnlySpan<char> text, int start)
     {
-        var quotes = Quotes(text.AsSpan(start), out var isRaw);
+        var quotes = Quotes(text[start..], out var isRaw);
         for (var at = start + (isRaw ? 1 : 0) + quotes.Length; at < text.Length; at++)
         {
-            if (text.AsSpan(at).StartsWith(quotes)) return at + quotes.Length;
+            if (text[at..].StartsWith(quotes)) return at + quotes.Length;
             if (text[at] == '\\' && !isRaw) at++;
         }
         return -1;
