@@ -33,7 +33,9 @@ public sealed partial class SwimClient
     public Task<Schedule> BackfillScheduleAsync(BackfillScheduleRequest request, CancellationToken cancel = default) =>
         _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).BackfillScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
-    /// <summary>Starts one run now, however often the call is repeated.</summary>
+    /// <summary>
+    /// Starts one run now, however often the call is repeated. With <c>CountForOverlap</c>, ticks treat it as the last run until it ends.
+    /// </summary>
     public Task<TriggerScheduleResponse> TriggerScheduleAsync(TriggerScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -46,6 +46,7 @@ internal sealed class CreateScheduleCommand(Command command)
         request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
         var schedule = await run.AskAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
         if (!run.IsJson) ScheduleText.Write(run.Terminal.Out, schedule);
+        ScheduleText.WriteWarnings(run.Terminal.Error, schedule);
         if (!request.DryRun) schedule = await run.AskAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);
         run.Print(
             schedule, (writer, saved) => writer.WriteLine(request.DryRun ? "not saved" : saved.Paused ? "saved; it is paused" : "saved"));

@@ -20,13 +20,23 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         Of(new("pause", "Skips its ticks."), (client, one, _, cancel) => client.PauseScheduleAsync(one, cancel), ScheduleText.Write),
         Of(new("resume", "Goes on with the next tick."), (client, one, _, cancel) =>
             client.ResumeScheduleAsync(one, cancel), ScheduleText.Write),
-        Of(new("trigger", "Starts a run now, and prints its ID."),
-            (client, one, _, cancel) => client.TriggerScheduleAsync(new() { Namespace = one.Namespace, Name = one.Name }, cancel),
-            static (writer, run) => writer.WriteLine(Printable.Line(run.WorkflowId))),
+        Trigger(),
         Backfill(),
         Of(new("delete", "Deletes a schedule; its runs stay."), (client, one, _, cancel) => client.DeleteScheduleAsync(one, cancel),
             static (writer, gone) => writer.WriteLine(Printable.Line($"{gone.Name}  is deleted"))),
     };
+
+    private Command Trigger()
+    {
+        var counts = new Option<bool>("--count-for-overlap") { Description = "Until this run ends, ticks treat it as the last run." };
+        var command = new Command("trigger", "Starts a run now, and prints its ID.") { counts };
+        return Of(command, (client, one, parsed, cancel) => client.TriggerScheduleAsync(new()
+        {
+            Namespace = one.Namespace,
+            Name = one.Name,
+            CountForOverlap = parsed.GetValue(counts),
+        }, cancel), static (writer, run) => writer.WriteLine(Printable.Line(run.WorkflowId)));
+    }
 
     private Command Backfill()
     {
@@ -79,7 +89,9 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         var name = new ScheduleName(command);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
-            run.Print(await run.AskAsync(call(run.Client, name.Read(parsed), parsed, limit)).ConfigureAwait(false), write);
+            var answer = await run.AskAsync(call(run.Client, name.Read(parsed), parsed, limit)).ConfigureAwait(false);
+            run.Print(answer, write);
+            if (answer is Schedule schedule) ScheduleText.WriteWarnings(run.Terminal.Error, schedule);
             return ExitCode.Ok;
         }, cancel));
         return command;

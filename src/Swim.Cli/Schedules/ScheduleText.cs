@@ -1,3 +1,4 @@
+using System.Globalization;
 using Swim.Cli.Output;
 using Swim.V1;
 
@@ -9,6 +10,11 @@ internal static class ScheduleText
     public static void Write(TextWriter writer, Schedule schedule)
     {
         foreach (var line in LinesOf(schedule)) writer.WriteLine(Printable.Line(line));
+    }
+
+    public static void WriteWarnings(TextWriter error, Schedule schedule)
+    {
+        foreach (var warning in schedule.Warnings) error.WriteLine(Printable.Line($"swim: warning: {warning}"));
     }
 
     public static void WriteList(TextWriter writer, ListSchedulesResponse list)
@@ -23,14 +29,19 @@ internal static class ScheduleText
     private static IEnumerable<string> LinesOf(Schedule one)
     {
         yield return $"schedule {one.Name}: {one.WorkflowName} at '{one.Cron}' in {one.TimeZone}{(one.Paused ? ", paused" : "")}";
+        if (one.Description.Length > 0) yield return $"runs {one.Description}";
         yield return $"overlap {one.Overlap}, catch-up {one.CatchUp}{Time(" within", one.CatchUpWindowMs)}{Time(", jitter", one.JitterMs)}";
         if (one.SavedBy.Length > 0) yield return $"saved by {one.SavedBy}";
         if (one.LastTickUnixMs > 0) yield return $"last tick {Moment.Text(one.LastTickUnixMs)}; {one.Skipped} skipped so far";
         if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
         if (one.BackfillLeft > 0) yield return $"backfill: {one.BackfillLeft} ticks left";
         if (one.Problem.Length > 0) yield return one.Problem;
-        foreach (var tick in one.NextTicks) yield return $"next {tick}";
+        foreach (var tick in one.NextTicks) yield return $"next {tick}{WeekdayOf(tick)}";
     }
+
+    // That of the schedule's zone, whose offset the tick has.
+    private static string WeekdayOf(string tick) =>
+        DateTimeOffset.TryParse(tick, CultureInfo.InvariantCulture, out var time) ? $" {time.DayOfWeek}" : "";
 
     private static string Time(string what, long ms) => ms == 0 ? "" : $"{what} {Elapsed.Text(ms)}";
 }

@@ -23,15 +23,7 @@ internal static class CommandCodec
                 Head(ref writer, 17, 1, "", SystemCells.Id);
                 writer.Write(c.Token);
                 break;
-            case SubmitCommand c:
-                Head(ref writer, 1, c.Trace.Length > 0 ? 6 : c.Plan.IsEmpty ? 4 : 5, c.Namespace, c.Id);
-                writer.Write(c.Key);
-                writer.Write(c.Definition.Span);
-                writer.Write(c.Input.Span);
-                writer.Write((byte)c.Ack);
-                if (!c.Plan.IsEmpty || c.Trace.Length > 0) writer.Write(c.Plan.Span);
-                if (c.Trace.Length > 0) writer.Write(c.Trace);
-                break;
+            case SubmitCommand c: WriteSubmit(ref writer, c); break;
             case GetCommand c:
                 Head(ref writer, c.TakesChanges ? (byte)9 : (byte)2, c.Page is null ? 3 : 4, c.Namespace, c.Id);
                 writer.Write(c.Wait.Ticks);
@@ -45,7 +37,10 @@ internal static class CommandCodec
             case SignalCommand c: WriteSignal(ref writer, c); break;
             case OperateCommand c: Head(ref writer, 11, 7, c.Namespace, c.Id); OperationCodec.Write(ref writer, c); break;
             case HistoryCommand c: Head(ref writer, 12, 3, c.Namespace, c.Id); OperationCodec.Write(ref writer, c); break;
-            case ScheduleCommand c: Head(ref writer, 13, 7, c.Namespace, default); ScheduleCodec.Write(ref writer, c); break;
+            case ScheduleCommand c:
+                Head(ref writer, 13, ScheduleCodec.FieldsOf(c), c.Namespace, default);
+                ScheduleCodec.Write(ref writer, c);
+                break;
             case NamespacesCommand c: Head(ref writer, 14, 1, "", default); writer.WriteOptional(c.Set, (ref to, set) => set.Write(ref to)); break;
             case AdmitCommand c: Head(ref writer, 15, 1, c.Namespace, c.Id); writer.Write(c.Tasks); break;
             case ExplainCommand c:
@@ -86,6 +81,12 @@ internal static class CommandCodec
             (1, 9) => Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader) },
             (1, 10) =>
                 Submit(ref reader, @namespace, id) with { Plan = Bytes(ref reader), Trace = reader.ReadText(SubmitCommand.TraceBytesMax) },
+            (1, 11) => Submit(ref reader, @namespace, id) with
+            {
+                Plan = Bytes(ref reader),
+                Trace = reader.ReadText(SubmitCommand.TraceBytesMax),
+                Zone = RunZone.Read(ref reader),
+            },
             (8, 7) =>
                 new LogsCommand(@namespace, id, reader.ReadText(), (int)reader.ReadCount(int.MaxValue), reader.ReadCount(long.MaxValue)),
             (7, 5) => new RaiseLevelCommand(Level(ref reader)),
@@ -104,12 +105,27 @@ internal static class CommandCodec
             (11, 11) => OperationCodec.ReadOperation(ref reader, @namespace, id),
             (12, 7) => OperationCodec.ReadHistory(ref reader, @namespace, id),
             (13, 11) => ScheduleCodec.ReadCommand(ref reader, @namespace),
+            (13, 12) => ScheduleCodec.ReadCommand(ref reader, @namespace) with { CountsForOverlap = reader.ReadBoolean() },
             (14, 5) => new NamespacesCommand(reader.ReadOptional(NamespaceLimits.Read)),
             (15, 5) => new AdmitCommand(@namespace, id, reader.ReadIndex()),
             (4, 12) => List(ref reader, @namespace, id) with { Search = RunSearch.Read(ref reader) },
             (4, 11) => List(ref reader, @namespace, id),
             _ => throw new MessagePackSerializationException("This version does not know the command."),
         };
+    }
+
+    // It ends with the last field that has a value, so that it is read by as many versions as possible.
+    private static void WriteSubmit(ref MessagePackWriter writer, SubmitCommand submit)
+    {
+        var fields = submit.Zone is not null ? 7 : submit.Trace.Length > 0 ? 6 : submit.Plan.IsEmpty ? 4 : 5;
+        Head(ref writer, 1, fields, submit.Namespace, submit.Id);
+        writer.Write(submit.Key);
+        writer.Write(submit.Definition.Span);
+        writer.Write(submit.Input.Span);
+        writer.Write((byte)submit.Ack);
+        if (fields > 4) writer.Write(submit.Plan.Span);
+        if (fields > 5) writer.Write(submit.Trace);
+        submit.Zone?.Write(ref writer);
     }
 
     private static SubmitCommand Submit(ref MessagePackReader reader, string @namespace, WorkflowId id) =>

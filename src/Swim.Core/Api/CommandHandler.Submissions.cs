@@ -93,7 +93,19 @@ internal sealed partial class CommandHandler
         if (refusal is not null || command.Action == ScheduleAction.Get) Reply(origin, refusal ?? (Reply)shown);
         else if (command.Action != ScheduleAction.Trigger)
             _submits.Add(WaitFor(origin, state.Store.Find(command.Id)!) with { Done = shown });
-        else if (schedule!.Submission($"by-hand-{command.RequestId}") is { } submit) Ask(submit, reply => Reply(origin, reply));
+        else if (schedule!.Submission($"by-hand-{command.RequestId}") is { } submit) Trigger(origin, command, submit);
         else Reply(origin, NotYet);
+    }
+
+    // A run that counts is noted first, so that no tick starts beside it unaware. The answer waits until the note is durable too.
+    private void Trigger(Origin origin, ScheduleCommand command, SubmitCommand submit)
+    {
+        if (command.CountsForOverlap) TriggeredRuns.Add(state, state.Store.Find(command.Id)!, submit.Id);
+        Ask(submit, reply =>
+        {
+            if (command.CountsForOverlap && reply is Submitted && state.Store.Find(command.Id) is { Submission: not null } schedule)
+                _submits.Add(WaitFor(origin, schedule) with { Done = reply });
+            else Reply(origin, reply);
+        });
     }
 }

@@ -21,6 +21,8 @@ internal static class NeededLevel
     public static int Of(Command command) => command switch
     {
         _ when InjectedBugs.Is(Mutant.NeededLevelIgnored) => 0,
+        { LeastLevel: > 0 } => Math.Max(command.LeastLevel, Of(command with { LeastLevel = 0 })),
+        ScheduleCommand { CountsForOverlap: true } => ScheduleCommand.CountingLevel,
         SubmitCommand submit => CanonicalWorkflow.LevelOf(submit.Definition.Span),
         RetryCommand { IsDryRun: false } or PauseCommand => TaskFlow.Level,
         ScheduleCommand { Action: ScheduleAction.Create or ScheduleAction.Replace } or NamespacesCommand { Set: not null } =>
@@ -32,6 +34,8 @@ internal static class NeededLevel
     /// <summary>The command as an owner of that level reads it: level 0 without what only saves work.</summary>
     public static Command ReadableAt(int level, Command command) => command switch
     {
+        { LeastLevel: > 0 } => ReadableAt(level, command with { LeastLevel = 0 }),
+        SubmitCommand { Zone: not null } submit when level < RunZone.Level => ReadableAt(level, submit with { Zone = null }),
         { By: not null } when level < Principal.Level => command with { By = null },
         GetCommand get when level == 0 => get with { Page = null },
         GetCommand { Seen: not null, Page: null } get => get with { TakesChanges = true },
@@ -54,6 +58,7 @@ internal static class NeededLevel
     public static int OfOwner(Command command) => command switch
     {
         LogsCommand => WorkerTool.Level,
+        ScheduleCommand { CountsForOverlap: true } => ScheduleCommand.CountingLevel,
         SignalCommand or OperateCommand or HistoryCommand or ScheduleCommand or NamespacesCommand or AdmitCommand => TaskFlow.Level,
         _ => 0,
     };

@@ -22,6 +22,7 @@ internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writ
     {
         Operated done => done with { Acked = level },
         ScheduleShown shown => shown with { Acked = level },
+        Submitted triggered => triggered,
         _ => new Submitted(Id, level, Existing),
     };
 }

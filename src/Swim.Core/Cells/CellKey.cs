@@ -14,6 +14,12 @@ public enum CellKind : byte
     /// <summary>Max register: the written phase of the workflow. One per workflow.</summary>
     Phase = 0x02,
 
+    /// <summary>
+    /// Register: the time zone of the schedule that started the workflow. At most one. Sorts before the plan, so that repair never makes
+    /// a run complete without it.
+    /// </summary>
+    RunZone = 0x03,
+
     /// <summary>Register that stands for a whole workflow that was collected: beats every other cell of it. One per workflow (docs/design/deletion.md).</summary>
     Tombstone = 0x04,
 
@@ -70,6 +76,9 @@ public enum CellKind : byte
 
     /// <summary>Register: the past ticks that a schedule is to run. At most one per schedule.</summary>
     Backfill = 0x19,
+
+    /// <summary>Register: a triggered run that counts for a schedule's overlap policy; zero for none. Subkey (place).</summary>
+    TriggeredRun = 0x1A,
 
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,

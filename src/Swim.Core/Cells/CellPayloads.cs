@@ -178,6 +178,8 @@ public static class CellPayloads
             case CellKind.Schedule: StoredSchedule.Read(ref reader); break;
             case CellKind.ScheduleProgress: ScheduleProgress.Read(ref reader); break;
             case CellKind.Backfill: TickRange.Read(ref reader); break;
+            case CellKind.RunZone: RunZone.Read(ref reader); break;
+            case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;

@@ -26,6 +26,11 @@ public abstract record Command
 {
     /// <summary>Who gave it, where that is kept with the workflow; null on a node without TLS.</summary>
     public Principal? By { get; init; }
+
+    /// <summary>
+    /// A language level that all members must understand, although the command's bytes do not show it. It stays on the asking node.
+    /// </summary>
+    public int LeastLevel { get; init; }
 }
 
 /// <summary>Store a workflow. The receiving node fixed the id and validated the definition.</summary>
@@ -47,6 +52,9 @@ public sealed record SubmitCommand(
     /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Only above language level 0.
     /// </summary>
     public string Trace { get; init; } = "";
+
+    /// <summary>Of the schedule that submits it; else null. Only to nodes of <see cref="RunZone.Level"/>.</summary>
+    public RunZone? Zone { get; init; }
 
     /// <summary>Bytes of <see cref="Trace"/>.</summary>
     public const int TraceBytesMax = 1_024;

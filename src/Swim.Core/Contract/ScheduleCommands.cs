@@ -8,6 +8,9 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     /// <summary>Bytes of definition and input together. Each version that was saved stays on the disk.</summary>
     public const int DocumentBytesMax = 1024 * 1024;
 
+    /// <summary>The language level of <see cref="CountsForOverlap"/>.</summary>
+    internal const int CountingLevel = 3;
+
     /// <summary>The second half of every schedule's ID.</summary>
     internal const ulong Content = 0x7363_6865_6475_6c65;
 
@@ -28,6 +31,9 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     /// <summary>Of a trigger: the same ID starts one run.</summary>
     public string RequestId { get; init; } = "";
+
+    /// <summary>Of a trigger: until its run has ended, ticks treat it as they treat the last run.</summary>
+    public bool CountsForOverlap { get; init; }
 }
 
 /// <summary>What a <see cref="ScheduleCommand"/> does.</summary>

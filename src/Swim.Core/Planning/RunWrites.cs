@@ -30,6 +30,7 @@ internal static class RunWrites
     public static void WriteDefinition(this ReplicaState state, SubmitCommand submit)
     {
         var (definition, input) = (WriteParts(state, submit.Id, submit.Definition), WriteParts(state, submit.Id, submit.Input));
+        if (submit.Zone is { } zone) state.Write(new CellKey(submit.Id, CellKind.RunZone, default), CellPayloads.Write(zone.Write));
         if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0) WritePlan(state, submit);
         state.WritePrincipal(submit.Id, CellKind.Submitter, submit.By);
         if (submit.Trace.Length > 0) state.Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));

@@ -18,6 +18,14 @@ internal static partial class MomentText
         return string.Create(CultureInfo.InvariantCulture, $"{date:O}T{new TimeOnly(ms * TimeSpan.TicksPerMillisecond):HH:mm:ss.FFF}Z");
     }
 
+    /// <summary>As clocks show it that are so far ahead of UTC, with that offset.</summary>
+    public static string Of(long unixMs, int offsetMinutes)
+    {
+        var (hours, minutes) = Math.DivRem(Math.Abs(offsetMinutes), 60);
+        var local = Of(unixMs + (offsetMinutes * TimeSpan.MillisecondsPerMinute)).TrimEnd('Z');
+        return string.Create(CultureInfo.InvariantCulture, $"{local}{(offsetMinutes < 0 ? '-' : '+')}{hours:00}:{minutes:00}");
+    }
+
     /// <summary>Null unless it has a date, a time and an offset.</summary>
     public static long? Read(string text)
     {

@@ -25,6 +25,12 @@ public sealed record WorkflowDefinition(
     /// <summary>The <see cref="LanguageLevel"/> that a node must understand to run it.</summary>
     public int Level { get; init; }
 
+    /// <summary>
+    /// A level that all members must understand for its expressions to have values; else 0. It is no part of the canonical bytes, so the
+    /// ID is the same in every version. Known only for a document that was just submitted.
+    /// </summary>
+    public int MembersLevel { get; init; }
+
     /// <summary>True when the document has an <c>output</c> member, which may be null.</summary>
     public bool HasOutput { get; init; }
 

@@ -25,6 +25,7 @@ public static class WorkflowReader
         var context = new ReadingContext(options ?? new ReaderOptions());
         var place = new PlacedNode(document, "$");
         var definition = ReadWorkflow(context, place, null);
+        if (definition is not null && context.MembersLevel > 0) definition = definition with { MembersLevel = context.MembersLevel };
         if (definition is { HasFlow: true } && context is { Options.IsStored: false, Errors: [] }) CheckWhole(context, place, definition);
         return context.Errors.Count > 0 || definition is null ? new WorkflowReading(context.Errors) : new WorkflowReading(definition);
     }

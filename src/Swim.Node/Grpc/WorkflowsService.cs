@@ -35,6 +35,7 @@ internal sealed partial class WorkflowsService(NodeParts parts) : V1.Workflows.W
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
             By = ApiCall.Of(context)?.ActOn(id),
+            LeastLevel = read.MembersLevel,
             Trace = read.Level > 0 ? TraceOf(context.RequestHeaders) : "",
         };
         var reply = await AskAsync<Submitted>(command, Patience, context).ConfigureAwait(false);

@@ -1,75 +1,104 @@
 using System.Globalization;
-using Cronos;
+using NodaTime;
+using NodaTime.Text;
+using NodaTime.TimeZones;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Documents;
 
 namespace Swim.Node.Schedules;
 
 /// <summary>
-/// Cron expressions in the time zones of this machine. A local time that does not exist runs at the next one that does. One that occurs
-/// twice runs once, unless the expression is an interval such as <c>*/15 * * * *</c>.
+/// Cron expressions in time zones. A local time that does not exist runs at the next one that does. One that occurs twice runs the first
+/// time, and again only if the expression is an interval such as <c>*/15 * * * *</c>.
 /// </summary>
 internal static class CronTimes
 {
-    // Cronos knows no later years.
-    private static readonly long LastMs = new DateTimeOffset(2499, 1, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
+    // No two offsets from UTC differ by so many seconds.
+    private const long TwoDays = 2 * NodaConstants.SecondsPerDay;
+
+    // A tick that is found from before this time still lies within the calendars of both libraries.
+    private static readonly long LastMs = Instant.FromUtc(2499, 1, 1, 0, 0).ToUnixTimeMilliseconds();
+
+    private static readonly OffsetDateTimePattern Rfc3339 = OffsetDateTimePattern.CreateWithInvariantCulture("uuuu-MM-dd'T'HH:mm:sso<m>");
+
+    private static readonly ZoneLocalMappingResolver AsTicks =
+        Resolvers.CreateMappingResolver(Resolvers.ReturnEarlier, Resolvers.ReturnStartOfIntervalAfter);
 
     /// <summary>Null where either cannot be read.</summary>
-    public static Timetable? Of(string cron, string zone) =>
-        TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var rules) ? Of(cron, rules, out _) : null;
+    public static Timetable? Of(string cron, string zone) => TimeZones.Find(zone) is { } found ? Of(cron, found, out _) : null;
 
-    public static Timetable? Of(string cron, TimeZoneInfo zone, out string fault)
+    public static Timetable? Of(string cron, NamedZone zone, out string fault)
     {
-        fault = "Write whole seconds, such as @every 90s.";
-        if (cron.StartsWith(Timetables.EveryWord + " ", StringComparison.OrdinalIgnoreCase)) return Timetables.Every(cron);
-        try
+        var next = IsPeriod(cron) ? OfPeriod(cron, out fault) : OfPattern(cron, zone.Rules, out fault);
+        return next is null ? null : new Timetable(next)
         {
-            var all = Alternatives(cron.Split(' ')).Select(Parse).ToList();
-            return afterMs => afterMs >= LastMs ? null
-                : all.Min(one => one.GetNextOccurrence(DateTimeOffset.FromUnixTimeMilliseconds(afterMs), zone)?.ToUnixTimeMilliseconds());
-        }
-        catch (Exception wrong) when (wrong is FormatException or ArgumentException or MissingSeedException)
-        {
-            fault = $"{wrong.Message} Write minute, hour, day, month and weekday, such as \"0 2 * * *\".";
-            return null;
-        }
+            Zone = zone.Name,
+            OffsetMinutesAt = ms => zone.Rules.GetUtcOffset(Instant.FromUnixTimeMilliseconds(ms)).Seconds / NodaConstants.SecondsPerMinute,
+        };
     }
 
-    /// <summary>The zone of that name, in any letter case; else null, and what was probably meant.</summary>
-    public static TimeZoneInfo? ZoneOf(string name, out string advice)
-    {
-        advice = "";
-        if (name.Length == 0 || name.Equals("UTC", StringComparison.OrdinalIgnoreCase)) return TimeZoneInfo.Utc;
-        var known = TimeZoneInfo.GetSystemTimeZones(skipSorting: true).Select(static zone => zone.Id).Order(StringComparer.Ordinal)
-            .ToList();
-        var id = known.Find(one => one.Equals(name.Replace(' ', '_'), StringComparison.OrdinalIgnoreCase)) ?? name;
-        // The zone of one machine is not that of the next.
-        if (id != "localtime" && id.Length < 64 && TimeZoneInfo.TryFindSystemTimeZoneById(id, out var found)) return found;
-        var city = known.Find(one => one.EndsWith("/" + name, StringComparison.OrdinalIgnoreCase));
-        advice = known.Count < 2 ? " This node has no time zones: install tzdata." : NearestName.Suggest(city ?? name, known);
-        return null;
-    }
+    public static bool IsPeriod(string cron) => cron.StartsWith(Timetables.EveryWord + " ", StringComparison.OrdinalIgnoreCase);
 
-    public static string TextOf(long unixMs, TimeZoneInfo zone) =>
-        TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds(unixMs), zone)
-            .ToString("yyyy-MM-dd'T'HH:mm:sszzz", CultureInfo.InvariantCulture);
+    public static string TextOf(long unixMs, NamedZone zone) =>
+        Rfc3339.Format(Instant.FromUnixTimeMilliseconds(unixMs).InZone(zone.Rules).ToOffsetDateTime());
 
-    /// <summary>A date with the year first, and maybe a time and an offset; null for anything else.</summary>
-    public static long? TimeOf(string text, TimeZoneInfo zone)
+    /// <summary>
+    /// A date with the year first, and maybe a time and an offset; null for anything else. When clocks change, it means the moment at which
+    /// a tick of that time runs.
+    /// </summary>
+    public static long? TimeOf(string text, NamedZone zone)
     {
         if (!text.Take(4).All(char.IsAsciiDigit)
             || !DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out var time)
             || time.Year is < 1971 or > 9000)
             return null;
-        return new DateTimeOffset(time, time.Kind == DateTimeKind.Utc ? TimeSpan.Zero : zone.GetUtcOffset(time)).ToUnixTimeMilliseconds();
+        var rules = time.Kind == DateTimeKind.Utc ? DateTimeZone.Utc : zone.Rules;
+        return rules.ResolveLocal(LocalDateTime.FromDateTime(time), AsTicks).ToInstant().ToUnixTimeMilliseconds();
     }
 
-    // In a crontab a day and a weekday mean either; Cronos takes both.
-    private static IEnumerable<string[]> Alternatives(string[] fields) =>
-        fields is [.. var time, [not ('*' or '?'), ..] day, var month, [not ('*' or '?'), ..] weekday]
-            ? [[.. time, day, month, "*"], [.. time, "*", month, weekday]]
-            : [fields];
+    private static Func<long, long?>? OfPeriod(string cron, out string fault)
+    {
+        var longest = DurationText.Of(WorkflowLimits.WaitMax);
+        fault = DurationText.TryParse(cron[Timetables.EveryWord.Length..], out var period) && period > WorkflowLimits.WaitMax
+            ? $"The period is too long: the longest is {longest}."
+            : $"Write whole seconds from 1s to {longest}, such as @every 90s.";
+        return Timetables.Every(cron) is { } ticks ? ticks.Next : null;
+    }
 
-    private static CronExpression Parse(string[] fields) =>
-        CronExpression.Parse(string.Join(' ', fields), fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard);
+    private static Func<long, long?>? OfPattern(string cron, DateTimeZone zone, out string fault)
+    {
+        if (CronPattern.Read(cron, out fault) is { } pattern)
+            return afterMs => afterMs >= LastMs ? null : FirstFrom((afterMs / 1_000) + 1, pattern, zone) * 1_000;
+        fault = CronDialects.WhyRefused(cron) ?? $"{fault} Write minute, hour, day, month and weekday, such as \"0 2 * * *\".";
+        return null;
+    }
+
+    // Goes through the stretches in which the zone keeps one offset. Times are seconds since 1970, and each round begins later.
+    private static long? FirstFrom(long at, CronPattern pattern, DateTimeZone zone)
+    {
+        while (true)
+        {
+            var stretch = zone.GetZoneInterval(Instant.FromUnixTimeSeconds(at));
+            if (pattern.FirstFrom(FirstLocalTime(at, stretch, pattern, zone)) is not { } local) return null;
+            var tick = Math.Max(at, local - stretch.WallOffset.Seconds);
+            var end = stretch.HasEnd ? stretch.End.ToUnixTimeSeconds() : long.MaxValue;
+            if (tick < end) return tick;
+
+            // Unless the clocks go back over this time, no stretch before the time that was found can have a tick.
+            at = end - at > TwoDays ? Math.Max(end, tick - TwoDays) : end;
+        }
+    }
+
+    private static long FirstLocalTime(long at, ZoneInterval stretch, CronPattern pattern, DateTimeZone zone)
+    {
+        var local = at + stretch.WallOffset.Seconds;
+        if (!stretch.HasStart) return local;
+        var start = stretch.Start.ToUnixTimeSeconds();
+        var leftOff = start + zone.GetUtcOffset(stretch.Start - Duration.Epsilon).Seconds;
+
+        // The clocks went back, and they have shown this time already.
+        if (local < leftOff) return pattern.IsInterval ? local : leftOff;
+
+        // The times that the clocks have just jumped over are due now.
+        return at == start ? leftOff : local;
+    }
 }

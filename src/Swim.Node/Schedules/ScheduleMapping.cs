@@ -19,11 +19,11 @@ internal static class ScheduleMapping
 
     public static ScheduleTiming TimingOf(CreateScheduleRequest request, TimeSpan grace, long nowMs)
     {
-        var zone = CronTimes.ZoneOf(request.TimeZone.Trim(), out var advice)
-            ?? throw ApiErrors.Invalid(
-                $"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{advice}");
+        var name = request.TimeZone.Trim();
+        var zone = TimeZones.Find(name) ?? throw ApiErrors.Invalid(
+            $"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{TimeZones.Suggest(name)}");
         return new ScheduleTiming(
-            CronOf(request.Cron, zone, nowMs), zone.Id, LengthOf("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
+            CronOf(request.Cron, zone, nowMs), zone.Name, LengthOf("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
             WordOf<OverlapPolicy>("overlap", request.Overlap), WordOf<CatchUpPolicy>("catch_up", request.CatchUp),
             LengthOf("catch_up_window", request.CatchUpWindow, grace));
     }
@@ -57,20 +57,21 @@ internal static class ScheduleMapping
         BackfillLeft = CountOf(view.Backfill, view.Timing),
         SavedBy = view.SavedBy,
         Problem = view.Problem,
+        Description = CronWords.Of(view.Timing.Cron),
+        Warnings = { CronDialects.WarningsOf(view.Timing.Cron) },
     };
 
-    private static string CronOf(string given, TimeZoneInfo zone, long nowMs)
+    private static string CronOf(string given, NamedZone zone, long nowMs)
     {
         var cron = string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         var ticks = CronTimes.Of(cron, zone, out var fault) ?? throw ApiErrors.Invalid($"cron '{cron}': {fault}");
-        return ticks(nowMs) is null ? throw ApiErrors.Invalid($"cron '{cron}' never occurs: check its day and month.") : cron;
+        return ticks.Next(nowMs) is null ? throw ApiErrors.Invalid($"cron '{cron}' never occurs: check its day and month.") : cron;
     }
 
-    private static TimeZoneInfo ZoneOf(ScheduleTiming timing) => TimeZoneInfo.TryFindSystemTimeZoneById(timing.Zone, out var zone)
-        ? zone
-        : throw ApiErrors.Invalid($"This node does not know the time zone {timing.Zone}: install tzdata.");
+    private static NamedZone ZoneOf(ScheduleTiming timing) => TimeZones.Find(timing.Zone)
+        ?? throw ApiErrors.Invalid($"This node does not know the time zone {timing.Zone}: upgrade it, or use another node.");
 
     private static IEnumerable<long> TicksOf(ScheduleTiming timing, long afterMs) =>
         CronTimes.Of(timing.Cron, timing.Zone)?.After(afterMs) ?? [];

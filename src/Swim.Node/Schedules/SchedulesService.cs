@@ -25,7 +25,8 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
                 $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
         if (request.DryRun)
             return ScheduleMapping.ToProto(new ScheduleView(request.Name, read.Name, timing, false, default, default, "", ""), NowMs);
-        return await ShowAsync(command with { Timing = timing, Definition = definition, Input = input }, context).ConfigureAwait(false);
+        command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = read.MembersLevel };
+        return await ShowAsync(command, context).ConfigureAwait(false);
     }
 
     public override Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context) =>
@@ -58,7 +59,11 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
     {
         WorkflowsService.Check("request_id", request.RequestId);
         var command = CommandOf(request.Namespace, request.Name, ScheduleAction.Trigger, context);
-        command = command with { RequestId = request.RequestId.Length > 0 ? request.RequestId : Guid.NewGuid().ToString("N") };
+        command = command with
+        {
+            RequestId = request.RequestId.Length > 0 ? request.RequestId : Guid.NewGuid().ToString("N"),
+            CountsForOverlap = request.CountForOverlap,
+        };
         return new() { WorkflowId = (await _workflows.AskAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
     }
 

@@ -43,7 +43,8 @@ internal sealed class KernelCluster
     /// <summary>A cluster of so many nodes, the last of which join only when they are told to.</summary>
     public KernelCluster(
         int nodes, int slots = 16, int replicas = 3, int absent = 0, ForgettingOptions? forgetting = null, int membersMax = 5_000,
-        Func<int, int>? levels = null, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = ReplicaSettings.UsualBacklogMax)
+        Func<int, int>? levels = null, Func<int, MemberMeta, MemberMeta>? meta = null, int backlogMax = ReplicaSettings.UsualBacklogMax,
+        Func<string, string, Timetable?>? timetableOf = null)
     {
         _metaOf = meta ?? (static (_, usual) => usual);
         _levelOf = levels ?? (static _ => LanguageLevel.Spoken);
@@ -58,6 +59,7 @@ internal sealed class KernelCluster
                 MembersMax = membersMax,
                 BacklogMax = backlogMax,
                 Level = _levelOf(i),
+                TimetableOf = timetableOf ?? (static (cron, _) => Timetables.Every(cron)),
             };
             var replica = new ReplicaCore(settings, new Prng((ulong)i));
             Replicas[id] = replica;
@@ -71,7 +73,6 @@ internal sealed class KernelCluster
 
     /// <summary>A message that is lost on its way from one node to another.</summary>
     public Func<NodeId, NodeId, PeerMessage, bool> IsLost { get; set; } = static (_, _, _) => false;
-
 
     public SortedDictionary<NodeId, ReplicaCore> Replicas { get; } = [];
 

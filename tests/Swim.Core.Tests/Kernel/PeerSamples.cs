@@ -124,6 +124,9 @@ internal static class PeerSamples
         yield return new ForwardAnswer(1, new Operated(AckLevel.K, ["a"], 1));
         yield return new UsageReport("default", new NamespaceUse(1, 2), [Attempt.Workflow]);
         yield return new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Timing = new("@every 1s") });
+        yield return new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true });
+        yield return new Forward(
+            1, new SubmitCommand(Attempt.Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K) { Zone = new("HST", -600) });
         yield return new Forward(1, new NamespacesCommand(new NamespaceLimits("a", 1, 2, 3, 4)));
         yield return new Preempt(1, 7, Priority.High);
         yield return new PermitAsks(

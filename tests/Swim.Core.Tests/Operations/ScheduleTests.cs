@@ -21,7 +21,7 @@ public sealed partial class ScheduleTests
         new() { Retention = TimeSpan.FromSeconds(130), Grace = TimeSpan.FromSeconds(60), HintTtl = TimeSpan.FromSeconds(5) };
 
     private readonly List<(long Tick, long At)> _runs = [];
-    private readonly KernelCluster _cluster;
+    private KernelCluster _cluster;
     private int _door = 1;
 
     public ScheduleTests() => _cluster = new KernelCluster(4, absent: 1, replicas: 4, forgetting: Quick) { Tool = Note };

@@ -16,12 +16,13 @@ internal delegate void Asking(Command command, Action<Reply> then);
 /// </summary>
 internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState schedule, DueTick due, Action<string?> done)
 {
-    private readonly long _version = schedule.Cells.Version;
     private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
     private readonly string _namespace = schedule.Cells.Submission!.Namespace;
     private readonly string _tick = MomentText.Of(due.TickMs);
     private readonly HlcTimestamp? _noted = NotedAt(schedule.Cells);
     private readonly Queue<WorkflowId> _earlier = [];
+    private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
+    private long _version = schedule.Cells.Version;
     private WorkflowId _last = schedule.Progress.Run;
 
     // Somebody may have paused or replaced it meanwhile.
@@ -37,6 +38,8 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
             {
                 if (run != default && run.Place != own) _earlier.Enqueue(run);
             }
+
+            foreach (var run in _triggered.Where(HasMostOwners)) _earlier.Enqueue(run);
         }
 
         LookAtNext();
@@ -64,7 +67,7 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     private void LookAt(WorkflowId run) =>
         ask(new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) }, reply => OnSeen(run, reply));
 
-    // A run that was never noted is rare. Where its owners cannot be reached, the tick does not wait for them.
+    // A run that was never noted or was triggered by hand is rare. Where its owners cannot be reached, the tick does not wait for them.
     private void OnSeen(WorkflowId run, Reply reply)
     {
         if (!IsCurrent) done(null);
@@ -72,22 +75,33 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
             done($"The last run cannot be seen. {refusal.Message}");
         else if (reply is Shown { View.State: var shown } && !shown.IsTerminal()) OnOverlap(run);
         else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
-        else LookAtNext();
+        else PassOver(run, reply);
+    }
+
+    private bool IsTriggered(WorkflowId run) => _triggered.Exists(one => one.Place == run.Place);
+
+    // Later ticks need not ask for a triggered run that is over.
+    private void PassOver(WorkflowId run, Reply reply)
+    {
+        var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeOnItsWay(state, schedule.Cells, run);
+        TriggeredRuns.Remove(state, schedule.Cells, one => reply is Shown ? one.Place == run.Place : isGone && one == run);
+        _version = schedule.Cells.Version;
+        LookAtNext();
     }
 
     private void OnOverlap(WorkflowId open)
     {
-        _last = open;
-        if (due.IsInLine || _overlap == OverlapPolicy.Queue) Wait();
+        if (!IsTriggered(open)) _last = open;
+        if (due.IsInLine || _overlap == OverlapPolicy.Queue) WaitFor(open);
         else if (_overlap == OverlapPolicy.Skip) Finish(null);
-        else ask(new CancelCommand(_namespace, _last), _ => Wait());
+        else ask(new CancelCommand(_namespace, open), _ => WaitFor(open));
     }
 
-    private void Wait()
+    private void WaitFor(WorkflowId open)
     {
         if (_overlap == OverlapPolicy.Queue && !due.IsBackfill && !schedule.Progress.IsQueueing)
             Write(schedule.Progress with { IsQueueing = true });
-        done($"Waits for the end of {_last}.");
+        done($"Waits for the end of {open}.");
     }
 
     private void Submit()

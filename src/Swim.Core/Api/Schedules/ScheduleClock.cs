@@ -42,7 +42,7 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
     }
 
     public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
-        ? $"{state.Placement.NameOf(state.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: install tzdata there."
+        ? $"{state.Placement.NameOf(state.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
         : _ofOthers.Contains(schedule.Cells.Id) ? ""
         : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "");
 

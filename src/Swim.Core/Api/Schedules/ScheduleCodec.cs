@@ -7,7 +7,9 @@ namespace Swim.Core.Api.Schedules;
 /// <summary>The fields of the commands and replies about schedules.</summary>
 internal static class ScheduleCodec
 {
-    /// <summary>Seven fields.</summary>
+    /// <summary>Only a command that needs language level 3 has an eighth field.</summary>
+    public static int FieldsOf(ScheduleCommand command) => command.CountsForOverlap ? 8 : 7;
+
     public static void Write(ref MessagePackWriter writer, ScheduleCommand command)
     {
         writer.Write(command.Name);
@@ -17,6 +19,7 @@ internal static class ScheduleCodec
         writer.Write(command.Input.Span);
         command.Range.Write(ref writer);
         writer.Write(command.RequestId);
+        if (command.CountsForOverlap) writer.Write(true);
     }
 
     public static ScheduleCommand ReadCommand(ref MessagePackReader reader, string @namespace) =>

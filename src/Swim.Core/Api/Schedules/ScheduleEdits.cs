@@ -41,13 +41,14 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     {
         const int ToolsMax = 200;
         if (state.Store.Read(command.Definition) is not { } definition) return NeededLevel.NotReadable;
-        if (command.Action == ScheduleAction.Create && _old is not null) return IsSame(_old.Stored) ? null : Taken();
+        if (command.Action == ScheduleAction.Create && _old is not null) return IsSame(_old) ? null : Taken();
         var tools = GuardedTools.Of(definition).ToList();
         if (tools.Count > ToolsMax || tools.Sum(System.Text.Encoding.UTF8.GetByteCount) > Blob.ChunkBytes / 2)
             return new Refused(
                 RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
-        var (old, timing) = (_old?.Stored, command.Timing);
-        var sinceMs = (old?.Timing.Cron, old?.Timing.Zone) == (timing.Cron, timing.Zone) ? old!.SinceMs : state.Now.WallMs;
+        var timing = command.Timing;
+        var hasSameTicks = _old is not null && TimingOf(_old) is var old && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
+        var sinceMs = hasSameTicks ? _old!.Stored.SinceMs : state.Now.WallMs;
         var (document, input) = (state.WriteParts(command.Id, command.Definition), state.WriteParts(command.Id, command.Input));
         var stored =
             new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
@@ -57,7 +58,13 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         return null;
     }
 
-    private bool IsSame(StoredSchedule old) => (old.Timing, old.Definition.Fingerprint, old.Input.Fingerprint)
+    // An earlier version may have stored another name of the same zone, such as that of Windows.
+    private ScheduleTiming TimingOf(ScheduleState old) =>
+        old.Ticks?.Zone is { } zone && zone == state.Settings.TimetableOf(command.Timing.Cron, command.Timing.Zone)?.Zone
+            ? old.Stored.Timing with { Zone = command.Timing.Zone }
+            : old.Stored.Timing;
+
+    private bool IsSame(ScheduleState old) => (TimingOf(old), old.Stored.Definition.Fingerprint, old.Stored.Input.Fingerprint)
         == (command.Timing, Blob.FingerprintOf(command.Definition.Span), Blob.FingerprintOf(command.Input.Span));
 
     private Refused Taken() =>
@@ -73,6 +80,7 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         Write(CellKind.Paused, CellPayloads.Write(static (ref writer) => writer.Write(false)));
         Write(CellKind.Backfill, CellPayloads.Write(default(TickRange).Write));
         Write(CellKind.ScheduleProgress, CellPayloads.Write(default(ScheduleProgress).Write));
+        TriggeredRuns.Remove(state, state.Store.Find(command.Id)!, static _ => true);
     }
 
     // Ticks count from the resume on, so resuming what runs must write nothing.

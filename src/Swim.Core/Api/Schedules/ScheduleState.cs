@@ -15,6 +15,9 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     /// <summary>A tick that is later than this after its longest jitter was missed. A takeover is quicker.</summary>
     public const long LateMs = 30_000;
 
+    // So many ticks are looked at one by one for their jitter. Of a tick each second with a jitter of an hour, about 75 are needed.
+    private const int JitteredMax = 512;
+
     private readonly Cell? _pause = cells.Find(CellKind.Paused, default);
     private readonly Cell? _backfill = cells.Find(CellKind.Backfill, default);
 
@@ -42,7 +45,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
             if (_backfill is null) return default;
             var range = CellPayloads.Read(_backfill, TickRange.Read);
             if (Progress.Backfill == _backfill.Timestamp.Value) range = range with { AfterMs = Progress.BackfilledMs };
-            return Ticks?.Invoke(range.AfterMs) <= range.ToMs ? range : default;
+            return Ticks?.Next(range.AfterMs) <= range.ToMs ? range : default;
         }
     }
 
@@ -59,7 +62,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
         if (past == default) return regular;
         return regular?.AtMs <= NowMs
             ? regular.Value with { IsInLine = true }
-            : new DueTick(Ticks!(past.AfterMs)!.Value, NowMs, true, true);
+            : new DueTick(Ticks!.Next(past.AfterMs)!.Value, NowMs, true, true);
     }
 
     /// <summary>The progress once a tick is handled, with a run or without.</summary>
@@ -68,15 +71,15 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
         var next = run is { } id ? Progress with { Run = id } : Progress with { Skipped = Progress.Skipped + 1 };
         return due.IsBackfill
             ? next with { Backfill = _backfill!.Timestamp.Value, BackfilledMs = due.TickMs }
-            : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!(due.TickMs) <= NowMs };
+            : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!.Next(due.TickMs) <= NowMs };
     }
 
     /// <summary>The runs of other ticks that were next in turn. An owner may have submitted one and not come to note it.</summary>
     public IEnumerable<WorkflowId> Unnoted(DueTick due)
     {
-        if (Ticks!(FromMs) is { } next && next != due.TickMs && !IsPaused && StartOf(next) <= NowMs && RunOf(next) is { } regular)
+        if (Ticks!.Next(FromMs) is { } next && next != due.TickMs && !IsPaused && StartOf(next) <= NowMs && RunOf(next) is { } regular)
             yield return regular;
-        if (!due.IsBackfill && Backfill is var past && past != default && RunOf(Ticks(past.AfterMs)!.Value) is { } backfilled)
+        if (!due.IsBackfill && Backfill is var past && past != default && RunOf(Ticks.Next(past.AfterMs)!.Value) is { } backfilled)
             yield return backfilled;
     }
 
@@ -87,10 +90,17 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
         var (@namespace, key) = (cells.Submission!.Namespace, Timetables.KeyOf(stored.Name, tick));
         if (InjectedBugs.Is(Mutant.TickKeyOfNode)) key = Timetables.KeyOf($"{stored.Name}/{state.Self}", tick);
         var id = WorkflowId.FromKey(@namespace, key, definition.Span, input.Span);
-        return new SubmitCommand(
-            id, @namespace, key, definition, input, AckLevel.K)
-        { By = stored.By == StoredSchedule.Nobody ? null : stored.By };
+        return new SubmitCommand(id, @namespace, key, definition, input, AckLevel.K)
+        {
+            By = stored.By == StoredSchedule.Nobody ? null : stored.By,
+            Zone = ZoneAt(Timetables.TickOf(key) ?? NowMs),
+        };
     }
+
+    // An older member would plan the run without it, and a run must read the same values on every owner.
+    private RunZone? ZoneAt(long unixMs) => Ticks is { } ticks && NeededLevel.WhyNot(state, RunZone.Level) is null
+        ? new RunZone(ticks.Zone, ticks.OffsetMinutesAt(unixMs))
+        : null;
 
     private WorkflowId? RunOf(long tick) => Submission(MomentText.Of(tick))?.Id;
 
@@ -110,26 +120,29 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
 
     private long? FirstInWindow(long afterMs)
     {
-        if (InjectedBugs.Is(Mutant.CatchUpWithoutWindow)) return Ticks?.Invoke(afterMs);
+        if (InjectedBugs.Is(Mutant.CatchUpWithoutWindow)) return Ticks?.Next(afterMs);
         var (timing, graceMs) = (stored.Timing, (long)state.Settings.Forgetting.Grace.TotalMilliseconds);
         var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs));
-        var tick = Ticks?.Invoke(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
+        var tick = Ticks?.Next(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
 
         // A run that was deleted at once keeps its key only for the grace period.
-        while (tick is { } old && NowMs - StartOf(old) >= graceMs) tick = Ticks!(old);
+        for (var looks = 0; tick is { } old && NowMs - StartOf(old) >= graceMs; looks++)
+            tick = Ticks!.Next(looks < JitteredMax ? old : NowMs - graceMs);
         return tick;
     }
 
     // The last that would have started by now. By halving: a day has many seconds.
     private long Latest(long missed)
     {
-        for (var step = NowMs - missed; step >= 0;)
+        var startedBy = NowMs - stored.Timing.JitterMs;
+        for (var upTo = startedBy; missed < upTo;)
         {
-            if (Ticks!(missed + step) is { } later && later <= NowMs - stored.Timing.JitterMs) missed = later;
-            else step = step == 0 ? -1 : step / 2;
+            var middle = missed + ((upTo - missed) / 2);
+            if (Ticks!.Next(middle) is { } later && later <= startedBy) missed = later;
+            else upTo = middle;
         }
 
-        return Ticks!.After(missed).TakeWhile(tick => StartOf(tick) <= NowMs).LastOrDefault(missed);
+        return Ticks!.After(missed).Take(JitteredMax).TakeWhile(tick => StartOf(tick) <= NowMs).LastOrDefault(missed);
     }
 
     private DueTick At(long tick, bool isInLine) => new(tick, StartOf(tick), isInLine);

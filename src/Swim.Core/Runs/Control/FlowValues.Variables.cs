@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
@@ -81,10 +82,23 @@ internal sealed partial class FlowValues
         return item;
     }
 
-    private DocumentNode RunOf(ValueScope scope) => scope.Cells.Root is not { } root ? Fail(FlowCodes.NotHereYet) : Values.Map(
-        ("id", Values.Of(root.Id.ToString())), ("namespace", Values.Of(root.Submission!.Namespace)), ("attempt", Values.Of(scope.Attempt)),
-        ("round", Values.Of(scope.Round)),
-        ("scheduled_time", Values.Of(MomentText.Of(Timetables.TickOf(root.Submission.Key) ?? root.Created.PhysicalMs))));
+    private DocumentNode RunOf(ValueScope scope)
+    {
+        if (scope.Cells.Root is not { } root) return Fail(FlowCodes.NotHereYet);
+        var scheduledMs = Timetables.TickOf(root.Submission!.Key) ?? root.Created.PhysicalMs;
+        var local = ZoneOf(root) is { } zone ? LocalTimeFields.Of(scheduledMs, zone) : [];
+        return Values.Map(
+        [
+            ("id", Values.Of(root.Id.ToString())), ("namespace", Values.Of(root.Submission.Namespace)),
+            ("attempt", Values.Of(scope.Attempt)), ("round", Values.Of(scope.Round)),
+            ("scheduled_time", Values.Of(MomentText.Of(scheduledMs))), .. local.Select(static one => (one.Name, Values.Of(one.Value))),
+        ]);
+    }
+
+    // A run that a schedule started beside an older member has none. UTC in its place would be a wrong date without a word.
+    private static RunZone? ZoneOf(WorkflowCells root) => root.Find(CellKind.RunZone, default) is { } cell
+        ? CellPayloads.Read(cell, RunZone.Read)
+        : Timetables.IsKey(root.Submission!.Key) ? null : RunZone.Utc;
 
     private DocumentNode ErrorOf(WorkflowCells cells)
     {

@@ -51,6 +51,16 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// <summary>Something that is there from that level on was read.</summary>
     public void Need(int level) => Level = Math.Max(Level, level);
 
+    /// <summary>As <see cref="WorkflowDefinition.MembersLevel"/>, by what was read so far.</summary>
+    public int MembersLevel { get; private set; }
+
+    /// <summary>Something was read that every level accepts, but that has a value only from that level on.</summary>
+    public void NeedOfMembers(int level)
+    {
+        MembersLevel = Math.Max(MembersLevel, level);
+        Caller?.NeedOfMembers(level);
+    }
+
     /// <summary>True when no further error would be kept, so looking on is a waste.</summary>
     public bool IsFull => _errors.Count >= Options.ErrorsMax;
 

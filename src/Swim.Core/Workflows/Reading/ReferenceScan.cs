@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Contract;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Expressions;
@@ -39,6 +40,7 @@ internal static class ReferenceScan
         if (expression is null) context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
         else if (!context.Options.IsStored && new ExpressionSlips(text).Faults().FirstOrDefault() is { } slip)
             context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {slip}");
+        if (expression is not null && !context.Options.IsStored && LocalTimeFields.AreNamedIn(text)) context.NeedOfMembers(RunZone.Level);
         foreach (var (name, task) in expression?.Variables ?? [])
         {
             if (!context.Options.IsStored && context.Scope.WhyNot(name) is { } why) context.Invalid(place, why);

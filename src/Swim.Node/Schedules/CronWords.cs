@@ -1,0 +1,107 @@
+using System.Globalization;
+using Swim.Core.Workflows;
+
+namespace Swim.Node.Schedules;
+
+/// <summary>Says a cron expression in words. It starts from the numbers that were understood, so the words fit the ticks.</summary>
+internal static class CronWords
+{
+    private const int ClockTimesMax = 6;
+    private const string EveryDay = "every day";
+
+    private static readonly string[] Ordinals = ["first", "second", "third", "fourth", "fifth"];
+
+    /// <summary>Empty where it cannot be read.</summary>
+    public static string Of(string cron)
+    {
+        if (Timetables.PeriodOf(cron) is { } period) return $"every {DurationText.Of(period)}, counted from the start of 1970 in UTC";
+        if (CronPattern.Read(cron, out _)?.Spelled.ToList() is not [var first, ..] all) return "";
+        var (clock, days) = (ClockTimesOf(first), all.ConvertAll(DaysOf));
+        var onDays = days.Contains(EveryDay) ? clock is null ? "" : $" {EveryDay}" : $" on {string.Join(", and also on ", days)}";
+        var months = first[4] == "*" ? "" : $", in {ListOf(NumbersOf(first[4]), DateTimeFormatInfo.InvariantInfo.GetMonthName)}";
+        return $"{clock ?? TimesOf(first)}{onDays}{months}";
+    }
+
+    /// <summary>The day and the weekday of one of <see cref="CronPattern.Spelled"/>.</summary>
+    public static string DaysOf(string[] fields) => (fields[3], fields[5]) switch
+    {
+        ("*", "*") => EveryDay,
+        (var day, "*") => DayOf(day),
+        ("*", var weekday) => WeekdayOf(weekday),
+        var (day, weekday) => $"{DayOf(day)}, but only on {WeekdayOf(weekday)}",
+    };
+
+    // Null where they are too many to be named one by one.
+    private static string? ClockTimesOf(string[] fields)
+    {
+        if (fields[..3].Contains("*")) return null;
+        var times = (
+            from hour in NumbersOf(fields[2])
+            from minute in NumbersOf(fields[1])
+            from second in NumbersOf(fields[0])
+            select $"{hour:00}:{minute:00}{(fields[0] == "0" ? "" : $":{second:00}")}").Take(ClockTimesMax + 1).ToList();
+        return times.Count > ClockTimesMax ? null : $"at {Joined(times)}";
+    }
+
+    // From the smallest unit to the hours: "at second 30 of every minute of hours 9 to 17".
+    private static string TimesOf(string[] fields)
+    {
+        (string Field, string Unit)[] units = [(fields[0], "second"), (fields[1], "minute"), (fields[2], "hour")];
+        var (parts, isEvery) = (new List<string>(), false);
+        foreach (var (field, unit) in units.Skip(fields[0] == "0" ? 1 : 0))
+        {
+            var every = field == "*" ? $"every {unit}" : parts.Count == 0 && StepOf(field) is { } step ? $"every {step} {unit}s" : null;
+            if (every is null) parts.Add($"{(parts.Count == 0 ? "at " : "")}{Counted(unit, field)}");
+            else if (!isEvery) parts.Add(every);
+            isEvery = every is not null;
+        }
+
+        return string.Join(" of ", parts);
+    }
+
+    // Only a step that divides the hour or minute is a steady period.
+    private static int? StepOf(string field) =>
+        NumbersOf(field) is [0, var step, ..] all && all.Count * step == 60 && AreEvenlyApart(all) ? step : null;
+
+    private static string DayOf(string field) => field switch
+    {
+        "LW" => "the last working day (Monday to Friday) of the month",
+        [.. var day, 'W'] => $"the working day (Monday to Friday) nearest to {DayOf(day)}",
+        "L" => "the last day of the month",
+        "L-1" => "the day before the last day of the month",
+        ['L', '-', .. var days] => $"the day that is {days} days before the last day of the month",
+        _ => $"{Counted("day", field)} of the month",
+    };
+
+    private static string WeekdayOf(string field) => field switch
+    {
+        [var day, 'L'] => $"the last {NameOfDay(day - '0')} of the month",
+        [var day, '#', var nth] => $"the {Ordinals[nth - '1']} {NameOfDay(day - '0')} of the month",
+        _ => ListOf([.. NumbersOf(field).Select(static day => day == 0 ? 7 : day).Order()], NameOfDay),
+    };
+
+    private static string NameOfDay(int day) => ((DayOfWeek)(day % 7)).ToString();
+
+    private static string Counted(string unit, string field) => NumbersOf(field) switch
+    {
+        [var one] => $"{unit} {one}",
+        [var first, var second, _, _, _, ..] all when second - first > 1 && AreEvenlyApart(all) =>
+            $"{unit}s {first} to {all[^1]} in steps of {second - first}",
+        var all => $"{unit}s {ListOf(all, static number => $"{number}")}",
+    };
+
+    // Three or more in a row are a range.
+    private static string ListOf(List<int> numbers, Func<int, string> nameOf) => Joined(
+    [
+        .. numbers.Index().GroupBy(static one => one.Item - one.Index, static one => one.Item)
+            .SelectMany(row => row.Count() > 2 ? [$"{nameOf(row.First())} to {nameOf(row.Last())}"] : row.Select(nameOf)),
+    ]);
+
+    private static string Joined(List<string> words) => words.Count == 1 ? words[0] : $"{string.Join(", ", words[..^1])} and {words[^1]}";
+
+    private static bool AreEvenlyApart(List<int> numbers) =>
+        numbers.Zip(numbers.Skip(1), static (one, next) => next - one).Distinct().Count() == 1;
+
+    private static List<int> NumbersOf(string field) =>
+        [.. field.Split(',').Select(static number => int.Parse(number, CultureInfo.InvariantCulture))];
+}
