@@ -20,6 +20,7 @@ internal sealed class ScheduleClient(ScheduleLedger ledger, ScheduleHistory sche
     private static readonly int[] Periods = [3, 4, 5, 7, 10, 25, 45];
 
     private readonly Prng _prng = ledger.Cluster.Draw($"schedule {number}");
+    private readonly Prng _triggers = ledger.Cluster.Draw($"triggers of schedule {number}");
 
     public static void Start(ScheduleLedger ledger)
     {
@@ -35,6 +36,13 @@ internal sealed class ScheduleClient(ScheduleLedger ledger, ScheduleHistory sche
         {
             foreach (var (index, action) in DrawActions().Index()) At(at += index * _prng.Next(15_000), action);
         }
+
+        // A trigger changes no setting, so the steady ones get these too.
+        for (var at = 9_000L + _triggers.Next(30_000); number > 0 && at < ledger.EndMs - 5_000; at += _triggers.Next(60_000))
+        {
+            var command = schedule.Command(ScheduleAction.Trigger) with { RequestId = $"c{at}", CountsForOverlap = true };
+            ledger.Cluster.Post(EventKind.Client, -1, TimeSpan.FromMilliseconds(at), () => Ask(command, _triggers));
+        }
     }
 
     private ScheduleAction[] DrawActions() => _prng.Next(6) switch
@@ -49,21 +57,23 @@ internal sealed class ScheduleClient(ScheduleLedger ledger, ScheduleHistory sche
 
     private void At(long ms, ScheduleAction action)
     {
-        if (ms < ledger.EndMs - 5_000) ledger.Cluster.Post(EventKind.Client, -1, TimeSpan.FromMilliseconds(ms), () => Ask(action));
+        if (ms >= ledger.EndMs - 5_000) return;
+        ledger.Cluster.Post(EventKind.Client, -1, TimeSpan.FromMilliseconds(ms), () => Ask(schedule.Command(action), _prng));
     }
 
-    private void Ask(ScheduleAction action)
+    private void Ask(ScheduleCommand command, Prng doors)
     {
         if (ledger.Cluster.Nodes.Where(static node => node.Serves).ToList() is not [_, ..] nodes) return;
         var (now, settled) = (ledger.NowMs, ledger.Troubles.All.AfterGap(ledger.NowMs, ScheduleLedger.PromptMs));
-        var edit = Filled(new ScheduleEdit(schedule.Command(action), now, settled, settled == now + ScheduleLedger.PromptMs));
+        var edit = Filled(new ScheduleEdit(command, now, settled, settled == now + ScheduleLedger.PromptMs));
         schedule.Edits.Add(edit);
-        nodes[_prng.Next(nodes.Count)].Ask(edit.Command, reply => edit.Reply = reply);
+        nodes[doors.Next(nodes.Count)].Ask(edit.Command, reply => edit.Reply = reply);
     }
 
     private ScheduleEdit Filled(ScheduleEdit edit) => edit switch
     {
         { Saves: true } => Saving(edit, number == 0 ? 2 : Periods[_prng.Next(Periods.Length)]),
+        { Command.CountsForOverlap: true } => edit,
         { Action: ScheduleAction.Trigger } => edit with { Command = edit.Command with { RequestId = $"r{edit.AskedMs / 20_000}" } },
         { Action: ScheduleAction.Backfill } => edit with { Command = edit.Command with { Range = DrawRange() } },
         _ => edit,

@@ -16,6 +16,8 @@ internal sealed class ScheduleHistory(string name)
 
     public IEnumerable<TickRun> TickRuns => Runs.Where(static run => run.Tick is not null);
 
+    public IEnumerable<TickRun> CountingRuns => Runs.Where(static run => run.Counts);
+
     public ScheduleCommand Command(ScheduleAction action) => new("default", name, action);
 
     /// <summary>The saves and deletions that may be in force between two times.</summary>

@@ -70,7 +70,10 @@ internal sealed class ScheduleLedger(Simulator cluster, Troubles troubles) : IOb
         var schedule = Schedules.Single(one => one.Name == name);
         var version = schedule.Edits.First(edit => WorkflowId.FromKey("default", key, edit.Command.Definition.Span, []) == id);
         var isTick = DateTimeOffset.TryParse(cause, CultureInfo.InvariantCulture, out var time);
-        var run = _stored[id] = new TickRun(id, cause, isTick ? time.ToUnixTimeMilliseconds() - StartMs : null, version, NowMs);
+        var run = _stored[id] = new TickRun(id, cause, isTick ? time.ToUnixTimeMilliseconds() - StartMs : null, version, NowMs)
+        {
+            CountingTrigger = schedule.Edits.Find(edit => edit.Command.CountsForOverlap && cause == $"by-hand-{edit.Command.RequestId}"),
+        };
         OnRun?.Invoke(schedule, run);
         schedule.Runs.Add(run);
     }

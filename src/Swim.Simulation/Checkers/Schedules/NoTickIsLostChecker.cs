@@ -11,7 +11,7 @@ internal sealed class NoTickIsLostChecker(ScheduleLedger ledger) : ScheduleCheck
     protected override IEnumerable<string> OfHistory(ScheduleHistory schedule)
     {
         var kept = schedule.Runs.FindAll(run => run.HasEnded || Ledger.CopiesOf(run).Any());
-        var busy = Troubles.All.With(schedule.TickRuns.Select(static run => (run.BegunMs, run.OpenUntilMs)));
+        var busy = Troubles.All.With(schedule.CountingRuns.Select(static run => (run.BegunMs, run.OpenUntilMs)));
         bool IsMissing(long tick) => !kept.Exists(run => run.Tick == tick);
         var ticks =
             from version in schedule.Edits
@@ -31,7 +31,7 @@ internal sealed class NoTickIsLostChecker(ScheduleLedger ledger) : ScheduleCheck
         if (timing.Overlap != OverlapPolicy.Allow) by = Math.Max(by, TurnOf(schedule, version, tick, busy));
         if (by > Ledger.EndMs || !schedule.HasOnly(version, from, by) || schedule.MayBePaused(from, by)) return false;
         if (timing.Overlap == OverlapPolicy.Skip
-            && schedule.TickRuns.Any(run => run.BegunMs <= by && run.OpenUntilMs + ScheduleLedger.PromptMs >= from)) return false;
+            && schedule.CountingRuns.Any(run => run.BegunMs <= by && run.OpenUntilMs + ScheduleLedger.PromptMs >= from)) return false;
         return IsInReach(schedule, version, from, by);
     }
 

@@ -5,18 +5,26 @@ using Swim.Simulation.Schedules;
 
 namespace Swim.Simulation.Checkers.Schedules;
 
-/// <summary>Outside partitions, no run begins beside another unless the policy is "allow". Only "cancel_running" cancels.</summary>
+/// <summary>
+/// Outside partitions, no tick's run begins beside a run that counts, unless the policy is "allow". Only "cancel_running" cancels, and only
+/// a run that counts.
+/// </summary>
 internal sealed class OverlapPolicyHoldsChecker(ScheduleLedger ledger) : ScheduleChecker(ledger)
 {
     public override string Name => "OverlapPolicyHolds";
 
-    protected override string? OfRun(ScheduleHistory schedule, TickRun run) => run.Tick is null ? null : schedule.TickRuns
+    protected override string? OfRun(ScheduleHistory schedule, TickRun run) => run.Tick is null ? null : schedule.CountingRuns
+        .Where(other => other.CountingTrigger is null || MustBeKnown(other, run))
         .Where(other => other.Tick != run.Tick && IsOpen(other) && Forbids(schedule, other.BegunMs - ScheduleLedger.PromptMs, run.BegunMs))
         .Select(static other => $"began though {other} was open").FirstOrDefault();
 
     protected override IEnumerable<string> OfHistory(ScheduleHistory schedule) =>
         schedule.Runs.Where(run => run.IsCancelled && !HasRival(schedule, run) && !MayBeCancelled(schedule, run))
             .Select(static run => $"{run} was cancelled");
+
+    // A trigger starts its run at once, also beside a tick that is on its way. A tick does not wait for owners that cannot be reached.
+    private bool MustBeKnown(TickRun triggered, TickRun run) => triggered.CountingTrigger!.Reply is Submitted
+        && triggered.CountingTrigger.SettledMs <= run.BegunMs && !Troubles.Stalls.Touches(run.BegunMs, run.BegunMs);
 
     // Of two runs under one key, the greater ID is cancelled.
     private static bool HasRival(ScheduleHistory schedule, TickRun run) =>
@@ -28,7 +36,7 @@ internal sealed class OverlapPolicyHoldsChecker(ScheduleLedger ledger) : Schedul
     private bool Forbids(ScheduleHistory schedule, long from, long to) => !Troubles.Splits.Touches(from, to)
         && schedule.Versions(from, to).TrueForAll(static edit => edit is { Saves: true, Timing.Overlap: not OverlapPolicy.Allow });
 
-    private bool MayBeCancelled(ScheduleHistory schedule, TickRun run) => run.Tick is not null
+    private bool MayBeCancelled(ScheduleHistory schedule, TickRun run) => run.Counts
         && schedule.Versions(run.BegunMs - Troubles.LagMs, run.OpenUntilMs + ScheduleLedger.PromptMs)
             .Exists(static edit => edit.Timing.Overlap == OverlapPolicy.CancelRunning);
 }

@@ -33,6 +33,6 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
         var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
         if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
         var idleFrom = tick - (keepsUp ? ScheduleLedger.PromptMs : IdleMs);
-        return schedule.TickRuns.Any(run => run.BegunMs <= latest && run.OpenUntilMs >= idleFrom);
+        return schedule.CountingRuns.Any(run => run.BegunMs <= latest && run.OpenUntilMs >= idleFrom);
     }
 }
