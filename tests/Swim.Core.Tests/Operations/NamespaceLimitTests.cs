@@ -27,6 +27,20 @@ public sealed class NamespaceLimitTests
         Assert.Equal(atOnce, Burst("a"));
     }
 
+    // Each workflow comes with two tasks. Its first starts at once, and its second waits.
+    [Fact]
+    public void A_workflow_counts_with_all_its_tasks_until_its_planner_tells_which_have_started()
+    {
+        Set(new NamespaceLimits("a", Queued: 3));
+        Assert.Equal(2, Burst("a"));
+        _cluster.RunFor(1_500);
+        Assert.Equal(new NamespaceUse(2, 2), _cluster.Ask(1, new AdmitCommand("a", default, 0)));
+        Assert.Equal(1, Burst("a"));
+        _cluster.RunFor(1_500);
+        Assert.Equal(new NamespaceUse(3, 3), _cluster.Ask(1, new AdmitCommand("a", default, 0)));
+        Assert.Equal(0, Burst("a"));
+    }
+
     [Fact]
     public void A_repeated_key_passes_and_the_count_survives_each_node()
     {
