@@ -1,5 +1,6 @@
 # Sourced by chaos/run.sh: a cluster of an older version is upgraded to this one under load, node by node. The first upgrade is undone and
-# done again: that works as long as nobody uses what only the new version has.
+# done again: that works as long as nobody uses what only the new version has. If the older version has schedules, one of them, a
+# loop and a wait stay open all the while (upgrade-open-work.sh).
 
 readonly NEWER="$NODE_PROGRAM"
 
@@ -20,11 +21,14 @@ run_with() {
 
 fault_upgrade() {
   local name
+  begin_open_work
   run_with "$NEWER" n3
   load_goes_on
+  use_open_work n3
   run_with "$OLDER/swim.dll" n3
   for name in "${NODES[@]}"; do
     run_with "$NEWER" "$name"
     more_acks "$RATE"
   done
+  end_open_work
 }

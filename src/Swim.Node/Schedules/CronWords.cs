@@ -34,7 +34,7 @@ internal static class CronWords
     // Null where they are too many to be named one by one.
     private static string? ClockTimesOf(string[] fields)
     {
-        if (fields[..3].Contains("*")) return null;
+        if (fields.Take(3).Contains("*")) return null;
         var times = (
             from hour in NumbersOf(fields[2])
             from minute in NumbersOf(fields[1])
