@@ -1,0 +1,58 @@
+using Swim.Client.Tests.Cli.Dev;
+using Xunit;
+
+namespace Swim.Client.Tests.Cli;
+
+/// <summary><c>swim schedule</c> against a real node.</summary>
+public sealed class ScheduleCommandTests : IAsyncLifetime
+{
+    private const string Waiting = "tasks: [{ id: a, wait_for: { event: never } }]";
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("swim-cli-").FullName;
+    private DevProcess _dev = null!;
+    private string _server = "";
+
+    public async Task InitializeAsync()
+    {
+        _dev = DevProcess.Start(_directory, "--port", "0", "--nodes", "1");
+        _server = (await _dev.UntilLineAsync("Ctrl-C")).Split('\n')[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _dev.DisposeAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task Create_and_get_say_it_in_words_with_the_weekdays_of_its_zone_and_warn()
+    {
+        var created = await ScheduleAsync("create", "s", "-", "--cron", "0 0 0 ? * 2", "--zone", "Asia/Tokyo");
+        foreach (var run in new[] { created, await ScheduleAsync("get", "s") })
+        {
+            var lines = run.Out.Split(Environment.NewLine);
+            Assert.Equal("runs at 00:00 on Tuesday", lines[1]);
+            Assert.Equal(5, lines.Count(static line => line.Split(' ') is ["next", [.., '+', '0', '9', ':', '0', '0'], "Tuesday"]));
+            Assert.Matches(@"^swim: warning: The weekday '2' means Tuesday.*'MON'\.\s*$", run.Error);
+        }
+    }
+
+    [Fact]
+    public async Task A_tick_waits_for_a_triggered_run_that_counts()
+    {
+        await ScheduleAsync("create", "s", "-", "--cron", "0 0 * 2 MON#5");
+        var id = (await ScheduleAsync("trigger", "s", "--count-for-overlap")).Out.Trim();
+        await ScheduleAsync("create", "s", "-", "--cron", "@every 1s", "--overlap", "queue", "--replace");
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!(await ScheduleAsync("get", "s")).Out.Contains($"Waits for the end of {id}.", StringComparison.Ordinal))
+            await Task.Delay(100, patience.Token);
+        Assert.DoesNotContain("last run", (await ScheduleAsync("get", "s")).Out, StringComparison.Ordinal);
+    }
+
+    private async Task<CliRun> ScheduleAsync(params string[] args)
+    {
+        var run = await CliRun.OfAsync(Waiting, ["schedule", .. args, "-s", _server]);
+        Assert.True(run.ExitCode == 0, run.Error);
+        return run;
+    }
+}
