@@ -36,6 +36,7 @@ internal static class NeededLevel
     {
         { LeastLevel: > 0 } => ReadableAt(level, command with { LeastLevel = 0 }),
         SubmitCommand { Zone: not null } submit when level < RunZone.Level => ReadableAt(level, submit with { Zone = null }),
+        SubmitCommand { Trace.Length: > 0 } submit when level == 0 => submit with { Trace = "", By = null },
         { By: not null } when level < Principal.Level => command with { By = null },
         GetCommand get when level == 0 => get with { Page = null },
         GetCommand { Seen: not null, Page: null } get => get with { TakesChanges = true },

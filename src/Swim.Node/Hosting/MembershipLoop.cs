@@ -32,6 +32,7 @@ internal sealed class MembershipLoop : IDisposable
     private readonly Dictionary<long, TaskCompletionSource<ReadOnlyMemory<byte>?>> _requests = [];
     private volatile MembersSnapshot _members = MembersSnapshot.Empty;
     private volatile ImmutableSortedDictionary<NodeId, ulong> _removals = ImmutableSortedDictionary<NodeId, ulong>.Empty;
+    private volatile TaskCompletionSource? _silence;
     private volatile bool _isReady;
     private bool _isStarted;
     private bool _isKnownSaved = true;
@@ -61,8 +62,17 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Tells followers of the members what happens.</summary>
     public MemberFeed Feed { get; } = new();
 
+    /// <summary>For work on the membership that nobody waits for.</summary>
+    public FaultLog Faults => _log.Faults;
+
     /// <summary>Inputs that wait for the loop.</summary>
     public int InputsWaiting => _loop.Waiting;
+
+    /// <summary>For the watchdog.</summary>
+    public InputLoop Loop => _loop;
+
+    /// <summary>True from <see cref="Silence"/> to <see cref="Resume"/>.</summary>
+    public bool IsSilenced => _silence is not null;
 
     /// <summary>Told each round trip, on the loop.</summary>
     public Action<NodeId, TimeSpan> Measured { get; set; } = static (_, _) => { };
@@ -150,6 +160,16 @@ internal sealed class MembershipLoop : IDisposable
         return heard.Task;
     }
 
+    /// <summary>Holds the loop, so that the others see this node as they see a suspended one, and take it for dead.</summary>
+    public void Silence()
+    {
+        var silence = _silence = new TaskCompletionSource();
+        _loop.Post(_ => silence.Task.Wait());
+    }
+
+    /// <summary>Ends that.</summary>
+    public void Resume() => Interlocked.Exchange(ref _silence, null)?.SetResult();
+
     /// <summary>Tells the others that this node has left.</summary>
     public void Leave()
     {
@@ -160,12 +180,14 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Tells the others that this node stops.</summary>
     public void Farewell()
     {
+        Resume();
         using var done = new ManualResetEventSlim();
         if (_loop.Post(now => { _core.Stop(now, _outbox); Drain(); done.Set(); })) done.Wait(TimeSpan.FromSeconds(2));
     }
 
     public void Dispose()
     {
+        Resume();
         _udp.Dispose();
         _loop.Dispose();
         _seal?.Dispose();
@@ -198,7 +220,7 @@ internal sealed class MembershipLoop : IDisposable
             case SetTimer timer: _loop.SetTimer(timer.Timer, timer.DueTicks); break;
             case SendDatagram datagram: _udp.Send(datagram.Host, datagram.UdpPort, datagram.Packet); break;
             case SendPushPull call: _ = CallAsync(call); break;
-            case SendStreamPing ping: _ = PingAsync(ping); break;
+            case SendStreamPing ping: _ = Faults.TryAsync("Pinging a member", () => PingAsync(ping)); break;
             case AnswerPushPull answer: Complete(answer.RequestId, answer.Body); break;
             case RefusePushPull refusal: Complete(refusal.RequestId, null); break;
             case MembersChanged changed: Publish(changed.Snapshot); break;
@@ -250,7 +272,10 @@ internal sealed class MembershipLoop : IDisposable
 
     private async Task CallAsync(SendPushPull call)
     {
-        var answers = await _pushPull.CallAsync(call.Address, call.Body).ConfigureAwait(false);
+        // The core waits for the end of each call, also of one that throws.
+        IReadOnlyList<ReadOnlyMemory<byte>> answers = [];
+        async Task AskPeerAsync() => answers = await _pushPull.CallAsync(call.Address, call.Body).ConfigureAwait(false);
+        await Faults.TryAsync("Exchanging the members with a node", AskPeerAsync).ConfigureAwait(false);
         if (answers.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); Drain(); });
         foreach (var answer in answers) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, answer, _outbox); Drain(); });
     }

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
@@ -112,7 +113,9 @@ public sealed class LocalTimeTests
         ? new(Timetables.Every(cron)!.Next) { Zone = zone, OffsetMinutesAt = static _ => -210 }
         : new(Timetables.Every(cron)!.Next) { Zone = "Asia/Kathmandu", OffsetMinutesAt = static _ => 345 };
 
-    private KernelCluster Start(Func<int, int>? levels = null) => new(3, levels: levels, timetableOf: TimetableOf)
+    private static ReplicaSettings WithZones(int node, ReplicaSettings usual) => usual with { TimetableOf = TimetableOf };
+
+    private KernelCluster Start(Func<int, int>? levels = null) => new(3, levels: levels, adjust: WithZones)
     {
         Tool = (_, arguments) =>
         {

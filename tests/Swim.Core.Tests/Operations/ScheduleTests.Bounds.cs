@@ -58,11 +58,14 @@ public sealed partial class ScheduleTests
     }
 
     // A loop without an end would hang the test, so the host counts how often it is asked while no time passes.
-    private void UseHost(Func<long, long?> next) => _cluster = new KernelCluster(3, timetableOf: (_, _) => new Timetable(afterMs =>
+    private void UseHost(Func<long, long?> next)
     {
-        _asks = (_cluster.NowMs, _asks.AtMs == _cluster.NowMs ? _asks.Count + 1 : 1);
-        Assert.InRange(_asks.Count, 1, AsksInInstantMax);
-        return next(afterMs);
-    }))
-    { Tool = Note };
+        var ticks = new Timetable(afterMs =>
+        {
+            _asks = (_cluster.NowMs, _asks.AtMs == _cluster.NowMs ? _asks.Count + 1 : 1);
+            Assert.InRange(_asks.Count, 1, AsksInInstantMax);
+            return next(afterMs);
+        });
+        _cluster = new KernelCluster(3, adjust: (_, usual) => usual with { TimetableOf = (_, _) => ticks }) { Tool = Note };
+    }
 }
