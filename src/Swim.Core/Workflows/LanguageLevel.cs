@@ -8,7 +8,7 @@ public static class LanguageLevel
 {
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
-    /// 3 adds cells and commands, and nothing to documents.
+    /// 3 adds cells, commands and messages, and nothing to documents.
     /// </summary>
     public const int Spoken = 3;
 

@@ -19,7 +19,7 @@ using Xunit;
 namespace Swim.Core.Tests.Kernel;
 
 /// <summary>A few state kernels on virtual time with perfect links, a fixed view of the members, and a disk that syncs in 1 ms.</summary>
-internal sealed class KernelCluster
+internal sealed partial class KernelCluster
 {
     private readonly SortedDictionary<NodeId, StateKernel> _kernels = [];
     private readonly Func<int, int> _levelOf;
@@ -376,28 +376,4 @@ internal sealed class KernelCluster
     /// <summary>A new life of a node from its log, so many ms from now, with nobody around but the test.</summary>
     public SoleVoter RestartAlone(int node, int afterMs, long clockAheadMs = 0) =>
         new(new NodeId((ulong)node), _kernels.Count, _logs[new NodeId((ulong)node)], new Now(_ticks + (afterMs * Now.TicksPerMs), NowMs + afterMs + clockAheadMs));
-
-    private void Stop(NodeId node, StopTask stop)
-    {
-        StopsMs.Add(NowMs);
-        EndStopped(node, stop);
-    }
-
-    private void EndStopped(NodeId node, StopTask stop) => After(node, 0, kernel => kernel.OnTaskFinished(
-        Now, stop.Attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, Written(stop.Attempt).Encode(), new TaskFailure("STOPPED", "It was told to stop.", false), Now.WallMs, Now.WallMs)));
-
-    private void Run(NodeId node, StartTask task)
-    {
-        Started++;
-        OnStart?.Invoke(task);
-        StartsMs.Add(Now.WallMs);
-        var arguments = (JsonObject)JsonNode.Parse(task.Arguments.Span)!;
-        var outcome = Tool?.Invoke((int)node.Value, arguments) ?? BuiltinTools.Run(task.Tool, arguments);
-        var began = Now.WallMs;
-        After(node, outcome.Delay.Ticks, kernel => kernel.OnTaskFinished(Now, task.Attempt, new AttemptOutcome(
-            outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.IsSuccess ? outcome.OutputJson : Written(task.Attempt).Encode(),
-            outcome.Failure is { } failure
-                ? failure with { RetryAfter = TimeSpan.FromMilliseconds(RetryAfterMs) }
-                : TaskFailure.None, began, Now.WallMs)));
-    }
 }

@@ -1,0 +1,34 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Tests.Kernel;
+
+/// <content>Plays the tools of the nodes.</content>
+internal sealed partial class KernelCluster
+{
+    private void Stop(NodeId node, StopTask stop)
+    {
+        StopsMs.Add(NowMs);
+        EndStopped(node, stop);
+    }
+
+    private void EndStopped(NodeId node, StopTask stop) => After(node, 0, kernel => kernel.OnTaskFinished(
+        Now, stop.Attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, Written(stop.Attempt).Encode(), new TaskFailure("STOPPED", "It was told to stop.", false), Now.WallMs, Now.WallMs)));
+
+    private void Run(NodeId node, StartTask task)
+    {
+        Started++;
+        OnStart?.Invoke(task);
+        StartsMs.Add(Now.WallMs);
+        var arguments = (JsonObject)JsonNode.Parse(task.Arguments.Span)!;
+        var outcome = Tool?.Invoke((int)node.Value, arguments) ?? BuiltinTools.Run(task.Tool, arguments);
+        var began = Now.WallMs;
+        After(node, outcome.Delay.Ticks, kernel => kernel.OnTaskFinished(Now, task.Attempt, new AttemptOutcome(
+            outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.IsSuccess ? outcome.OutputJson : Written(task.Attempt).Encode(),
+            outcome.Failure is { } failure
+                ? failure with { RetryAfter = TimeSpan.FromMilliseconds(RetryAfterMs) }
+                : TaskFailure.None, began, Now.WallMs)));
+    }
+}
