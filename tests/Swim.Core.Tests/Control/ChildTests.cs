@@ -61,9 +61,11 @@ public sealed class ChildTests
     {
         static string Many(int count, Func<int, string> write) => string.Join(',', Enumerable.Range(0, count).Select(write));
         var dense = Many(60, static task => $"{{id:t{task}, depends_on:[{Many(task, static before => $"t{before}")}], echo(1)}}");
-        var excluded = Many(300, static at => $"{{a:{at}}}");
+        var lists = Many(16, static list => $"a{list}:[0,1]");
+        var excluded = Many(120, static at => $"{{a{at % 16}:1, a{((at % 16) + 1 + (at / 16)) % 16}:1}}")
+            + "," + Many(14, static at => $"{{a{at}:1, a{at + 1}:1, a{at + 2}:1}}");
         A_control_task_says_why_it_failed("foreach:`${{ range(999) }}`, tasks:[" + dense + "]", "TREE_TOO_LARGE", "dependencies");
-        A_control_task_says_why_it_failed("echo(1), matrix:{a:`${{ range(9999) }}`, exclude:[" + excluded + "]}", "TREE_TOO_LARGE", "matrix");
+        A_control_task_says_why_it_failed($"echo(1), matrix:{{{lists}, exclude:[{excluded}]}}", "TREE_TOO_LARGE", "comparisons");
     }
 
     [Theory]
