@@ -20,5 +20,6 @@ sweep --seeds 1-20 --nodes 100
 for scenario in workers worker-moves; do sweep --scenario "$scenario" --seeds 1-20 --nodes 5; done
 for scenario in steal priorities preempt limits scheduling; do sweep --scenario "$scenario" --seeds 1-4 --nodes 6; done
 for scenario in flow retry returned schedules; do sweep --scenario "$scenario" --seeds 11-14 --nodes 4; done
+sweep --scenario slow --seeds 1-12 --nodes 5
 sweep --scenario steal --seeds 3-4 --nodes 100
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done
