@@ -31,7 +31,8 @@ internal static class SlowScenario
         {
             Faults = faults,
             Work = new WorkloadPlan(30, 5 * Second, 8 * Second, 5) { DelayMsMax = 4_000 },
-            HealAt = recovers + Second,
+            // Frames keep their order, so the fault lasts until the last delayed one is taken.
+            HealAt = recovers + delay + Second,
             Checkers = static work => [.. Promises.All(work), new FinishedTasksStayFinishedChecker(work!)],
         };
     }
