@@ -121,6 +121,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
             return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(state.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
         if (state.Memory.WhyWait(cells.Bucket) is { } full && !cells.CleansUp(task))
             return Of(task, current, WaitReason.Limit, $"Ready; waits for memory. {full}", since);
+        if (planner.Claims.Large.IsFullFor(cells))
+            return Of(task, current, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", since);
         if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
             return Of(task, current, WaitReason.Majority, MajorityWords.Of(state, cells, claim), Math.Min(since, claim.SinceUnixMs));
         if (Missing(task) is { } missing) return Of(task, current, WaitReason.NoMember, missing, since);

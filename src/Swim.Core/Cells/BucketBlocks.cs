@@ -31,7 +31,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
             (cells, bytes) = ([], 0);
         }
 
-        _last = Encode(cells, bucket);
+        _last = Encode(cells, bucket).ToArray();
     }
 
     public int Count => _parts.Count + 1;
@@ -43,13 +43,13 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     // The context comes last: it must never be ahead of the cells.
-    private byte[] Encode(List<Cell> cells, Bucket? ended)
+    private ReadOnlyMemory<byte> Encode(List<Cell> cells, Bucket? ended)
     {
         var buffer = new ArrayBufferWriter<byte>(Math.Max(4_096, cells.Sum(DeltaFrame.BytesOf)));
         var writer = new MessagePackWriter(buffer);
         DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(_bucket, cells, ended?.Context));
         if (ended is not null) ForgettingCodec.WriteState(ref writer, ended);
         writer.Flush();
-        return buffer.WrittenSpan.ToArray();
+        return buffer.WrittenMemory;
     }
 }

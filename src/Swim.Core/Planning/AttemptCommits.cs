@@ -104,6 +104,7 @@ internal sealed class AttemptCommits(
         }
 
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
+        cells.Run!.LastResultBytes = outcome.Output.Length;
         if (state.Memory.FailureOf(cells, outcome.Output.Length) is { } full)
             CommitFailure(executor, cells, cells.Definition!.Tasks[attempt.Task], new(attempt, AsFailure(outcome, full)), status);
         else state.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);

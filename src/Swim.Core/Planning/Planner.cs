@@ -39,7 +39,7 @@ internal sealed class Planner
         _state = state;
         _ends = new TaskEnds(state);
         Waiting = new WaitingRoom(state);
-        Claims = new ClaimBook(state, Waiting.Offers);
+        Claims = new ClaimBook(state, Waiting.Offers, Waiting.Retries);
         Moves = new ClaimMoves(state, Claims);
         Notes = new NoteCommits(state);
         Majority = new MajorityClaims(state, acks, Waiting.Credits, Claims);

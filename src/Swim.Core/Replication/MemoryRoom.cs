@@ -62,7 +62,8 @@ internal sealed class MemoryRoom(ReplicaState state)
         : WhyNotGrow(cells.Bucket, bytes);
 
     /// <summary>Why nothing more is stored in the bucket; null where there is room.</summary>
-    public Refused? WhyNotGrow(int bucket, long bytes) => Refusal(Find(bucket, owner => owner.HeldBytes + bytes > owner.Shares.FailsAt));
+    public Refused? WhyNotGrow(int bucket, long bytes) =>
+        Refusal(Find(bucket, owner => owner.HeldBytes + bytes > owner.Shares.FailsAt(bytes)));
 
     /// <summary>What tasks of the bucket wait for; null where they may start.</summary>
     public string? WhyWait(int bucket) =>

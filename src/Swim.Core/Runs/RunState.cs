@@ -62,6 +62,12 @@ public sealed partial class RunState
     /// <summary>How far attempts are, by task, each with its token. Null until one has said so.</summary>
     internal Dictionary<int, (ulong Token, TaskProgress Progress)>? Progress { get; set; }
 
+    /// <summary>The size of the arguments that its planner has made last.</summary>
+    internal int LastArgumentBytes { get; set; }
+
+    /// <summary>The size of the result that an executor has reported last.</summary>
+    internal int LastResultBytes { get; set; }
+
     /// <summary>Derives the states; the definition must have arrived. The planner has seen none of them.</summary>
     public static RunState Of(WorkflowCells cells, WorkflowDefinition definition)
     {

@@ -35,10 +35,12 @@ internal sealed class ShardWriter : IDisposable
         {
             Invariant.Holds(Shards.Of(block.Bucket) == Shard, "a block lies in the file of its shard");
             var header = new BlockHeader(block.Bucket, block.Bytes.Length, Crc32C.Of(block.Bytes.Span, _seed));
-            header.Write(bytes.GetSpan(BlockHeader.Size + block.Bytes.Length), _seed);
+            header.Write(bytes.GetSpan(BlockHeader.Size), _seed);
             bytes.Advance(BlockHeader.Size);
-            bytes.Write(block.Bytes.Span);
-            if (bytes.WrittenCount >= CheckpointBlock.PartBytesMin) Append(bytes);
+            var isLong = block.Bytes.Length >= CheckpointBlock.PartBytesMin;
+            if (!isLong) bytes.Write(block.Bytes.Span);
+            if (isLong || bytes.WrittenCount >= CheckpointBlock.PartBytesMin) Append(bytes);
+            if (isLong) Append(block.Bytes.Span);
         }
 
         if (bytes.WrittenCount > 0) Append(bytes);
@@ -65,8 +67,13 @@ internal sealed class ShardWriter : IDisposable
 
     private void Append(ArrayBufferWriter<byte> bytes)
     {
-        _file.Write(_end, bytes.WrittenSpan);
-        _end += bytes.WrittenCount;
+        Append(bytes.WrittenSpan);
         bytes.ResetWrittenCount();
+    }
+
+    private void Append(ReadOnlySpan<byte> bytes)
+    {
+        _file.Write(_end, bytes);
+        _end += bytes.Length;
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -74,6 +75,34 @@ public sealed class MemoryTests
         foreach (var id in stored.Take(10)) nodes.Ask(1, new DeleteCommand("default", id));
         Assert.Equal(WorkflowState.Succeeded, End(nodes, waiting).State);
     }
+
+    [Theory]
+    [InlineData("any")]
+    [InlineData("majority")]
+    public void Tasks_with_large_arguments_take_turns_and_small_ones_pass_them(string consistency)
+    {
+        const string Slow = "tool:`builtin:delay`, arguments:{ms:1000, value:`$INDEX $INPUT`}";
+        var nodes = Cluster(static _ => 512 * Mib);
+        var document = $"{{consistency:{consistency}, tasks:[{{id:a, foreach:`${{{{ range(40) }}}}`, {Slow}}}]}}";
+        var large = Submit(nodes, "large", document, $"`{new string('x', (int)Mib)}`");
+        nodes.RunFor(500);
+        Assert.InRange(nodes.Started, 16, 20);
+
+        var began = nodes.NowMs;
+        Assert.Equal(WorkflowState.Succeeded, End(nodes, Submit(nodes, "small", Small)).State);
+        Assert.InRange(nodes.NowMs - began, 0, 400);
+        Assert.Equal(WorkflowState.Succeeded, End(nodes, large).State);
+        // Those that wait for votes are not counted yet, so with a majority two turns may do.
+        Assert.InRange(nodes.NowMs - began, 1_400, 4_000);
+    }
+
+    [Theory]
+    [InlineData(256, 1_000, 170)]
+    [InlineData(256, Mib, 96)]
+    [InlineData(128, Mib, 42)]
+    [InlineData(1_024, 2 * Mib, 682)]
+    public void A_small_node_keeps_more_room_for_large_results(int mib, long resultBytes, int failsAtMib) =>
+        Assert.Equal(failsAtMib, new MemoryShares(mib * Mib).FailsAt(resultBytes) / Mib);
 
     [Fact]
     public void A_start_does_not_keep_the_states_of_all_ended_workflows_at_once()

@@ -2,6 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -13,10 +14,13 @@ namespace Swim.Core.Planning.Claims;
 /// The claims that this node's planner looks after: who shows signs of life, what has to be sent again, what is lost. All of it can be
 /// made anew from the cells.
 /// </summary>
-internal sealed class ClaimBook(ReplicaState state, Offers pools)
+internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retries)
 {
     private readonly SortedDictionary<AttemptId, ClaimWatch> _claims = [];
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
+
+    /// <summary>Those with large arguments or results.</summary>
+    public LargeClaims Large { get; } = new(state, retries);
 
     /// <summary>The workflows of which it watches a claim.</summary>
     public IEnumerable<WorkflowId> Workflows => _claims.Keys.Select(static attempt => attempt.Workflow);
@@ -130,13 +134,15 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools)
     /// <summary>The task has no claim to watch any more.</summary>
     public void Forget(WorkflowId workflow, int task)
     {
-        if (_claimOf.Remove((workflow, task), out var attempt)) _claims.Remove(attempt);
+        if (_claimOf.Remove((workflow, task), out var attempt) && _claims.Remove(attempt, out var claim)) Large.Remove(claim);
     }
 
     /// <summary>The attempt has ended.</summary>
     public void Drop(AttemptId attempt)
     {
-        if (_claims.Remove(attempt)) _claimOf.Remove((attempt.Workflow, attempt.Task));
+        if (!_claims.Remove(attempt, out var claim)) return;
+        _claimOf.Remove((attempt.Workflow, attempt.Task));
+        Large.Remove(claim);
     }
 
     private void Touch(AttemptId attempt) => state.Store.Find(attempt.Workflow)?.Run?.Touch(attempt.Task);

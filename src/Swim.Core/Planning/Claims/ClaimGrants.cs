@@ -66,7 +66,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
     /// <summary>Claims the attempt and dispatches it if it is the task's turn, else has it wait; one whose arguments cannot be made fails.</summary>
     public void Claim(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
     {
-        if (HoldsBack(cells, task)) return;
+        if (HoldsBack(cells, task) || WaitsForLarge(cells, task)) return;
         if (cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
             ClaimWithMost(cells, task, generation, attemptNumber);
@@ -75,9 +75,18 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
 
         if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
         var given = StaleInputs.Winners(cells, task);
-        if (!TryResolve(cells, task, generation, attemptNumber, out var arguments)) return;
+        if (!TryResolve(cells, task, generation, attemptNumber, out var arguments) || WaitsForLarge(cells, task)) return;
         var used = waiting.Credits.TryUse(slot);
         Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments, given), home);
+    }
+
+    // Asked again once the arguments are made: only then is the size of a workflow's first task known.
+    private bool WaitsForLarge(WorkflowCells cells, TaskDefinition task)
+    {
+        if (!claims.Large.IsFullFor(cells) || majority.Find(cells.Id, task.Index) is not null) return false;
+        Pause(cells, task, MemoryPause);
+        claims.Large.Await(new TaskRef(cells.Id, task.Index));
+        return true;
     }
 
     // First the votes, with a credit set aside; planned anew once they are there.
@@ -91,7 +100,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
 
         if (majority.IsUnderWay(cells.Id, task.Index, generation, attemptNumber) || !majority.CanBeWon(cells, task.Index, generation, attemptNumber)) return;
         if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
-        if (!TryResolve(cells, task, generation, attemptNumber, out _)) return;
+        if (!TryResolve(cells, task, generation, attemptNumber, out _) || WaitsForLarge(cells, task)) return;
         if (waiting.Credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot, home);
     }
 
@@ -146,6 +155,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         state.WriteInputs(attempt, order.Slot.Executor, order.Given);
         if (home is { } other && other != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, other);
         var claim = claims.Watch(attempt, status);
+        claims.Large.Add(claim, cells);
         var dispatch = Dispatches.Of(state, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (claim.Ballot is not null)
         {
@@ -170,6 +180,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         arguments = state.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             ? new CallArguments([], full)
             : CallArguments.Of(cells, task, generation, attemptNumber);
+        if (arguments.Failure is null) cells.Run!.LastArgumentBytes = arguments.Json.Length;
         if (arguments.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
         else if (arguments.Failure is { } failure) ends.FailUnclaimed(cells, task, generation, attemptNumber, failure);
         return arguments.Failure is null;

@@ -23,6 +23,9 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
     public bool HandedBack { get; set; }
     public bool StopSent { get; set; }
 
+    // What it counts among the large claims; 0 for a small one.
+    public int LargeBytes { get; set; }
+
     // When its executor is told again that it has a concurrency key.
     public long KeyDueTicks { get; set; }
 
