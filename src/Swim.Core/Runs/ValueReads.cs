@@ -13,7 +13,7 @@ namespace Swim.Core.Runs;
 /// </summary>
 internal sealed class ValueReads
 {
-    // Parsing this takes about two seconds.
+    // One value is made in one call of the core, which must end long before the loop counts as standing still.
     private const long BytesMax = 1L << 30;
 
     // What is parsed quickly is not kept.

@@ -14,8 +14,12 @@ internal sealed partial class KernelCluster
         EndStopped(node, stop);
     }
 
-    private void EndStopped(NodeId node, StopTask stop) => After(node, 0, kernel => kernel.OnTaskFinished(
-        Now, stop.Attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, Written(stop.Attempt).Encode(), new TaskFailure("STOPPED", "It was told to stop.", false), Now.WallMs, Now.WallMs)));
+    private void EndStopped(NodeId node, StopTask stop) => After(node, 0, kernel =>
+    {
+        var failure = new TaskFailure("STOPPED", "It was told to stop.", false);
+        var outcome = new AttemptOutcome(AttemptOutcomeKind.Stopped, Written(stop.Attempt).Encode(), failure, Now.WallMs, Now.WallMs);
+        kernel.OnTaskFinished(Now, stop.Attempt, outcome);
+    });
 
     private void Run(NodeId node, StartTask task)
     {
@@ -26,7 +30,8 @@ internal sealed partial class KernelCluster
         var outcome = Tool?.Invoke((int)node.Value, arguments) ?? BuiltinTools.Run(task.Tool, arguments);
         var began = Now.WallMs;
         After(node, outcome.Delay.Ticks, kernel => kernel.OnTaskFinished(Now, task.Attempt, new AttemptOutcome(
-            outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.IsSuccess ? outcome.OutputJson : Written(task.Attempt).Encode(),
+            outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed,
+            outcome.IsSuccess ? outcome.OutputJson : Written(task.Attempt).Encode(),
             outcome.Failure is { } failure
                 ? failure with { RetryAfter = TimeSpan.FromMilliseconds(RetryAfterMs) }
                 : TaskFailure.None, began, Now.WallMs)));

@@ -12,7 +12,7 @@ namespace Swim.Core.Tests.Limits;
 
 /// <summary>
 /// No document makes one call of the core, or one reading, do unbounded work. Work is counted in allocated bytes, which do not depend on
-/// the machine. The limit of time is only for loops that allocate nothing: those took minutes. <c>SWIM_COSTLY_SEED</c> draws other sizes.
+/// the machine. The limit of time is only for loops that allocate nothing. <c>SWIM_COSTLY_SEED</c> draws other sizes.
 /// </summary>
 public sealed class BoundedWorkTests(ITestOutputHelper output)
 {
