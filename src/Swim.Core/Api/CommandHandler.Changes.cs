@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Runs.History;
@@ -21,8 +20,8 @@ internal sealed partial class CommandHandler
         var outcome = cells.Run!.Outcome;
         if (!outcome.IsTerminal() && cells.Phase < WorkflowPhase.Cancelling)
         {
-            state.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
-            state.WriteStop(cells, StopCause.Cancelled);
+            writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
+            writes.WriteStop(cells, StopCause.Cancelled);
             Plan(cancel.Id);
             outcome = cells.Run!.Outcome;
         }
@@ -35,7 +34,7 @@ internal sealed partial class CommandHandler
         if (Changeable(origin, signal.Namespace, signal.Id) is not { Root: { } root }) return;
         var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
         var isKnown = Signals.IsKnown(root, sent);
-        if (!isKnown && Signals.TryStore(state, root, sent) is { } refusal) Reply(origin, refusal);
+        if (!isKnown && Signals.TryStore(writes, root, sent) is { } refusal) Reply(origin, refusal);
         else _submits.Add(WaitFor(origin, root) with { Existing = isKnown });
     }
 
@@ -47,7 +46,7 @@ internal sealed partial class CommandHandler
 
     private void Operate(Origin origin, OperateCommand command, WorkflowCells cells)
     {
-        var reply = new Operations(state, cells).Carry(command);
+        var reply = new Operations(call, writes, cells).Carry(command);
         if (reply is not Operated done || command is RetryCommand { IsDryRun: true }) Reply(origin, reply);
         else if (command is DeleteCommand) AwaitDeletion(origin, FindTombstone(cells.Id)!);
         else _submits.Add(WaitFor(origin, cells.Root!) with { Done = done });
@@ -55,9 +54,9 @@ internal sealed partial class CommandHandler
 
     private void AwaitDeletion(Origin origin, Cell tombstone)
     {
-        var (id, deadline) = (tombstone.Key.Workflow, state.Now.After(state.Settings.AckTimeout));
+        var (id, deadline) = (tombstone.Key.Workflow, call.Now.After(call.Settings.AckTimeout));
         var write =
-            new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, state.Store.Find(Buckets.BucketOf(id.Place))!.Version);
+            new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, store.Find(Buckets.BucketOf(id.Place))!.Version);
         _submits.Add(new SubmitWait(origin, id, [write], AckLevel.K, false, deadline) { Done = Operations.Done, IsDeletion = true });
     }
 
@@ -68,7 +67,7 @@ internal sealed partial class CommandHandler
     private WorkflowCells? Changeable(Origin origin, string @namespace, WorkflowId id)
     {
         var cells = Known(@namespace, id);
-        var refusal = cells is null ? Unknown(@namespace, id) : !state.Placement.Acts(cells.Bucket) ? NotOwner : cells.Root is null
+        var refusal = cells is null ? Unknown(@namespace, id) : !call.Placement.Acts(cells.Bucket) ? NotOwner : cells.Root is null
             ? NotYet
             : null;
         if (refusal is null) return cells;
@@ -79,6 +78,6 @@ internal sealed partial class CommandHandler
     private SubmitWait WaitFor(Origin origin, WorkflowCells cells)
     {
         var level = cells.Submission!.Ack == AckLevel.None ? AckLevel.K : cells.Submission.Ack;
-        return new SubmitWait(origin, cells.Id, [.. cells.LastWrites], level, false, state.Now.After(state.Settings.AckTimeout));
+        return new SubmitWait(origin, cells.Id, [.. cells.LastWrites], level, false, call.Now.After(call.Settings.AckTimeout));
     }
 }

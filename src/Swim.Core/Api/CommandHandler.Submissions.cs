@@ -13,16 +13,16 @@ internal sealed partial class CommandHandler
     private readonly Dictionary<long, Action<Reply>> _ownCommands = [];
     private long _lastOwn;
 
-    public ScheduleClock Schedules => field ??= new ScheduleClock(state, Duties, Ask);
+    public ScheduleClock Schedules => field ??= new ScheduleClock(call, store, writes, Duties, Ask);
 
-    public NamespaceAccounts Accounts { get; } = new(state);
+    public NamespaceAccounts Accounts { get; } = new(call, store);
 
     private void Ask(Command command, Action<Reply> then)
     {
-        var subject = state.InHand.Subject;
+        var subject = store.InHand.Subject;
         _ownCommands[--_lastOwn] = reply =>
         {
-            using var holding = state.InHand.Take(subject);
+            using var holding = store.InHand.Take(subject);
             then(reply);
         };
         OnCommand(_lastOwn, command);
@@ -31,8 +31,8 @@ internal sealed partial class CommandHandler
     // While the disk is full, nothing that an answer leads to can be written.
     private void Answer(long commandId, Reply reply)
     {
-        if (_ownCommands.Remove(commandId, out var then)) then(state.StandsStill ? DiskFull.CannotSay : reply);
-        else state.Outbox.Add(new Answer(commandId, reply));
+        if (_ownCommands.Remove(commandId, out var then)) then(call.IsDiskFull ? DiskFull.CannotSay : reply);
+        else call.Outbox.Add(new Answer(commandId, reply));
     }
 
     private void Submit(Origin origin, SubmitCommand submit, bool isAdmitted = false)
@@ -40,7 +40,7 @@ internal sealed partial class CommandHandler
         var bucket = Buckets.BucketOf(submit.Id.Place);
         if (WhyNot(bucket, submit) is { } refusal)
         {
-            Reply(origin, state.Placement.LevelOf(origin.Node) > 0 ? refusal : refusal with { RetryAfter = default });
+            Reply(origin, call.Placement.LevelOf(origin.Node) > 0 ? refusal : refusal with { RetryAfter = default });
             return;
         }
 
@@ -50,8 +50,8 @@ internal sealed partial class CommandHandler
             return;
         }
 
-        var isKnown = state.Store.Find(submit.Id)?.IsComplete == true;
-        if (!isKnown && !isAdmitted && state.Limits.ContainsKey(submit.Namespace))
+        var isKnown = store.Find(submit.Id)?.IsComplete == true;
+        if (!isKnown && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
         {
             AskAdmission(origin, submit);
             return;
@@ -59,35 +59,35 @@ internal sealed partial class CommandHandler
 
         if (!isKnown)
         {
-            state.WriteDefinition(submit);
+            writes.WriteDefinition(submit);
             Plan(submit.Id);
         }
 
         var level = submit.Ack == AckLevel.None ? AckLevel.K : submit.Ack;
         _submits.Add(
-            new SubmitWait(origin, submit.Id, [.. state.Store.Find(submit.Id)!.LastWrites], level, isKnown && submit.Key.Length > 0,
-            state.Now.After(state.Settings.AckTimeout)));
+            new SubmitWait(origin, submit.Id, [.. store.Find(submit.Id)!.LastWrites], level, isKnown && submit.Key.Length > 0,
+            call.Now.After(call.Settings.AckTimeout)));
     }
 
     private Refused? WhyNot(int bucket, SubmitCommand submit)
     {
-        if (!state.Placement.Acts(bucket)) return NotOwner;
+        if (!call.Placement.Acts(bucket)) return NotOwner;
         if (submit.Key.Length > 0 && HolderOf(bucket, submit) is { } holder && holder != submit.Id)
             return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN",
                 $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
-        if (state.Store.Find(submit.Id)?.IsComplete == true) return null;
+        if (store.Find(submit.Id)?.IsComplete == true) return null;
         if (Cap.IsBarred(bucket)) return Cap.Refusal;
-        if (NeededLevel.WhyNotStore(state, submit) is { } refusal) return refusal;
+        if (NeededLevel.WhyNotStore(call, store, submit) is { } refusal) return refusal;
         if (FindTombstone(submit.Id) is not null) return null;
         return Planner.Waiting.Backlog.Refusal
-            ?? state.Memory.WhyNotTake(bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
+            ?? writes.Memory.WhyNotTake(bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
     }
 
     private WorkflowId? HolderOf(int bucket, SubmitCommand submit) =>
-        state.Store.Find(bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
+        store.Find(bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
 
     private void AskAdmission(Origin origin, SubmitCommand submit) =>
-        Ask(new AdmitCommand(submit.Namespace, submit.Id, state.Store.Read(submit.Definition)?.Tasks.Count ?? 0), reply =>
+        Ask(new AdmitCommand(submit.Namespace, submit.Id, store.Read(submit.Definition)?.Tasks.Count ?? 0), reply =>
         {
             if (reply is Refused refusal) Reply(origin, refusal);
             else if (!Duties.IsComplete(BucketOf(submit))) Reply(origin, NotYet);
@@ -97,13 +97,13 @@ internal sealed partial class CommandHandler
     private void Schedule(Origin origin, ScheduleCommand command)
     {
         var bytes = command.Definition.Length + command.Input.Length;
-        var refusal = !state.Placement.Acts(BucketOf(command)) ? NotOwner
-            : (bytes > 0 ? state.Memory.WhyNotGrow(BucketOf(command), bytes) : null) ?? new ScheduleEdits(state, command).Apply();
-        var schedule = ScheduleState.Of(state, command.Id);
+        var refusal = !call.Placement.Acts(BucketOf(command)) ? NotOwner
+            : (bytes > 0 ? writes.Memory.WhyNotGrow(BucketOf(command), bytes) : null) ?? new ScheduleEdits(call, store, writes, command).Apply();
+        var schedule = ScheduleState.Of(call, store, command.Id);
         var shown = new ScheduleShown(schedule is null ? null : Schedules.ViewOf(schedule), AckLevel.None);
         if (refusal is not null || command.Action == ScheduleAction.Get) Reply(origin, refusal ?? (Reply)shown);
         else if (command.Action != ScheduleAction.Trigger)
-            _submits.Add(WaitFor(origin, state.Store.Find(command.Id)!) with { Done = shown });
+            _submits.Add(WaitFor(origin, store.Find(command.Id)!) with { Done = shown });
         else if (schedule!.Submission($"by-hand-{command.RequestId}") is { } submit) Trigger(origin, command, submit);
         else Reply(origin, NotYet);
     }
@@ -111,10 +111,10 @@ internal sealed partial class CommandHandler
     // A run that counts is noted first, so that no tick starts beside it unaware. The answer waits until the note is durable too.
     private void Trigger(Origin origin, ScheduleCommand command, SubmitCommand submit)
     {
-        if (command.CountsForOverlap) TriggeredRuns.Add(state, state.Store.Find(command.Id)!, submit.Id);
+        if (command.CountsForOverlap) TriggeredRuns.Add(writes, store.Find(command.Id)!, submit.Id);
         Ask(submit, reply =>
         {
-            if (command.CountsForOverlap && reply is Submitted && state.Store.Find(command.Id) is { Submission: not null } schedule)
+            if (command.CountsForOverlap && reply is Submitted && store.Find(command.Id) is { Submission: not null } schedule)
                 _submits.Add(WaitFor(origin, schedule) with { Done = reply });
             else Reply(origin, reply);
         });

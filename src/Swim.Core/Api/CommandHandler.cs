@@ -14,7 +14,8 @@ namespace Swim.Core.Api;
 /// Takes commands in: an owner serves them itself, any other node passes them to the owners in turn until one answers. Every
 /// command is answered exactly once, at the latest with a refusal when its time is up.
 /// </summary>
-internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks acks, Readiness readiness, InitialSync initialSync)
+internal sealed partial class CommandHandler(
+    ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, Readiness readiness, InitialSync initialSync)
 {
     /// <summary>Commands that may wait here at once; more are refused.</summary>
     public const int PendingMax = 50_000;
@@ -24,10 +25,10 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
     private readonly SortedDictionary<long, Relay> _relays = [];
     private readonly List<(Origin Origin, Command Command)> _deferred = [];
-    private readonly SubmitWaits _submits = new(state, acks);
+    private readonly SubmitWaits _submits = new(call, store, acks);
     private readonly WaitsByWorkflow<GetWait> _gets = new();
     private readonly SortedDictionary<WorkflowId, long> _endedAt = [];
-    private readonly FollowerLooks _looks = new(state);
+    private readonly FollowerLooks _looks = new(call, store);
     private long _requests;
 
     /// <summary>Where this node takes no new work.</summary>
@@ -46,24 +47,24 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     public required SystemHandler System { get; init; }
 
     /// <summary>What is set aside.</summary>
-    public Offenders Offenders { get; } = new(state);
+    public Offenders Offenders { get; } = new(call, store, writes);
 
     /// <summary>A command from this node's own API.</summary>
     public void OnCommand(long commandId, Command command)
     {
         if (_relays.Count >= PendingMax) Answer(commandId, Relay.Busy);
         else if (NeededLevel.OfOwner(command) is > 0 and var least && OwnersOf(command) is []
-            && NeededLevel.WhyNot(state, least) is { } old)
+            && NeededLevel.WhyNot(call, least) is { } old)
             Answer(commandId, old);
-        else if (NeededLevel.Of(command) is var level && level <= state.Level.Value) Begin(commandId, command, null);
-        else if (NeededLevel.WhyNot(state, level) is { } refusal) Answer(commandId, refusal);
+        else if (NeededLevel.Of(command) is var level && level <= store.System.Level.Value) Begin(commandId, command, null);
+        else if (NeededLevel.WhyNot(call, level) is { } refusal) Answer(commandId, refusal);
         else Begin(commandId, new RaiseLevelCommand(level), command);
     }
 
     private void Begin(long commandId, Command command, Command? then)
     {
-        var request = Forward.NumberOf(state.Placement.Epoch, ++_requests);
-        AskNext(request, _relays[request] = new Relay(commandId, command, OwnersOf(command), state.Now.Ticks) { Then = then });
+        var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
+        AskNext(request, _relays[request] = new Relay(commandId, command, OwnersOf(command), call.Now.Ticks) { Then = then });
     }
 
     /// <summary>Another node passes a command on.</summary>
@@ -125,7 +126,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        if (!state.StandsStill) _submits.Tend();
+        if (!call.IsDiskFull) _submits.Tend();
         foreach (var workflow in _gets.All()) Review(workflow, _gets.Of(workflow)!);
         _looks.Tend();
         Accounts.Tend();
@@ -133,19 +134,19 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
         foreach (var (request, relay) in _relays.ToList())
         {
-            if (state.Now.Since(relay.BegunTicks) >= Patience(relay.Command)) GiveUp(request, relay);
-            else if (state.Now.Since(relay.AskedTicks) >= AnswerWithin(relay)) AskNext(request, relay);
+            if (call.Now.Since(relay.BegunTicks) >= Patience(relay.Command)) GiveUp(request, relay);
+            else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay)) AskNext(request, relay);
         }
     }
 
-    private TimeSpan Patience(Command command) => state.Settings.CommandTimeout + Relay.OwnTimeOf(command);
+    private TimeSpan Patience(Command command) => call.Settings.CommandTimeout + Relay.OwnTimeOf(command);
 
     // An owner may take its time where it was asked to wait: for the end of a workflow, or for a submission's acks. Where none answered, all have
     // much to do, and being asked again and again would add to that.
-    private TimeSpan AnswerWithin(Relay relay) => relay.IsRefused ? state.Settings.ForwardTimeout : (state.Settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8))) + relay.Command switch
+    private TimeSpan AnswerWithin(Relay relay) => relay.IsRefused ? call.Settings.ForwardTimeout : (call.Settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8))) + relay.Command switch
     {
         GetCommand get => get.Wait,
-        _ when relay.Asked is { } owner && !state.Placement.IsDown(owner) => state.Settings.AckTimeout + Relay.OwnTimeOf(relay.Command),
+        _ when relay.Asked is { } owner && !call.Placement.IsDown(owner) => call.Settings.AckTimeout + Relay.OwnTimeOf(relay.Command),
         _ => TimeSpan.Zero,
     };
 
@@ -161,23 +162,23 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
         relay.IsRefused = false;
         relay.Asked = relay.Owners[relay.Next++];
-        relay.AskedTicks = state.Now.Ticks;
-        state.Send(
-            relay.Asked.Value, new Forward(request, NeededLevel.ReadableAt(state.Placement.LevelOf(relay.Asked.Value), relay.Command)));
+        relay.AskedTicks = call.Now.Ticks;
+        call.Send(
+            relay.Asked.Value, new Forward(request, NeededLevel.ReadableAt(call.Placement.LevelOf(relay.Asked.Value), relay.Command)));
     }
 
     // While its disk is full others act for this node, and it is the last that is asked.
     private NodeId[] OwnersOf(Command command)
     {
-        var owners = state.Placement.ActingOwners(BucketOf(command));
-        if (NeededLevel.OfOwner(command) is > 0 and var least) owners = Array.FindAll(owners, one => state.Placement.LevelOf(one) >= least);
-        return state.StandsStill && Array.IndexOf(owners, state.Self) < 0 ? [.. owners, state.Self] : [.. owners];
+        var owners = call.Placement.ActingOwners(BucketOf(command));
+        if (NeededLevel.OfOwner(command) is > 0 and var least) owners = Array.FindAll(owners, one => call.Placement.LevelOf(one) >= least);
+        return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : [.. owners];
     }
 
     private void OnReply(long request, Relay relay, NodeId from, Reply reply)
     {
         if (reply is Refused { Reason: RefusalReason.NotFound, Code: not Collected }) relay.Strangers.Add(from);
-        var isFinal = reply is not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable } or Refused { Code: Collected } || (state.StandsStill && from == state.Self && relay.Next >= relay.Owners.Length);
+        var isFinal = reply is not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable } or Refused { Code: Collected } || (call.IsDiskFull && from == call.Self && relay.Next >= relay.Owners.Length);
         if (isFinal || IsUnknownToMost(relay))
         {
             _relays.Remove(request);
@@ -196,7 +197,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
 
     private bool IsUnknownToMost(Relay relay)
     {
-        var homes = state.Placement.Map.HomeOwners(BucketOf(relay.Command));
+        var homes = call.Placement.Map.HomeOwners(BucketOf(relay.Command));
         var unknown = 0;
         foreach (var home in homes) unknown += relay.Strangers.Contains(home) ? 1 : 0;
         return unknown > homes.Length / 2;
@@ -213,7 +214,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     {
         var isRead = command is GetCommand or LogsCommand or HistoryCommand;
         var id = CommandSubject.IdOf(command);
-        using var holding = state.InHand.Take(new Subject(state.Store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
+        using var holding = store.InHand.Take(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
         if (Offenders.WhyNot(command, id) is { } setAside) Reply(origin, setAside);
         // Also by who is not ready: that may be the reason.
         else if (command is ExplainCommand explain) Reply(origin, Explainer.Answer(explain));
@@ -263,7 +264,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
             return;
         }
 
-        _gets.Add(get.Id, new GetWait(origin, state.Now.After(get.Wait), get));
+        _gets.Add(get.Id, new GetWait(origin, call.Now.After(get.Wait), get));
         Review(get.Id, _gets.Of(get.Id)!);
     }
 
@@ -271,7 +272,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         Known(logs.Namespace, logs.Id) is { } cells ? LogViews.Of(cells, logs) : Unknown(logs.Namespace, logs.Id);
 
     private WorkflowCells? Known(string @namespace, WorkflowId id) =>
-        state.Store.Find(id) is { Definition: not null } cells && cells.Submission!.Namespace == @namespace ? cells : null;
+        store.Find(id) is { Definition: not null } cells && cells.Submission!.Namespace == @namespace ? cells : null;
 
     internal static Refused NotOwner =>
         new(RefusalReason.Unavailable, "NOT_OWNER", "The owners of this data have just changed. Try again.");
@@ -282,25 +283,25 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     // One that owns the bucket no longer has given away what it knew. Of one that is on its way here nobody may be told that it does not exist.
     private Refused Unknown(string @namespace, WorkflowId id)
     {
-        if (!state.Placement.Acts(Buckets.BucketOf(id.Place)) && !state.StandsStill) return NotOwner;
+        if (!call.Placement.Acts(Buckets.BucketOf(id.Place)) && !call.IsDiskFull) return NotOwner;
         if (FindTombstone(id) is { } tombstone)
             return new(
                 RefusalReason.NotFound, Collected,
                 $"Workflow {id} ({CellPayloads.Tombstone(tombstone).Outcome.ToString().ToUpperInvariant()}) was deleted after its retention period, or by hand.");
         // While it stands still it is asked about buckets of others too.
-        if (!state.Placement.Acts(Buckets.BucketOf(id.Place))) return DiskFull.CannotSay;
-        if (state.Store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
-        return state.Store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == @namespace
+        if (!call.Placement.Acts(Buckets.BucketOf(id.Place))) return DiskFull.CannotSay;
+        if (store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
+        return store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == @namespace
             ? new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole workflow yet. Try again.")
             : new(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {id} in this namespace. Check the ID and the namespace.");
     }
 
-    private Cell? FindTombstone(WorkflowId id) => state.Store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
+    private Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
 
     private void Review(WorkflowId workflow, List<GetWait> waits)
     {
-        if (!state.MayTell(Buckets.BucketOf(workflow.Place))) return;
-        if (state.Store.Find(workflow) is not { Run: { } run } cells)
+        if (!call.MayTell(Buckets.BucketOf(workflow.Place))) return;
+        if (store.Find(workflow) is not { Run: { } run } cells)
         {
             // Forgotten while somebody waited for its end to be durable enough.
             foreach (var wait in waits) Reply(wait.Origin, Unknown("", workflow));
@@ -315,18 +316,18 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
         var isShowable = run.Outcome.IsTerminal() && IsDurableEnough(cells, level);
         // An end that is not durable enough is told to nobody yet.
         var isHeldBack = run.Outcome.IsTerminal() && !isShowable;
-        if (!run.Outcome.IsTerminal() && !_looks.TryLook(workflow, run, waits.Exists(wait => state.Now.Ticks >= wait.Deadline))) return;
+        if (!run.Outcome.IsTerminal() && !_looks.TryLook(workflow, run, waits.Exists(wait => call.Now.Ticks >= wait.Deadline))) return;
         var isFollowed = waits.Exists(static wait => wait.Get.Known != 0);
         WorkflowView? view = null;
         ulong hash = 0;
         WorkflowView Whole() => view ??= isFollowed ? WorkflowViews.OfFollowed(cells, run, level) : WorkflowViews.Of(cells, run, level);
         waits.RemoveAll(wait =>
         {
-            var isDue = isShowable || (!isHeldBack && (state.Now.Ticks >= wait.Deadline || wait.Get.Known != 0));
+            var isDue = isShowable || (!isHeldBack && (call.Now.Ticks >= wait.Deadline || wait.Get.Known != 0));
             if (!isDue) return false;
-            if (!isShowable && state.Now.Ticks < wait.Deadline && (hash == 0 ? hash = _looks.FingerprintOf(Whole()) : hash) == wait.Get.Known) return false;
+            if (!isShowable && call.Now.Ticks < wait.Deadline && (hash == 0 ? hash = _looks.FingerprintOf(Whole()) : hash) == wait.Get.Known) return false;
             var shown = WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get);
-            Reply(wait.Origin, PrincipalCodec.ReadableAt(state.Placement.LevelOf(wait.Origin.Node), shown));
+            Reply(wait.Origin, PrincipalCodec.ReadableAt(call.Placement.LevelOf(wait.Origin.Node), shown));
             return true;
         });
         if (waits.Count == 0) _gets.Remove(workflow);
@@ -342,8 +343,8 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
             return true;
         }
 
-        if (!_endedAt.TryGetValue(cells.Id, out var since)) _endedAt[cells.Id] = since = state.Now.Ticks;
-        if (state.Now.Since(since) < state.Settings.AckTimeout) return false;
+        if (!_endedAt.TryGetValue(cells.Id, out var since)) _endedAt[cells.Id] = since = call.Now.Ticks;
+        if (call.Now.Since(since) < call.Settings.AckTimeout) return false;
         _endedAt.Remove(cells.Id);
         return true;
     }
@@ -351,7 +352,7 @@ internal sealed partial class CommandHandler(ReplicaState state, ReplicationAcks
     private static int BucketOf(Command command) => CommandSubject.BucketOf(command);
 
     private void Reply(Origin origin, Reply reply) =>
-        state.Send(origin.Node, new ForwardAnswer(origin.Request, NeededLevel.ReadableAt(state.Placement.LevelOf(origin.Node), reply)));
+        call.Send(origin.Node, new ForwardAnswer(origin.Request, NeededLevel.ReadableAt(call.Placement.LevelOf(origin.Node), reply)));
 
     private sealed record GetWait(Origin Origin, long Deadline, GetCommand Get);
 }

@@ -22,16 +22,16 @@ internal static class DiskFull
     public static bool IsRead(Command command) => command is GetCommand or ListCommand or ExplainCommand or LogsCommand or HistoryCommand;
 
     /// <summary>Why an owner does not serve the command; null where it does.</summary>
-    public static Refused? WhyNot(ReplicaState state, Command command) => command switch
+    public static Refused? WhyNot(ReplicaCall call, Command command) => command switch
     {
         // A list names the buckets that are missing.
         ListCommand => null,
-        GetCommand get => WhyNot(state, get.Id),
-        ExplainCommand explain => WhyNot(state, explain.Id),
-        LogsCommand logs => WhyNot(state, logs.Id),
-        HistoryCommand history => WhyNot(state, history.Id),
+        GetCommand get => WhyNot(call, get.Id),
+        ExplainCommand explain => WhyNot(call, explain.Id),
+        LogsCommand logs => WhyNot(call, logs.Id),
+        HistoryCommand history => WhyNot(call, history.Id),
         _ => AskAnother,
     };
 
-    private static Refused? WhyNot(ReplicaState state, WorkflowId id) => state.MayTell(Buckets.BucketOf(id.Place)) ? null : CannotSay;
+    private static Refused? WhyNot(ReplicaCall call, WorkflowId id) => call.MayTell(Buckets.BucketOf(id.Place)) ? null : CannotSay;
 }

@@ -20,16 +20,16 @@ namespace Swim.Core.Api;
 /// Says why tasks do not run, from what this node's planner itself goes by. What it cannot know, since it does not plan the workflow or
 /// is not ready, it says not to know.
 /// </summary>
-internal sealed class Explainer(ReplicaState state, Planner planner, Duties duties)
+internal sealed class Explainer(ReplicaCall call, CellStore store, RunWriter writes, Planner planner, Duties duties)
 {
     private const int NamedMax = 16;
 
     /// <summary>The answer to a command.</summary>
     public Reply Answer(ExplainCommand command)
     {
-        if (state.Store.Find(command.Id) is not { Run: { } run } cells || cells.Submission!.Namespace != command.Namespace)
+        if (store.Find(command.Id) is not { Run: { } run } cells || cells.Submission!.Namespace != command.Namespace)
         {
-            if (state.Store.Find(command.Id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
+            if (store.Find(command.Id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
             return duties.IsComplete(Buckets.BucketOf(command.Id.Place))
                 ? new Refused(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {command.Id} in this namespace. Check the ID and the namespace.")
                 : new Refused(
@@ -47,7 +47,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         var ahead = planner.Waiting.Queue.AheadOf(first.Select(task => new TaskRef(cells.Id, task.Index)));
         var shown = first.ConvertAll(
             task => Explain(cells, cells.Run!, task, ahead.TryGetValue(new(cells.Id, task.Index), out var n) ? n : null));
-        return new Explained(asked.Id, asked.Run!.Outcome, state.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
+        return new Explained(asked.Id, asked.Run!.Outcome, call.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
     }
 
     private static bool IsWaiting(WorkflowCells cells, TaskDefinition task) =>
@@ -63,7 +63,7 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
 
     private static string EndOf(TaskStatus status) => status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})" : "was interrupted";
 
-    private NodeId PlannerOf(WorkflowCells cells) => state.Placement.PlannerOf(cells.Bucket, cells.Level);
+    private NodeId PlannerOf(WorkflowCells cells) => call.Placement.PlannerOf(cells.Bucket, cells.Level);
 
     private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task, int? ahead)
     {
@@ -77,11 +77,11 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
         if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);
         if (run.Stops(task)) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
-        if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > state.Now.WallMs)
-            return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - state.Now.WallMs)}.", 0,
+        if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > call.Now.WallMs)
+            return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - call.Now.WallMs)}.", 0,
                 dueMs);
-        if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > state.Now.WallMs)
-            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - state.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
+        if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > call.Now.WallMs)
+            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - call.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
         return Ready(cells, task, current, ahead);
     }
 
@@ -111,20 +111,20 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
     // All that the cells tell is that it could run: what holds it back only its planner knows.
     private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, int? ahead)
     {
-        var since = state.Now.WallMs - (long)cells.WaitOf(task, state.Now).TotalMilliseconds;
+        var since = call.Now.WallMs - (long)cells.WaitOf(task, call.Now).TotalMilliseconds;
         if (cells.IsPaused) return Of(task, current, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
-        if (PlannerOf(cells) is var other && other != state.Self)
+        if (PlannerOf(cells) is var other && other != call.Self)
             return Of(task, current, WaitReason.Planner, $"Ready. Its planner {Name(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", since);
-        if (state.StandsStill)
-            return Of(task, current, WaitReason.NotReady, $"Ready. The disk of its planner {Name(state.Self)} is full. Free some space there.", since);
+        if (call.IsDiskFull)
+            return Of(task, current, WaitReason.NotReady, $"Ready. The disk of its planner {Name(call.Self)} is full. Free some space there.", since);
         if (!duties.IsComplete(cells.Bucket))
-            return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(state.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
-        if (state.Memory.WhyWait(cells.Bucket) is { } full && !cells.CleansUp(task))
+            return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(call.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
+        if (writes.Memory.WhyWait(cells.Bucket) is { } full && !cells.CleansUp(task))
             return Of(task, current, WaitReason.Limit, $"Ready; waits for memory. {full}", since);
         if (planner.Claims.Large.IsFullFor(cells))
             return Of(task, current, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", since);
         if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
-            return Of(task, current, WaitReason.Majority, MajorityWords.Of(state, cells, claim), Math.Min(since, claim.SinceUnixMs));
+            return Of(task, current, WaitReason.Majority, MajorityWords.Of(call, cells, claim), Math.Min(since, claim.SinceUnixMs));
         if (Missing(task) is { } missing) return Of(task, current, WaitReason.NoMember, missing, since);
         if (planner.Waiting.Gates.WhyHeld(new TaskRef(cells.Id, task.Index)) is { } limit)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for {limit}", since);
@@ -136,8 +136,8 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
     private string? Missing(TaskDefinition task)
     {
         if (!task.Need.IsForWorker)
-            return state.Placement.Executors.Any(node => state.Placement.MayRun(node, task.Need)) ? null : NoMember(task);
-        var groups = planner.Waiting.Offers.Directory.GroupsOn(state.Placement.TakesTasks);
+            return call.Placement.Executors.Any(node => call.Placement.MayRun(node, task.Need)) ? null : NoMember(task);
+        var groups = planner.Waiting.Offers.Directory.GroupsOn(call.Placement.TakesTasks);
         return PoolWords.Missing(task.Need, groups) is { } missing ? $"Ready, but it cannot start. {missing}" : null;
     }
 
@@ -178,11 +178,11 @@ internal sealed class Explainer(ReplicaState state, Planner planner, Duties duti
     // Who could run it and is passed over.
     private string Flapping()
     {
-        var names = state.Placement.Flapping.Where(state.Placement.CanRun).Take(NamedMax).Select(Name).ToList();
+        var names = call.Placement.Flapping.Where(call.Placement.CanRun).Take(NamedMax).Select(Name).ToList();
         return names.Count == 0 ? "" : $" {string.Join(", ", names)}: flapping, no new tasks until 5 minutes after it was last dead.";
     }
 
-    private string Name(NodeId node) => node == NodeId.None ? "no node" : state.Placement.NameOf(node);
+    private string Name(NodeId node) => node == NodeId.None ? "no node" : call.Placement.NameOf(node);
 
     private static ulong TokenOf(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
         status.State == TaskState.Running ? ClaimedAttempt.Of(cells.Id, task.Index, status).Token : status.Timestamp.Value;

@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -9,7 +10,7 @@ namespace Swim.Core.Api;
 /// When to look at a workflow for those who follow it, and what the last look wrote. Each look costs a little for every task, so those who
 /// follow a large one are told of its changes less often.
 /// </summary>
-internal sealed class FollowerLooks(ReplicaState state)
+internal sealed class FollowerLooks(ReplicaCall call, CellStore store)
 {
     private const int RecentMax = 4;
 
@@ -22,8 +23,8 @@ internal sealed class FollowerLooks(ReplicaState state)
     public bool TryLook(WorkflowId workflow, RunState run, bool isUrgent)
     {
         if (!_looks.TryGetValue(workflow, out var look)) (_looks[workflow], isUrgent) = (look = new Look(), true);
-        if (!isUrgent && state.Now.Since(look.Ticks) < run.Definition.Tasks.Count * LookPerTask) return false;
-        look.Ticks = state.Now.Ticks;
+        if (!isUrgent && call.Now.Since(look.Ticks) < run.Definition.Tasks.Count * LookPerTask) return false;
+        look.Ticks = call.Now.Ticks;
         return true;
     }
 
@@ -53,9 +54,9 @@ internal sealed class FollowerLooks(ReplicaState state)
     {
         foreach (var (workflow, look) in _looks.ToList())
         {
-            if (state.Now.Since(look.Ticks) < state.Settings.CommandTimeout) continue;
+            if (call.Now.Since(look.Ticks) < call.Settings.CommandTimeout) continue;
             _looks.Remove(workflow);
-            if (state.Store.Find(workflow) is { } cells) DerivedRun.Of(cells).StopShowing();
+            if (store.Find(workflow) is { } cells) DerivedRun.Of(cells).StopShowing();
         }
     }
 

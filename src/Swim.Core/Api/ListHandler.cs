@@ -9,7 +9,7 @@ namespace Swim.Core.Api;
 /// Gathers lists over the cluster: each bucket is asked of one acting owner, of the next one where that does not answer, until
 /// <see cref="ReplicaSettings.ListTimeout"/>; what is missing then is said.
 /// </summary>
-internal sealed class ListHandler(ReplicaState state, Readiness readiness, WorkflowLister lister)
+internal sealed class ListHandler(ReplicaCall call, Readiness readiness, WorkflowLister lister)
 {
     /// <summary>Lists that are gathered at once; more are refused.</summary>
     public const int GatheringsMax = 64;
@@ -23,25 +23,25 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
     {
         if (_gatherings.Count >= GatheringsMax)
         {
-            state.Outbox.Add(new Answer(commandId, new Refused(RefusalReason.ResourceExhausted, "BUSY", "This node is gathering too many lists at once. Try again later, or use another node.")));
+            call.Outbox.Add(new Answer(commandId, new Refused(RefusalReason.ResourceExhausted, "BUSY", "This node is gathering too many lists at once. Try again later, or use another node.")));
             return;
         }
 
-        if (list.Search is not null && NeededLevel.WhyNot(state, TaskFlow.Level) is { } tooOld)
+        if (list.Search is not null && NeededLevel.WhyNot(call, TaskFlow.Level) is { } tooOld)
         {
-            state.Outbox.Add(new Answer(commandId, tooOld));
+            call.Outbox.Add(new Answer(commandId, tooOld));
             return;
         }
 
-        var gathering = new Gathering(commandId, list, state.Now.Ticks);
+        var gathering = new Gathering(commandId, list, call.Now.Ticks);
         _gatherings[commandId] = gathering;
         Ask(gathering);
     }
 
     /// <summary>Another node, or this one, asks for the part of a list. A node that may still lack writes lists nothing.</summary>
     public void OnForward(NodeId from, long request, ListCommand list) =>
-        state.Send(from, new ForwardAnswer(request, readiness.HasState && !readiness.IsStrangerTo(from)
-            ? NeededLevel.ReadableAt(state.Placement.LevelOf(from), lister.List(list))
+        call.Send(from, new ForwardAnswer(request, readiness.HasState && !readiness.IsStrangerTo(from)
+            ? NeededLevel.ReadableAt(call.Placement.LevelOf(from), lister.List(list))
             : new Listed([], false, list.Buckets)));
 
     /// <summary>A part came.</summary>
@@ -57,25 +57,25 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
     {
         foreach (var gathering in _gatherings.Values.ToList())
         {
-            if (state.Now.Since(gathering.BegunTicks) >= state.Settings.ListTimeout)
+            if (call.Now.Since(gathering.BegunTicks) >= call.Settings.ListTimeout)
             {
                 Finish(gathering);
                 continue;
             }
 
-            foreach (var request in gathering.Expire(state.Now.Ticks - state.Settings.ForwardTimeout.Ticks)) _byRequest.Remove(request);
+            foreach (var request in gathering.Expire(call.Now.Ticks - call.Settings.ForwardTimeout.Ticks)) _byRequest.Remove(request);
             Ask(gathering);
         }
     }
 
     private void Ask(Gathering gathering)
     {
-        foreach (var (owner, share) in gathering.Share(state.Placement))
+        foreach (var (owner, share) in gathering.Share(call.Placement))
         {
-            var request = Forward.NumberOf(state.Placement.Epoch, ++_requests);
-            gathering.Asked(request, owner, share, state.Now.Ticks);
+            var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
+            gathering.Asked(request, owner, share, call.Now.Ticks);
             _byRequest[request] = gathering;
-            state.Send(owner, new Forward(request, gathering.List with { Buckets = share }));
+            call.Send(owner, new Forward(request, gathering.List with { Buckets = share }));
         }
     }
 
@@ -83,6 +83,6 @@ internal sealed class ListHandler(ReplicaState state, Readiness readiness, Workf
     {
         foreach (var request in gathering.Requests) _byRequest.Remove(request);
         _gatherings.Remove(gathering.CommandId);
-        state.Outbox.Add(new Answer(gathering.CommandId, gathering.Result(state.Placement)));
+        call.Outbox.Add(new Answer(gathering.CommandId, gathering.Result(call.Placement)));
     }
 }

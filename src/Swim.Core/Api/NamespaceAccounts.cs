@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -8,7 +9,7 @@ namespace Swim.Core.Api;
 /// Admits workflows to the namespaces whose count this node keeps. The count is what planners have reported, and what was admitted and is
 /// in no report yet. In memory only: planners repeat their reports. Design: docs/design/namespaces.md.
 /// </summary>
-internal sealed class NamespaceAccounts(ReplicaState state)
+internal sealed class NamespaceAccounts(ReplicaCall call, CellStore store)
 {
     // After this time a planner is gone, or an admitted workflow was not stored.
     private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
@@ -18,21 +19,21 @@ internal sealed class NamespaceAccounts(ReplicaState state)
 
     public void OnReport(NodeId planner, UsageReport report)
     {
-        if (!state.Limits.ContainsKey(report.Namespace)) return;
+        if (!store.System.Limits.ContainsKey(report.Namespace)) return;
         var account = Open(report.Namespace);
-        account.Reports[planner] = (report.Use, state.Now.Ticks);
+        account.Reports[planner] = (report.Use, call.Now.Ticks);
         foreach (var id in report.Counted) account.Admitted.Remove(id);
     }
 
     public Reply Admit(AdmitCommand command)
     {
-        if (!state.Limits.TryGetValue(command.Namespace, out var limits)) return new NamespaceUse(0, 0);
+        if (!store.System.Limits.TryGetValue(command.Namespace, out var limits)) return new NamespaceUse(0, 0);
         var account = Open(command.Namespace);
         var parts = account.Reports.Values.Concat(account.Admitted.Values).Select(static part => part.Use);
         var use = new NamespaceUse(parts.Sum(static part => part.Workflows), parts.Sum(static part => part.Queued));
         if (command.Id == default || account.Admitted.ContainsKey(command.Id)) return use;
         if ((WhyFull(limits, use) ?? Charge(account, limits)) is { } refusal) return refusal;
-        account.Admitted[command.Id] = (new NamespaceUse(1, command.Tasks), state.Now.Ticks);
+        account.Admitted[command.Id] = (new NamespaceUse(1, command.Tasks), call.Now.Ticks);
         return use;
     }
 
@@ -41,8 +42,8 @@ internal sealed class NamespaceAccounts(ReplicaState state)
     {
         foreach (var (name, account) in _accounts)
         {
-            if (!state.Limits.ContainsKey(name)) _accounts.Remove(name);
-            foreach (var old in account.Reports.Where(one => IsOld(one.Value.Ticks) || state.Placement.IsDown(one.Key)))
+            if (!store.System.Limits.ContainsKey(name)) _accounts.Remove(name);
+            foreach (var old in account.Reports.Where(one => IsOld(one.Value.Ticks) || call.Placement.IsDown(one.Key)))
                 account.Reports.Remove(old.Key);
             foreach (var old in account.Admitted.Where(one => IsOld(one.Value.Ticks))) account.Admitted.Remove(old.Key);
         }
@@ -65,14 +66,14 @@ internal sealed class NamespaceAccounts(ReplicaState state)
         if (account.Rate != (limits.Rate, limits.PeriodMs))
             (account.Rate, account.FullTicks) = ((limits.Rate, limits.PeriodMs), long.MinValue);
         var period = TimeSpan.FromMilliseconds(Math.Min(limits.PeriodMs, int.MaxValue));
-        var next = Math.Max(account.FullTicks, state.Now.Ticks) + (period.Ticks / limits.Rate);
-        if (next - state.Now.After(period) is > 0 and var wait)
+        var next = Math.Max(account.FullTicks, call.Now.Ticks) + (period.Ticks / limits.Rate);
+        if (next - call.Now.After(period) is > 0 and var wait)
             return Full(limits, $"{limits.Rate} submissions in {Workflows.DurationText.Of(period)}", new TimeSpan(wait));
         account.FullTicks = next;
         return null;
     }
 
-    private bool IsOld(long ticks) => state.Now.Since(ticks) > Life;
+    private bool IsOld(long ticks) => call.Now.Since(ticks) > Life;
 
     private Account Open(string name) => _accounts.GetValueOrDefault(name) ?? (_accounts[name] = new Account());
 

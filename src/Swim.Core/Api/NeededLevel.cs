@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -65,19 +66,19 @@ internal static class NeededLevel
     };
 
     /// <summary>The refusal that names the member which does not understand that level; null where all do.</summary>
-    public static Refused? WhyNot(ReplicaState state, int level)
+    public static Refused? WhyNot(ReplicaCall call, int level)
     {
-        if (level == 0 || state.Placement.Lowest is not { } lowest || lowest.Meta.Level >= level) return null;
+        if (level == 0 || call.Placement.Lowest is not { } lowest || lowest.Meta.Level >= level) return null;
         return new Refused(RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD",
             $"This needs language level {level}, but member {lowest.Meta.Name} ({lowest.Id}, {EnumName.Of(lowest.State)}) understands "
             + $"only {lowest.Meta.Level}. Upgrade it, or remove it with 'swim remove' if it does not come back.");
     }
 
     /// <summary>Why an owner does not store it now; null where it does.</summary>
-    public static Refused? WhyNotStore(ReplicaState state, SubmitCommand submit)
+    public static Refused? WhyNotStore(ReplicaCall call, CellStore store, SubmitCommand submit)
     {
-        if (Of(submit) is var level && WhyNot(state, level) is { } refusal) return refusal;
-        return level <= state.Level.Value ? null : new Refused(
+        if (Of(submit) is var level && WhyNot(call, level) is { } refusal) return refusal;
+        return level <= store.System.Level.Value ? null : new Refused(
             RefusalReason.Unavailable, "LEVEL_NOT_YET_HERE",
             $"This node has not heard yet that the cluster uses language level {level}. Try again.");
     }

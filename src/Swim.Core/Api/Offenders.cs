@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
@@ -15,9 +16,9 @@ public sealed record OffenderDeleted(WorkflowId Id) : Notice;
 /// The workflows and schedules that are set aside because they stopped this node. Even to show one might stop it again, so every command
 /// is refused but the deletion, which reads nothing of the document. Design: docs/design/limits.md.
 /// </summary>
-internal sealed class Offenders(ReplicaState state)
+internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter writes)
 {
-    private SortedSet<WorkflowId> Ids => state.Store.Commons.Offenders;
+    private SortedSet<WorkflowId> Ids => store.Commons.Offenders;
 
     public IReadOnlyList<Offender> All => [.. Ids.Select(Describe)];
 
@@ -29,15 +30,15 @@ internal sealed class Offenders(ReplicaState state)
             ? ($"Schedule {schedule.Name}", $"swim schedule delete {schedule.Name}")
             : ($"Workflow {root}", $"swim delete {root}");
         return new Refused(RefusalReason.FailedPrecondition, "SET_ASIDE",
-            $"{what} has stopped {state.Placement.NameOf(state.Self)} twice, and is set aside there. Delete it with '{how}'.");
+            $"{what} has stopped {call.Placement.NameOf(call.Self)} twice, and is set aside there. Delete it with '{how}'.");
     }
 
     /// <summary>Carries out the deletion of one. The command then finds it deleted, and is answered as a repeated one is.</summary>
     public void Delete(Command command, WorkflowId id)
     {
         if (Ids.Count == 0 || !IsDeletion(command) || Find(command, id) != id) return;
-        if (state.Store.Find(id) is { } cells && state.Placement.Acts(cells.Bucket)) WriteDeletion(cells, command is ScheduleCommand);
-        if (state.Store.Find(id) is null || IsDeleted(id)) Release(id);
+        if (store.Find(id) is { } cells && call.Placement.Acts(cells.Bucket)) WriteDeletion(cells, command is ScheduleCommand);
+        if (store.Find(id) is null || IsDeleted(id)) Release(id);
     }
 
     /// <summary>Another owner may have deleted one.</summary>
@@ -52,7 +53,7 @@ internal sealed class Offenders(ReplicaState state)
     // In another namespace it does not exist.
     private WorkflowId? Find(Command command, WorkflowId id)
     {
-        var cells = state.Store.Find(id);
+        var cells = store.Find(id);
         var root = cells?.RootId ?? id;
         var isOwn = cells?.Submission is not { } submission || submission.Namespace == CommandSubject.NamespaceOf(command);
         return isOwn && Ids.Contains(root) ? root : null;
@@ -62,27 +63,27 @@ internal sealed class Offenders(ReplicaState state)
     {
         if (isSchedule)
         {
-            state.Write(new CellKey(cells.Id, CellKind.Schedule, default), CellPayloads.Empty);
+            writes.Write(new CellKey(cells.Id, CellKind.Schedule, default), CellPayloads.Empty);
             return;
         }
 
         foreach (var one in cells.Home!.Workflows.Where(one => one.RootId == cells.Id).ToList())
         {
             var tombstone = new TombstoneValue(one.Created, WorkflowState.Cancelled);
-            state.Write(new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
+            writes.Write(new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
         }
     }
 
-    private bool IsDeleted(WorkflowId id) => state.Store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id) is not null
-        || state.Store.Find(id)?.Find(CellKind.Schedule, default)?.Payload.Span.SequenceEqual(CellPayloads.Empty) == true;
+    private bool IsDeleted(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id) is not null
+        || store.Find(id)?.Find(CellKind.Schedule, default)?.Payload.Span.SequenceEqual(CellPayloads.Empty) == true;
 
     private void Release(WorkflowId id)
     {
         Ids.Remove(id);
-        state.Outbox.Notify(new OffenderDeleted(id));
+        call.Outbox.Notify(new OffenderDeleted(id));
     }
 
-    private Offender Describe(WorkflowId id) => state.Store.Find(id) is { Submission: { } submission } cells
+    private Offender Describe(WorkflowId id) => store.Find(id) is { Submission: { } submission } cells
         ? new Offender(id, submission.Namespace, StoredSchedule.Of(cells)?.Name ?? "")
         : new Offender(id, "", "");
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -10,7 +11,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>Carries out what somebody does to a workflow by hand, in one record. Design: docs/design/retries.md.</summary>
-internal sealed class Operations(ReplicaState state, WorkflowCells cells)
+internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCells cells)
 {
     public static readonly Operated Done = new(AckLevel.None, [], 0);
 
@@ -41,7 +42,7 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
             new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
         if (command.IsDryRun) return done;
         Note(command, HistoryKind.Retried, tasks.Count);
-        new Reopener(state).Reopen([.. choice.Tasks]);
+        new Reopener(call, writes).Reopen([.. choice.Tasks]);
         return done;
     }
 
@@ -52,9 +53,9 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
             : null;
 
     /// <summary>The same for the runs of a schedule, which have the grants of whoever saved it.</summary>
-    public static Refused? WhyNotAllowed(Principal by, StoredSchedule stored, ReplicaState state, WorkflowId schedule)
+    public static Refused? WhyNotAllowed(Principal by, StoredSchedule stored, CellStore store, WorkflowId schedule)
     {
-        var definition = state.Store.Find(schedule)?.BytesOf(stored.Definition) is { } bytes ? state.Store.Read(bytes) : null;
+        var definition = store.Find(schedule)?.BytesOf(stored.Definition) is { } bytes ? store.Read(bytes) : null;
         return WhyNotAllowed(by, stored.Tools.Concat(PrivateHttpOf(stored.By, definition)));
     }
 
@@ -68,8 +69,8 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
     {
         if (command.IsPaused && (!_root.IsOpen || _root.Phase != WorkflowPhase.Active))
             return Refuse("WORKFLOW_ENDED", $"The workflow is {EnumName.Of(_root.Run!.Outcome)}: there is nothing to pause.");
-        state.Write(new CellKey(_root.Id, CellKind.Paused, default), CellPayloads.Write((ref writer) => writer.Write(command.IsPaused)));
-        if (!command.IsPaused && InjectedBugs.Is(Mutant.ResumeUndoesCancel)) new Reopener(state).Activate(_root);
+        writes.Write(new CellKey(_root.Id, CellKind.Paused, default), CellPayloads.Write((ref writer) => writer.Write(command.IsPaused)));
+        if (!command.IsPaused && InjectedBugs.Is(Mutant.ResumeUndoesCancel)) new Reopener(call, writes).Activate(_root);
         Note(command, command.IsPaused ? HistoryKind.Paused : HistoryKind.Resumed, 0);
         return Done;
     }
@@ -80,12 +81,12 @@ internal sealed class Operations(ReplicaState state, WorkflowCells cells)
         if (cells.IsOpen) return Refuse("WORKFLOW_RUNNING", "The workflow has not ended: cancel it first.");
         // Children that nothing follows are left to the collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
-            state.Write(
+            writes.Write(
                 new CellKey(one.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(one.Created, one.Run!.Outcome)));
         return Done;
     }
 
-    private void Note(OperateCommand command, HistoryKind kind, int tasks) => state.Write(
+    private void Note(OperateCommand command, HistoryKind kind, int tasks) => writes.Write(
         new CellKey(_root.Id, CellKind.Intervention, Intervention.KeyOf(command)),
         new Intervention(kind, command.By?.Name ?? "", command.Reason, tasks).Encode());
 }

@@ -1,7 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
@@ -19,12 +19,12 @@ internal static class Signals
     }
 
     /// <summary>Why a new event is not stored; null where it is.</summary>
-    public static Refused? TryStore(ReplicaState state, WorkflowCells root, EventValue sent)
+    public static Refused? TryStore(RunWriter writes, WorkflowCells root, EventValue sent)
     {
         if ((WhyUnheard(root.Definition!, sent.Name) ?? WhyNot(root)) is { } refusal) return refusal;
-        if (state.Memory.WhyNotAdd(root, sent.Payload.Length) is { } full) return full;
-        var stamp = state.Clock.Tick(state.Now);
-        state.Store.Write(state.Self, stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());
+        if (writes.Memory.WhyNotAdd(root, sent.Payload.Length) is { } full) return full;
+        var stamp = writes.Tick();
+        writes.Write(stamp, new CellKey(root.Id, CellKind.Event, sent.KeyAt(stamp)), sent.Encode());
         return null;
     }
 

@@ -31,7 +31,7 @@ internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writ
 /// Answers each submission once: at the level that it asked for, or when its time is up with what was reached. Kept by workflow, since a burst has
 /// tens of thousands of them, and each ack concerns a few.
 /// </summary>
-internal sealed class SubmitWaits(ReplicaState state, ReplicationAcks acks)
+internal sealed class SubmitWaits(ReplicaCall call, CellStore store, ReplicationAcks acks)
 {
     private readonly WaitsByWorkflow<SubmitWait> _waits = new();
 
@@ -76,13 +76,13 @@ internal sealed class SubmitWaits(ReplicaState state, ReplicationAcks acks)
     {
         var bucket = Buckets.BucketOf(wait.Id.Place);
         // What was collected meanwhile every owner had.
-        var isCollected = !wait.IsDeletion && state.Store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
+        var isCollected = !wait.IsDeletion && store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
-        if (level < wait.Level && state.Now.Ticks < wait.Deadline) return false;
-        var isHere = level == AckLevel.All || wait.IsDeletion || state.Store.Find(wait.Id) is not null;
+        if (level < wait.Level && call.Now.Ticks < wait.Deadline) return false;
+        var isHere = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
         Reply(wait, isHere ? wait.AnswerAt(level) : CommandHandler.NotOwner);
         return true;
     }
 
-    private void Reply(SubmitWait wait, Reply reply) => state.Send(wait.Origin.Node, new ForwardAnswer(wait.Origin.Request, reply));
+    private void Reply(SubmitWait wait, Reply reply) => call.Send(wait.Origin.Node, new ForwardAnswer(wait.Origin.Request, reply));
 }

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
@@ -11,7 +12,7 @@ namespace Swim.Core.Api;
 /// Takes in the commands that write the system bucket, on one of its home owners or, where those are down, on a stand-in: the removal of
 /// a member, and another language level. Answers once the write is on two disks, or after a while with what was reached.
 /// </summary>
-internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
+internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks)
 {
     private readonly List<Wait> _waits = [];
 
@@ -24,38 +25,38 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
             return;
         }
 
-        var member = state.Placement.Find(command.Node)!;
+        var member = call.Placement.Find(command.Node)!;
         var key = SystemCells.KeyOfRemoval(member.Id, member.Epoch);
-        var isKnown = state.Store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is not null;
+        var isKnown = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is not null;
         if (!isKnown) Write(key);
-        var answer = new MemberRemoved(member.Id, member.Epoch, isKnown, AckLevel.None, state.Placement.LiveMembers, state.Placement.Map.Members.Length);
+        var answer = new MemberRemoved(member.Id, member.Epoch, isKnown, AckLevel.None, call.Placement.LiveMembers, call.Placement.Map.Members.Length);
         Await(level => reply(answer with { Acked = level }));
     }
 
     /// <summary>Raises the cluster's language level, where every member understands that one.</summary>
     public void Serve(RaiseLevelCommand command, Action<Reply> reply)
     {
-        if ((state.Placement.Acts(Buckets.System) ? NeededLevel.WhyNot(state, command.Level) : CommandHandler.NotOwner) is { } refusal)
+        if ((call.Placement.Acts(Buckets.System) ? NeededLevel.WhyNot(call, command.Level) : CommandHandler.NotOwner) is { } refusal)
         {
             reply(refusal);
             return;
         }
 
-        if (state.Level.Value < command.Level) Write(SystemCells.KeyOfLevel(command.Level));
+        if (store.System.Level.Value < command.Level) Write(SystemCells.KeyOfLevel(command.Level));
         Await(level => reply(new LevelAccepted(command.Level, level)));
     }
 
     /// <summary>Shows the limits of namespaces, or sets those of one.</summary>
     public void Serve(NamespacesCommand command, Action<Reply> reply)
     {
-        if (command.Set is not { } limits) reply(new NamespacesShown([.. state.Limits.Values]));
-        else if (!state.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
-        else if (state.Limits.Count >= NamespaceLimits.CountMax && !state.Limits.ContainsKey(limits.Name))
+        if (command.Set is not { } limits) reply(new NamespacesShown([.. store.System.Limits.Values]));
+        else if (!call.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
+        else if (store.System.Limits.Count >= NamespaceLimits.CountMax && !store.System.Limits.ContainsKey(limits.Name))
             reply(new Refused(
                 RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits."));
         else
         {
-            Write(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
+            writes.WriteSystem(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
             Await(_ => reply(new NamespacesShown([limits])));
         }
     }
@@ -63,8 +64,8 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
     /// <summary>Revokes a token, whether or not one has that ID: tokens are not stored.</summary>
     public void Serve(RevokeTokenCommand command, Action<Reply> reply)
     {
-        var revoked = state.Revocations.In(state.Store);
-        if (!state.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
+        var revoked = store.System.Revocations;
+        if (!call.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
         else if (revoked.Count >= Revocations.Max) reply(TooManyRevoked);
         else
         {
@@ -82,7 +83,7 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
 
     private void Await(Action<AckLevel> reply)
     {
-        _waits.Add(new Wait(reply, state.Now.After(state.Settings.AckTimeout)));
+        _waits.Add(new Wait(reply, call.Now.After(call.Settings.AckTimeout)));
         Review();
     }
 
@@ -90,29 +91,25 @@ internal sealed class SystemHandler(ReplicaState state, ReplicationAcks acks)
     public void Review()
     {
         if (_waits.Count == 0) return;
-        var cells = state.Store.Find(Buckets.System)!.Find(SystemCells.Id)!;
+        var cells = store.Find(Buckets.System)!.Find(SystemCells.Id)!;
         var level = acks.LevelOf(cells);
         _waits.RemoveAll(wait =>
         {
-            if (level < AckLevel.K && state.Now.Ticks < wait.Deadline) return false;
+            if (level < AckLevel.K && call.Now.Ticks < wait.Deadline) return false;
             wait.Reply(level);
             return true;
         });
     }
 
-    private void Write(CellKey key, byte[]? payload = null)
-    {
-        var (stamp, value) = (state.Clock.Tick(state.Now), payload ?? SystemCells.Encode(state.Self, state.Now.WallMs));
-        state.Store.Write(state.Self, stamp, dot => new Cell(key, stamp, state.Self, dot, value), Buckets.System);
-    }
+    private void Write(CellKey key) => writes.WriteSystem(key, SystemCells.Encode(call.Self, call.Now.WallMs));
 
     private Refused? WhyNot(RemoveMemberCommand command)
     {
-        var placement = state.Placement;
+        var placement = call.Placement;
         if (!placement.Acts(Buckets.System)) return CommandHandler.NotOwner;
         if (placement.Find(command.Node) is not { } member)
             return new Refused(RefusalReason.NotFound, "NO_SUCH_MEMBER", $"There is no member {command.Node}. 'swim members' shows them.");
-        if (command.Node == state.Self || member.State is MemberState.Alive or MemberState.Suspect)
+        if (command.Node == call.Self || member.State is MemberState.Alive or MemberState.Suspect)
         {
             return new Refused(RefusalReason.FailedPrecondition, "MEMBER_NOT_DEAD",
                 $"Member {member.Meta.Name} is still {EnumName.Of(member.State)}. Take it out with 'swim leave {member.Meta.Name}'.");

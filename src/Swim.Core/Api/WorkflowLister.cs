@@ -12,7 +12,7 @@ namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
 internal sealed class WorkflowLister(
-    ReplicaState state, ReplicationAcks acks, InitialSync initialSync, RunTable runs, ScheduleClock schedules)
+    ReplicaCall call, CellStore store, ReplicationAcks acks, InitialSync initialSync, RunTable runs, ScheduleClock schedules)
 {
     /// <summary>The page of the buckets that this node acts for and has complete; the others are missing from it.</summary>
     public Listed List(ListCommand list)
@@ -46,14 +46,14 @@ internal sealed class WorkflowLister(
 
     private ScheduleView ViewOf(ScheduleState schedule)
     {
-        using var holding = state.InHand.Take(new Subject(schedule.Cells.Id, schedule.Stored.Name));
+        using var holding = store.InHand.Take(new Subject(schedule.Cells.Id, schedule.Stored.Name));
         return schedules.ViewOf(schedule);
     }
 
     // A bucket with workflows that this node cannot read is listed by an owner that can.
-    private bool Serves(int bucket) => state.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && state.MayTell(bucket)
-        && (state.Level.Value <= state.Settings.Level
-            || state.Store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
+    private bool Serves(int bucket) => call.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && call.MayTell(bucket)
+        && (store.System.Level.Value <= call.Settings.Level
+            || store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
         run.Namespace == list.Namespace
@@ -89,7 +89,7 @@ internal sealed class WorkflowLister(
     // A new end is shown as Get shows it: once as durable as the submission's ack, or after AckTimeout.
     private WorkflowState StateOf(WorkflowCells cells, RunSummary run)
     {
-        if (!run.Outcome.IsTerminal() || state.Now.WallMs - run.FinishedMs >= state.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
+        if (!run.Outcome.IsTerminal() || call.Now.WallMs - run.FinishedMs >= call.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
         var asked = cells.Submission!.Ack == AckLevel.None ? AckLevel.K : cells.Submission.Ack;
         return acks.LevelOf(cells) >= asked ? run.Outcome : run.Open;
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -58,6 +59,20 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     /// <summary>What its buckets share.</summary>
     public Commons Commons { get; } = commons ?? new();
+
+    /// <summary>Stamps this node's writes.</summary>
+    public HybridLogicalClock Clock => clock;
+
+    /// <summary>What is being worked on.</summary>
+    public InHand InHand => Commons.InHand;
+
+    /// <summary>What its system bucket tells.</summary>
+    public SystemBucket System => field ??= new SystemBucket(this);
+
+    /// <summary>The task's name within the workflow; its index where the definition is not here.</summary>
+    public string NameOf(WorkflowId workflow, int task) => Find(workflow)?.Definition is { } definition && task < definition.Tasks.Count
+        ? definition.Tasks[task].Id
+        : task.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Writes under a new id from now on.</summary>
     public void UseWriter(ulong writerId)

@@ -18,6 +18,9 @@ internal sealed class Writers
 
     private readonly SortedDictionary<ulong, SortedSet<ulong>> _births = [];
     private readonly SortedSet<NodeId> _gone = [];
+
+    /// <summary>Up to when this node has heard all that anybody held, as the collector saw it last; zero while one was not heard.</summary>
+    public HlcTimestamp Horizon { get; set; }
     private ulong _last;
 
     /// <summary>There is such an id.</summary>

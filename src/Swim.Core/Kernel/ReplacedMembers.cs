@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
@@ -12,7 +13,7 @@ namespace Swim.Core.Kernel;
 /// hour: containers that get another address each time would fill all places. Any other dead member keeps its place until somebody removes it: it may be behind a cut, and be voted
 /// with there, where few newcomers come.
 /// </summary>
-internal sealed class ReplacedMembers(ReplicaState state)
+internal sealed class ReplacedMembers(ReplicaCall call, CellStore store, RunWriter writes)
 {
     /// <summary>Most members that are removed at one look.</summary>
     public const int AtOnceMax = 500;
@@ -28,22 +29,22 @@ internal sealed class ReplacedMembers(ReplicaState state)
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        if (state.Now.Ticks < _lookAt) return;
-        _lookAt = state.Now.After(LookPeriod);
-        var others = state.Placement.OtherHolders.Select(state.Placement.Find).OfType<MemberRecord>().ToList();
-        var dead = others.Where(member => member.State == MemberState.Dead && !(state.Removals.Find(member.Id)?.Epoch >= member.Epoch)).ToList();
+        if (call.Now.Ticks < _lookAt) return;
+        _lookAt = call.Now.After(LookPeriod);
+        var others = call.Placement.OtherHolders.Select(call.Placement.Find).OfType<MemberRecord>().ToList();
+        var dead = others.Where(member => member.State == MemberState.Dead && !(store.System.Removals.Find(member.Id)?.Epoch >= member.Epoch)).ToList();
         Note(dead);
-        var isCrowded = (others.Count + 1) * 10 >= state.Settings.MembersMax * 9;
+        var isCrowded = (others.Count + 1) * 10 >= call.Settings.MembersMax * 9;
         Count(others, isCrowded);
         if (dead.Count == 0) return;
-        var isFirst = state.Placement.Plans(Buckets.System);
+        var isFirst = call.Placement.Plans(Buckets.System);
         var gone = isFirst ? Replaced(others, dead, isCrowded) : [];
         // By whoever saw them dead for so long: the first that acts may be a newcomer itself.
         if (isCrowded) gone.AddRange(Outlived(dead.Except(gone), others.Count + 1 - gone.Count));
         foreach (var member in gone) Remove(member);
-        if (!isFirst || !isCrowded || gone.Count > 0 || state.Now.Ticks < _tellAt) return;
-        _tellAt = state.Now.After(TellPeriod);
-        state.Outbox.Notify(new MembersCrowded(others.Count + 1, dead.Count, state.Settings.MembersMax));
+        if (!isFirst || !isCrowded || gone.Count > 0 || call.Now.Ticks < _tellAt) return;
+        _tellAt = call.Now.After(TellPeriod);
+        call.Outbox.Notify(new MembersCrowded(others.Count + 1, dead.Count, call.Settings.MembersMax));
     }
 
     private void Note(List<MemberRecord> dead)
@@ -52,13 +53,13 @@ internal sealed class ReplacedMembers(ReplicaState state)
         foreach (var gone in _deadSince.Keys.Where(id => !ids.Contains(id)).ToList())
         {
             _deadSince.Remove(gone);
-            if (_newcomers > 0 && state.Removals.Find(gone) is not null) _newcomers--;
+            if (_newcomers > 0 && store.System.Removals.Find(gone) is not null) _newcomers--;
         }
 
-        foreach (var id in ids) _deadSince.TryAdd(id, state.Now.Ticks);
+        foreach (var id in ids) _deadSince.TryAdd(id, call.Now.Ticks);
     }
 
-    private bool IsLongDead(MemberRecord member) => state.Now.Since(_deadSince[member.Id]) >= state.Settings.ReplacedKept;
+    private bool IsLongDead(MemberRecord member) => call.Now.Since(_deadSince[member.Id]) >= call.Settings.ReplacedKept;
 
     // Only newcomers that came while there was hardly any room: whoever is there at the first look is none, and whoever was removed since made room for one.
     private void Count(List<MemberRecord> others, bool isCrowded)
@@ -71,22 +72,21 @@ internal sealed class ReplacedMembers(ReplicaState state)
     private List<MemberRecord> Replaced(List<MemberRecord> others, List<MemberRecord> dead, bool isCrowded)
     {
         var taken = others.Where(static member => member.State == MemberState.Alive).Select(static member => AddressOf(member.Meta)).ToHashSet();
-        if (state.Placement.Find(state.Self) is { } self) taken.Add(AddressOf(self.Meta));
+        if (call.Placement.Find(call.Self) is { } self) taken.Add(AddressOf(self.Meta));
         return [.. dead.Where(member => taken.Contains(AddressOf(member.Meta)) && (isCrowded || IsLongDead(member))).Take(AtOnceMax)];
     }
 
     // One for each newcomer, and no more than leave some room: then all nodes begin to count anew.
     private List<MemberRecord> Outlived(IEnumerable<MemberRecord> dead, int members)
     {
-        var most = Math.Min(_newcomers, members + 1 - (state.Settings.MembersMax * 9 / 10));
+        var most = Math.Min(_newcomers, members + 1 - (call.Settings.MembersMax * 9 / 10));
         return [.. dead.Where(IsLongDead).OrderBy(member => _deadSince[member.Id]).ThenBy(static member => member.Id).Take(most)];
     }
 
     private void Remove(MemberRecord member)
     {
-        var stamp = state.Clock.Tick(state.Now);
-        var removal = SystemCells.Encode(new Removal(member.Id, member.Epoch, state.Self, state.Now.WallMs));
-        state.Store.Write(state.Self, stamp, dot => new Cell(SystemCells.KeyOfRemoval(member.Id, member.Epoch), stamp, state.Self, dot, removal), Buckets.System);
+        var removal = SystemCells.Encode(new Removal(member.Id, member.Epoch, call.Self, call.Now.WallMs));
+        writes.WriteSystem(SystemCells.KeyOfRemoval(member.Id, member.Epoch), removal);
     }
 
     private static (string, int, int) AddressOf(MemberMeta meta) => (meta.Host, meta.GrpcPort, meta.UdpPort);

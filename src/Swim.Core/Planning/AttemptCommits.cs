@@ -5,7 +5,6 @@ using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
@@ -14,16 +13,16 @@ namespace Swim.Core.Planning;
 
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
 internal sealed class AttemptCommits(
-    ReplicaState state, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes, ControlFlow flow)
+    CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes, ControlFlow flow)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
     {
         var attempt = ended.Attempt;
-        if (state.Store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
+        if (store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
         using var holding = cells.TakeInHand();
-        AttemptTails.Keep(state, cells, executor, ended);
+        AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
         if (status is not null && status.Generation > attempt.Generation)
@@ -68,8 +67,8 @@ internal sealed class AttemptCommits(
 
     // Its end can never matter: the executor need not say it again.
     private bool IsForgotten(AttemptId attempt) =>
-        state.Store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Forgotten is { } forgotten
-        && (forgotten.Find(attempt.Workflow) is not null || (state.Store.Find(attempt.Workflow) is null && attempt.Token < forgotten.Floor.Value));
+        store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Forgotten is { } forgotten
+        && (forgotten.Find(attempt.Workflow) is not null || (store.Find(attempt.Workflow) is null && attempt.Token < forgotten.Floor.Value));
 
     // A success from before a retry by hand. Under the same key it is the task's, and the planner takes it. Else it is only reported.
     private void CommitLate(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus status)
@@ -78,7 +77,7 @@ internal sealed class AttemptCommits(
         if (task.Flow.Until is not null || ReturnedWorkflow.IsIn(output) || HasResultOf(cells, attempt, executor)) return;
         var value = new ResultValue(attempt.Generation, attempt.Attempt, executor, attempt.Token, Blob.Of(output));
         if (!task.StrictFencing && attempt.Generation >= Generations.Since(cells, task, status.Generation))
-            state.WriteResult(cells.Id, attempt.Task, state.Clock.Tick(state.Now), value, output);
+            writes.WriteResult(cells.Id, attempt.Task, writes.Tick(), value, output);
         else NoteDuplicate(cells, attempt, value, status with { Attempt = 0 });
     }
 
@@ -105,9 +104,9 @@ internal sealed class AttemptCommits(
 
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
         cells.Run!.LastResultBytes = outcome.Output.Length;
-        if (state.Memory.FailureOf(cells, outcome.Output.Length) is { } full)
+        if (writes.Memory.FailureOf(cells, outcome.Output.Length) is { } full)
             CommitFailure(executor, cells, cells.Definition!.Tasks[attempt.Task], new(attempt, AsFailure(outcome, full)), status);
-        else state.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
+        else writes.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
     }
 
     private static AttemptOutcome AsFailure(AttemptOutcome success, TaskFailure why) => success with
@@ -123,7 +122,7 @@ internal sealed class AttemptCommits(
         if ((status.Attempt, status.Detail.Executor) == (attempt.Attempt, value.Executor)) return;
         var key = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, value.Executor);
         if (cells.Find(CellKind.Duplicate, key) is not null || HasResultOf(cells, attempt, value.Executor)) return;
-        state.Write(new CellKey(cells.Id, CellKind.Duplicate, key), RunPayloads.Encode(new DuplicateValue(value.Token, value.Hash)));
+        writes.Write(new CellKey(cells.Id, CellKind.Duplicate, key), RunPayloads.Encode(new DuplicateValue(value.Token, value.Hash)));
     }
 
     private static bool HasResultOf(WorkflowCells cells, AttemptId attempt, NodeId executor) =>

@@ -18,12 +18,12 @@ internal sealed partial class DisplacedEnds
     public void Foresee(DeltaFrame frame)
     {
         // What the disk tells at the start is no news.
-        if (state.Placement is null) return;
+        if (call.Placement is null) return;
         for (var at = 0; at < frame.Cells.Count; at++)
         {
             var cell = frame.Cells[at];
             if (cell.Key.Kind is not (CellKind.Status or CellKind.PhaseEntered or CellKind.ConditionFalse)) continue;
-            if (state.Store.Find(cell.Key.Workflow) is not { } cells) continue;
+            if (store.Find(cell.Key.Workflow) is not { } cells) continue;
             if (cell.Key.Kind == CellKind.Status) OnStatus(cells, cell);
             else if (cell.Key.Kind == CellKind.ConditionFalse) OnCondition(cells, cell);
             else if (cells.Cause == StopCause.Cancelled && cell.Key.Subkey.C == (ulong)StopCause.Timeout) OnTimeout(cells, cell.Node);
@@ -58,7 +58,7 @@ internal sealed partial class DisplacedEnds
 
     // A stand-in gives its cells away, and does not learn that they lose.
     private bool IsOfStandIn(WorkflowCells cells, NodeId writer, TaskStatus held) =>
-        writer != held.Node && !state.Placement.Map.IsHomeOwner(cells.Bucket, writer);
+        writer != held.Node && !call.Placement.Map.IsHomeOwner(cells.Bucket, writer);
 
     private void OnTimeout(WorkflowCells cells, NodeId writer)
     {
@@ -76,7 +76,7 @@ internal sealed partial class DisplacedEnds
     private void NoteSkip(WorkflowCells cells, int task, NodeId writer)
     {
         if (cells.Run?[task] != TaskState.Skipped || HasWrittenAlone(cells, writer)) return;
-        Note(cells.Id, task, SkipOf(cells.StatusOf(task), state.Clock.Tick(state.Now), state.Self));
+        Note(cells.Id, task, SkipOf(cells.StatusOf(task), writes.Tick(), call.Self));
     }
 
     private static TaskStatus SkipOf(TaskStatus? held, HlcTimestamp stamp, NodeId node) => new(

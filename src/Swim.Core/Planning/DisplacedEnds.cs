@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -10,7 +11,7 @@ namespace Swim.Core.Planning;
 /// Keeps which end a task had before another took its place, for the merge report: somebody may have been shown it, and its status is gone. Of a success the result tells.
 /// Each owner that held the end writes the same; what comes while this node may not write waits until it may.
 /// </summary>
-internal sealed partial class DisplacedEnds(ReplicaState state, Func<WorkflowId, bool> mayWrite)
+internal sealed partial class DisplacedEnds(ReplicaCall call, CellStore store, RunWriter writes, Func<WorkflowId, bool> mayWrite)
 {
     /// <summary>Ends that wait at most; of more than that nothing is told.</summary>
     public const int WaitingMax = 10_000;
@@ -21,13 +22,10 @@ internal sealed partial class DisplacedEnds(ReplicaState state, Func<WorkflowId,
     private readonly SortedDictionary<CellKey, DisplacedValue> _waiting = [];
     private long _retryAt;
 
-    /// <summary>The end in this cell of a task's status was displaced.</summary>
-    public void Note(Cell before) => Note(before.Key.Workflow, (int)before.Key.Subkey.A, before.Status);
-
     /// <summary>This node is about to replace a status by a later generation.</summary>
-    public static void Keep(ReplicaState state, WorkflowId workflow, int task, TaskStatus status)
+    public static void Keep(RunWriter writes, WorkflowId workflow, int task, TaskStatus status)
     {
-        if (status.Rank == 1) state.Write(KeyOf(workflow, task, status), RunPayloads.Encode(ValueOf(status)));
+        if (status.Rank == 1) writes.Write(KeyOf(workflow, task, status), RunPayloads.Encode(ValueOf(status)));
     }
 
     /// <summary>This node may write now where it could not before.</summary>
@@ -36,9 +34,10 @@ internal sealed partial class DisplacedEnds(ReplicaState state, Func<WorkflowId,
     /// <summary>Writes what can be written now. What has to wait is looked at once a second, and after <see cref="LookAgain"/>.</summary>
     public void Settle()
     {
+        foreach (var (before, after) in store.TakeFlips()) OnFlip(after.Key.Workflow, (int)after.Key.Subkey.A, before.Status, after.Status);
         if (_noted.Count > 0) SettleNoted();
-        if (_waiting.Count == 0 || state.Now.Ticks < _retryAt) return;
-        _retryAt = state.Now.After(RetryPeriod);
+        if (_waiting.Count == 0 || call.Now.Ticks < _retryAt) return;
+        _retryAt = call.Now.After(RetryPeriod);
         foreach (var (key, value) in _waiting.ToList())
         {
             if (TryWrite(key, value)) _waiting.Remove(key);
@@ -49,6 +48,13 @@ internal sealed partial class DisplacedEnds(ReplicaState state, Func<WorkflowId,
         new(workflow, CellKind.Displaced, CellPayloads.AttemptEndKey(task, end.Generation, end.Attempt, end.Detail.Executor));
 
     private static DisplacedValue ValueOf(TaskStatus end) => new(end.Timestamp, end.Node, end.Detail.Failure.Code);
+
+    private void OnFlip(WorkflowId workflow, int task, TaskStatus from, TaskStatus to)
+    {
+        Note(workflow, task, from);
+        var name = store.NameOf(workflow, task);
+        call.Outbox.Notify(new WinnerFlipped(workflow, name, from.State, from.Detail.Executor, to.State, to.Attempt, to.Detail.Executor));
+    }
 
     private void Note(WorkflowId workflow, int task, TaskStatus end)
     {
@@ -69,11 +75,11 @@ internal sealed partial class DisplacedEnds(ReplicaState state, Func<WorkflowId,
     // True when there is nothing left to do.
     private bool TryWrite(CellKey key, DisplacedValue value)
     {
-        var isMine = state.Placement.Holds(Buckets.BucketOf(key.Workflow.Place));
+        var isMine = call.Placement.Holds(Buckets.BucketOf(key.Workflow.Place));
         if (isMine && !mayWrite(key.Workflow)) return false;
-        if (!isMine || state.Store.Find(key.Workflow) is not { } cells || cells.Find(key.Kind, key.Subkey) is not null) return true;
+        if (!isMine || store.Find(key.Workflow) is not { } cells || cells.Find(key.Kind, key.Subkey) is not null) return true;
         var isRetried = Generations.LastRetry(cells, (int)key.Subkey.A) > (int)(key.Subkey.B >> 32);
-        if (!isRetried) state.Write(key, RunPayloads.Encode(value));
+        if (!isRetried) writes.Write(key, RunPayloads.Encode(value));
         return true;
     }
 }

@@ -6,7 +6,7 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning;
 
 /// <summary>Stores the logs and checkpoints of attempts.</summary>
-internal sealed class NoteCommits(ReplicaState state)
+internal sealed class NoteCommits(ReplicaCall call, CellStore store, RunWriter writes)
 {
     /// <summary>Bytes of all logs of a workflow.</summary>
     public const int OfWorkflowBytesMax = 16 << 20;
@@ -17,12 +17,12 @@ internal sealed class NoteCommits(ReplicaState state)
     /// <summary>Stores the notes of an attempt that runs, and says so.</summary>
     public void OnNotes(NodeId executor, AttemptNotes notes)
     {
-        if (state.Store.Find(notes.Attempt.Workflow) is not { Definition: { } definition } cells) return;
+        if (store.Find(notes.Attempt.Workflow) is not { Definition: { } definition } cells) return;
         if (notes.Attempt.Task >= definition.Tasks.Count) return;
         var version = TrySave(cells, notes, Runs(cells, executor, notes)) ? notes.Version : 0;
         var isStored = TryLog(cells, notes, FailuresOnlyBytes);
         var next = notes.First + (isStored ? notes.Entries.Count : 0);
-        state.Send(executor, new AttemptNotesAck(notes.Attempt, notes.Source, next, version, !isStored));
+        call.Send(executor, new AttemptNotesAck(notes.Attempt, notes.Source, next, version, !isStored));
     }
 
     /// <summary>Stores the notes that come with an end.</summary>
@@ -38,7 +38,7 @@ internal sealed class NoteCommits(ReplicaState state)
 
     private bool TryLog(WorkflowCells cells, AttemptNotes notes, int bytesMax)
     {
-        if (cells.LogBytes >= bytesMax || state.Memory.WhyNotAdd(cells, LogPage.FullBytes) is not null) return false;
+        if (cells.LogBytes >= bytesMax || writes.Memory.WhyNotAdd(cells, LogPage.FullBytes) is not null) return false;
         if (notes.Entries.Count > 0) Append(cells, notes);
         return true;
     }
@@ -52,7 +52,7 @@ internal sealed class NoteCommits(ReplicaState state)
         if (stored?.Attempt > attempt || (stored?.Source == notes.Source && stored.Version >= notes.Version)) return true;
         if (stored?.Attempt == attempt && stored.Source != notes.Source && !hasWorker) return false;
         var checkpoint = new TaskCheckpoint(attempt, notes.Source, notes.Version, notes.Checkpoint);
-        state.Write(TaskCheckpoint.KeyOf(notes.Attempt), checkpoint.Encode());
+        writes.Write(TaskCheckpoint.KeyOf(notes.Attempt), checkpoint.Encode());
         return true;
     }
 
@@ -72,7 +72,7 @@ internal sealed class NoteCommits(ReplicaState state)
                 (page, place, bytes) = (new LogPage(page.Next + dropped, 0, 0, []), (place + 1) % LogPage.RingSize, 0);
             for (; bytes < LogPage.FullBytes && left.TryDequeue(out var entry); bytes += entry.Bytes) page.Entries.Add(entry);
             page = page with { Source = notes.Source, SourceNext = notes.First + notes.Entries.Count - left.Count };
-            state.Write(LogPage.KeyOf(notes.Attempt, place), page.Encode());
+            writes.Write(LogPage.KeyOf(notes.Attempt, place), page.Encode());
         }
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -6,7 +7,7 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning;
 
 /// <summary>Which workflows this node has something to plan for, where that does not follow from a cell; has the planner look at what it must.</summary>
-internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable runs)
+internal sealed class OpenRuns(ReplicaCall call, CellStore store, ClaimBook claims, RunTable runs)
 {
     /// <summary>
     /// All of them, each to be looked at as a whole: the planner is new, or other members are there. With those whose claims this node
@@ -23,7 +24,7 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
         var mine = new List<WorkflowId>();
         foreach (var id in open)
         {
-            if (!state.PlansSomeOf(Buckets.BucketOf(id.Place)) || state.Store.Find(id) is not { } workflow || !state.Plans(workflow))
+            if (!call.PlansSomeOf(Buckets.BucketOf(id.Place), store.System.Level.Value) || store.Find(id) is not { } workflow || !call.Plans(workflow))
                 continue;
             var derived = DerivedRun.Of(workflow);
             var wasAwake = derived.IsAwake;
@@ -33,7 +34,7 @@ internal sealed class OpenRuns(ReplicaState state, ClaimBook claims, RunTable ru
                 mine.Add(id);
             }
 
-            if (!wasAwake && !workflow.IsOpen && state.Store.Commons.IsTight) derived.Rest();
+            if (!wasAwake && !workflow.IsOpen && store.Commons.IsTight) derived.Rest();
             workflow.NotePassed();
         }
 

@@ -27,28 +27,32 @@ internal sealed class Planner
     // A turn may write a failure without using a slot, and the record of one call must stay small.
     private const int TurnsMax = 1_000;
 
-    private readonly ReplicaState _state;
+    private readonly ReplicaCall _call;
+    private readonly CellStore _store;
+    private readonly RunWriter _writes;
     private readonly TaskEnds _ends;
     private readonly ClaimGrants _grants;
     private readonly ReplacedResults _flips;
     private readonly ControlFlow _flow;
 
     /// <summary>A planner that watches nothing yet.</summary>
-    public Planner(ReplicaState state, ReplicationAcks acks)
+    public Planner(ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks)
     {
-        _state = state;
-        _ends = new TaskEnds(state);
-        Waiting = new WaitingRoom(state);
-        Claims = new ClaimBook(state, Waiting.Offers, Waiting.Retries);
-        Moves = new ClaimMoves(state, Claims);
-        Notes = new NoteCommits(state);
-        Majority = new MajorityClaims(state, acks, Waiting.Credits, Claims);
-        Voter = new MajorityVoter(state);
-        Renewals = new MajorityRenewals(state, Claims, Majority.IsUndurable);
-        _grants = new ClaimGrants(state, Waiting, Claims, Majority, _ends);
-        _flips = new ReplacedResults(state, Claims, Majority);
-        _flow = new ControlFlow(state, new Agenda(Waiting.Retries), _ends);
-        Commits = new AttemptCommits(state, Claims, Majority, _ends, Moves, Notes, _flow);
+        _call = call;
+        _store = store;
+        _writes = writes;
+        _ends = new TaskEnds(call, store, writes);
+        Waiting = new WaitingRoom(call, store);
+        Claims = new ClaimBook(call, store, writes, Waiting.Offers, Waiting.Retries);
+        Moves = new ClaimMoves(call, store, writes, Claims);
+        Notes = new NoteCommits(call, store, writes);
+        Majority = new MajorityClaims(call, store, acks, Waiting.Credits, Claims);
+        Voter = new MajorityVoter(call, store, clock);
+        Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
+        _grants = new ClaimGrants(call, writes, Waiting, Claims, Majority, _ends);
+        _flips = new ReplacedResults(call, store, writes, Claims, Majority);
+        _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries), _ends);
+        Commits = new AttemptCommits(store, writes, Claims, Majority, _ends, Moves, Notes, _flow);
     }
 
     /// <summary>Where ready tasks wait.</summary>
@@ -78,9 +82,9 @@ internal sealed class Planner
     /// <summary>Does all that can be done now for the tasks of a workflow that moved, or were touched (<see cref="RunState.TakeTouched"/>).</summary>
     public void Plan(WorkflowId id)
     {
-        if (_state.Store.Find(id) is not { } cells) return;
+        if (_store.Find(id) is not { } cells) return;
         // Its states would take memory, and nothing could be done with them in this call.
-        if (_state.Store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
+        if (_store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
         {
             _flow.Agenda.Soon(id);
             return;
@@ -98,8 +102,8 @@ internal sealed class Planner
     private void YieldKey(WorkflowCells cells)
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
-        _state.Outbox.Notify(new KeyYielded(cells.Id, holder));
-        _state.WriteStop(cells, StopCause.Cancelled);
+        _call.Outbox.Notify(new KeyYielded(cells.Id, holder));
+        _writes.WriteStop(cells, StopCause.Cancelled);
         Advance(cells);
     }
 
@@ -109,8 +113,8 @@ internal sealed class Planner
         var run = cells.Run!;
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();
         if (!_flow.Prepare(cells, run)) return;
-        if (!_state.Store.Budget.IsSpent) LookAtTouched(cells, run);
-        if (_state.Store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
+        if (!_store.Budget.IsSpent) LookAtTouched(cells, run);
+        if (_store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
         TellOfEnd(cells, run);
         if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
     }
@@ -119,7 +123,7 @@ internal sealed class Planner
     {
         foreach (var index in run.TakeTouched())
         {
-            if (_state.Store.Budget.IsSpent) run.Touch(index);
+            if (_store.Budget.IsSpent) run.Touch(index);
             else Look(cells, run, run.Definition.Tasks[index]);
         }
     }
@@ -182,10 +186,10 @@ internal sealed class Planner
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
         Waiting.Follow();
-        for (var turn = 0; turn < TurnsMax && !_state.Store.Budget.IsSpent; turn++)
+        for (var turn = 0; turn < TurnsMax && !_store.Budget.IsSpent; turn++)
         {
             if (_grants.NextTurn() is not { } next) return;
-            if (!plans(next.Workflow) || _state.Store.Find(next.Workflow) is not { Run: { } run } cells) continue;
+            if (!plans(next.Workflow) || _store.Find(next.Workflow) is not { Run: { } run } cells) continue;
             using var holding = cells.TakeInHand();
             if (Agenda.IsWhole(next) || ControlFlow.Concerns(cells, run))
             {
@@ -228,7 +232,7 @@ internal sealed class Planner
     {
         Waiting.Backlog.Follow(cells, run);
         var outcome = run.Outcome;
-        if (outcome.IsTerminal() && cells.WasSeenOpen && cells.Lineage is null) _state.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
+        if (outcome.IsTerminal() && cells.WasSeenOpen && cells.Lineage is null) _call.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
         cells.WasSeenOpen = !outcome.IsTerminal();
     }
 
@@ -244,7 +248,7 @@ internal sealed class Planner
             case TaskState.RetryWait or TaskState.Claimed or TaskState.Running when !run.IsReady(task): break;
             case TaskState.RetryWait:
                 var longestMs = (long)(status!.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
-                var wait = TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _state.Now.WallMs, 0, longestMs));
+                var wait = TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
                 if (wait <= TimeSpan.Zero) Start(cells, task, status.Generation, status.Attempt + 1);
                 else _grants.Pause(cells, task, wait);
                 break;
@@ -282,10 +286,10 @@ internal sealed class Planner
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         var isUndispatched = Majority.IsUndurable(attempt);
         // A new life of the executor is the end of all that its last one ran; that it seems dead is not.
-        var hasEnded = !task.Need.IsForWorker && _state.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
+        var hasEnded = !task.Need.IsForWorker && _call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
         if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.NoteEnded(attempt);
-        var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _state.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
-        var (code, message) = _state.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Losses.Stopped, "The executor was stopped.")
+        var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _call.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
+        var (code, message) = _call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Losses.Stopped, "The executor was stopped.")
             : isUnbegun ? (Losses.Unbegun, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
         _ends.Lose(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
@@ -307,10 +311,10 @@ internal sealed class Planner
         // Votes, workers and turns may be long in coming: meanwhile it is not shown as running.
         if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
-            var (stamp, dueMs) = (_state.Clock.Tick(_state.Now), _state.Now.WallMs + (long)pause.TotalMilliseconds);
+            var (stamp, dueMs) = (_writes.Tick(), _call.Now.WallMs + (long)pause.TotalMilliseconds);
             var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
-            var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _state.Self, Detail = detail };
-            if (status.State is TaskState.Claimed or TaskState.Running) _state.WriteStatus(cells.Id, task.Index, stamp, waits);
+            var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _call.Self, Detail = detail };
+            if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, stamp, waits);
         }
 
         if (pause == TimeSpan.Zero) _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
@@ -337,8 +341,8 @@ internal sealed class Planner
         }
         else if (!claim.StopSent && !InjectedBugs.Is(Mutant.StopForgotten))
         {
-            (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, why, _state.Now.Ticks);
-            _state.Send(claim.Executor, new StopAttempt(attempt));
+            (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, why, _call.Now.Ticks);
+            _call.Send(claim.Executor, new StopAttempt(attempt));
         }
     }
 }

@@ -14,7 +14,7 @@ namespace Swim.Core.Planning;
 /// Answers tasks that were given results which no longer are the winners, as their workflow asks: a new generation of the task, open or
 /// FAILED. Two planners that answer the same write the same generation, of which one stands; terminal states within a generation stay.
 /// </summary>
-internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, MajorityClaims majority)
+internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority)
 {
     private readonly SortedSet<WorkflowId> _undecided = [];
 
@@ -33,7 +33,7 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
         if (cells.Run is not { Phase: WorkflowPhase.Active, Comparisons: { } due } run) return;
         var undecided = new List<int>();
         // An answer opens its task again, and what is open has no result to compare with.
-        while (!state.Store.Budget.IsSpent && due.Take() is { } task)
+        while (!store.Budget.IsSpent && due.Take() is { } task)
         {
             var stale = StaleInputs.OfTask(cells, run, task).ToList();
             if (stale.Exists(input => IsKnown(cells, input))) Answer(cells, run, task);
@@ -41,7 +41,7 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
         }
 
         foreach (var task in undecided) due.Add(task);
-        if (undecided.Count > 0 || state.Store.Budget.IsSpent) _undecided.Add(cells.Id);
+        if (undecided.Count > 0 || store.Budget.IsSpent) _undecided.Add(cells.Id);
     }
 
     private void Answer(WorkflowCells cells, RunState run, TaskDefinition task)
@@ -50,12 +50,12 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
         var status = cells.StatusOf(task.Index)!;
         if (fails && status.State == TaskState.Failed) return;
         Stop(cells, task, status);
-        var stamp = state.Clock.Tick(state.Now);
+        var stamp = writes.Tick();
         var generation = status.Generation + (InjectedBugs.Is(Mutant.RerunSameGeneration) ? 0 : 1);
         var next = fails
-            ? new TaskStatus(generation, TaskState.Failed, status.Attempt, stamp, state.Self, TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(StaleInputs.Code, Message(cells, run, task), false) })
-            : new TaskStatus(generation, TaskState.Pending, 0, stamp, state.Self, TaskStatusDetail.Empty);
-        state.WriteStatus(cells.Id, task.Index, stamp, next);
+            ? new TaskStatus(generation, TaskState.Failed, status.Attempt, stamp, call.Self, TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(StaleInputs.Code, Message(cells, run, task), false) })
+            : new TaskStatus(generation, TaskState.Pending, 0, stamp, call.Self, TaskStatusDetail.Empty);
+        writes.WriteStatus(cells.Id, task.Index, stamp, next);
     }
 
     // What a handler has returned is only in the children.
@@ -66,13 +66,13 @@ internal sealed class ReplacedResults(ReplicaState state, ClaimBook claims, Majo
 
     // Cells of the other side may be on their way: what is not seen yet, result and status that names it, may still be the winner.
     private bool IsKnown(WorkflowCells cells, TaskInput input) => input.Dot == default
-        || (state.Store.Find(cells.Bucket)?.Context is { } seen && seen.Contains(input.Dot)
+        || (store.Find(cells.Bucket)?.Context is { } seen && seen.Contains(input.Dot)
             && seen.Contains(new Dot(input.Dot.Writer, input.Dot.Seq + 1)));
 
     private void Stop(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (status.State is TaskState.Claimed or TaskState.Running && !status.IsControl)
-            state.Send(status.Detail.Executor, new StopAttempt(ClaimedAttempt.Of(cells.Id, task.Index, status)));
+            call.Send(status.Detail.Executor, new StopAttempt(ClaimedAttempt.Of(cells.Id, task.Index, status)));
         claims.Forget(cells.Id, task.Index);
         if (cells.Definition!.Consistency == WorkflowConsistency.Majority) majority.Forget(cells.Id, task.Index);
     }

@@ -10,7 +10,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning;
 
 /// <summary>Writes how tasks and attempts end  without a result.</summary>
-internal sealed class TaskEnds(ReplicaState state)
+internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writes)
 {
     /// <summary>Most bytes of an error's message in a cell; it is cut there.</summary>
     public const int ErrorMessageBytesMax = 4_096;
@@ -18,29 +18,29 @@ internal sealed class TaskEnds(ReplicaState state)
     /// <summary>The task ends as CANCELLED: with its workflow, unless there is another reason.</summary>
     public void Cancel(WorkflowCells cells, int task, TaskStatus? status, TaskFailure? why)
     {
-        var stamp = state.Clock.Tick(state.Now);
+        var stamp = writes.Tick();
         why ??= FlowWords.WhyStopped(cells);
         var (code, message) = why is not null ? (why.Code, CellPayloads.Clip(why.Message, ErrorMessageBytesMax))
             : cells.SupersededBy is { } holder
             ? ("SUPERSEDED", $"Workflow {holder} has the same idempotency key: both were submitted during a split.")
             : ("CANCELLED", "The workflow was cancelled.");
         var detail = KeptOf(status) with { Failure = new TaskFailure(code, message, false) };
-        state.WriteStatus(cells.Id, task, stamp, new TaskStatus(status?.Generation ?? 0, TaskState.Cancelled, status?.Attempt ?? 0, stamp, state.Self, detail));
+        writes.WriteStatus(cells.Id, task, stamp, new TaskStatus(status?.Generation ?? 0, TaskState.Cancelled, status?.Attempt ?? 0, stamp, call.Self, detail));
     }
 
     /// <summary>The task ends as FAILED after the attempt that <paramref name="status"/> names.</summary>
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
-        var stamp = state.Clock.Tick(state.Now);
+        var stamp = writes.Tick();
         var failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false);
         var detail = KeptOf(status) with { Failure = failure, Token = TokenOf(workflow, task, status) };
-        state.WriteStatus(workflow, task, stamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, stamp, state.Self, detail));
+        writes.WriteStatus(workflow, task, stamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, stamp, call.Self, detail));
     }
 
     /// <summary>The task fails before an attempt is claimed: its values cannot be made.</summary>
     public void FailUnclaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt, TaskFailure failure)
     {
-        state.WriteInputs(new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.Winners(cells, task));
+        writes.WriteInputs(new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.Winners(cells, task));
         var status = new TaskStatus(generation, TaskState.Pending, attempt, default, NodeId.None, TaskStatusDetail.Empty);
         Fail(cells.Id, task.Index, status, failure.Code, failure.Message);
     }
@@ -57,8 +57,8 @@ internal sealed class TaskEnds(ReplicaState state)
             outcome.Failure with { Message = CellPayloads.Clip(outcome.Failure.Message, ErrorMessageBytesMax), RetryAfter = default };
         var key = new CellKey(
             cells.Id, CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor));
-        var stamp = state.Clock.Tick(state.Now);
-        state.Store.Write(state.Self, stamp, key, CellPayloads.Encode(new AttemptEndValue(false, failure)));
+        var stamp = writes.Tick();
+        writes.Write(stamp, key, CellPayloads.Encode(new AttemptEndValue(false, failure)));
         var wait = RetryWaitOf(cells, task, report);
         var detail = TaskStatusDetail.Empty with
         {
@@ -66,11 +66,11 @@ internal sealed class TaskEnds(ReplicaState state)
             Failure = failure,
             Token = attempt.Token,
             StartedUnixMs = outcome.StartedUnixMs,
-            RetryAtUnixMs = wait is null ? 0 : state.Now.WallMs + (long)wait.Value.TotalMilliseconds,
+            RetryAtUnixMs = wait is null ? 0 : call.Now.WallMs + (long)wait.Value.TotalMilliseconds,
         };
         var next = wait is null ? TaskState.Failed : TaskState.RetryWait;
-        state.WriteStatus(
-            cells.Id, task.Index, stamp, new TaskStatus(attempt.Generation, next, attempt.Attempt, stamp, state.Self, detail));
+        writes.WriteStatus(
+            cells.Id, task.Index, stamp, new TaskStatus(attempt.Generation, next, attempt.Attempt, stamp, call.Self, detail));
         return wait;
     }
 
@@ -90,9 +90,9 @@ internal sealed class TaskEnds(ReplicaState state)
     public void Lose(WorkflowId workflow, int task, TaskStatus status, NodeId executor, AttemptEndValue end)
     {
         var key = CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, executor);
-        var name = state.NameOf(workflow, task);
-        if (end.Failure.Code == Losses.Preempted) state.Outbox.Notify(new AttemptPreempted(workflow, name, status.Attempt, executor));
-        else state.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor));
-        state.Write(new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
+        var name = store.NameOf(workflow, task);
+        if (end.Failure.Code == Losses.Preempted) call.Outbox.Notify(new AttemptPreempted(workflow, name, status.Attempt, executor));
+        else call.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor));
+        writes.Write(new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
     }
 }

@@ -1,7 +1,9 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
@@ -18,18 +20,22 @@ internal sealed class WaitingRoom
     // For what is later, a tick comes first.
     private static readonly TimeSpan Ahead = TimeSpan.FromMilliseconds(200);
 
-    private readonly ReplicaState _state;
+    private readonly ReplicaCall _call;
     private readonly Demands _demands;
     private readonly Preemptions _preemptions;
     private long _timerTicks = long.MinValue;
 
-    public WaitingRoom(ReplicaState state)
+    public WaitingRoom(ReplicaCall call, CellStore store)
     {
-        (_state, Retries) = (state, new Deadlines(state));
-        (Backlog, Gates, Limits, Queue) = (new Backlog(state), new Gates(state), new LimitOwner(state), new ReadyQueue(state, Offers));
-        _demands = new Demands(state, Offers, Queue.Tasks);
-        _preemptions = new Preemptions(state, Queue.Tasks, _demands);
-        Credits = new CreditBook(state, Offers, _demands);
+        _call = call;
+        Retries = new Deadlines(call);
+        Backlog = new Backlog(call, store);
+        Gates = new Gates(call, store);
+        Limits = new LimitOwner(call);
+        Queue = new ReadyQueue(call, store, Offers);
+        _demands = new Demands(call, store, Offers, Queue.Tasks);
+        _preemptions = new Preemptions(call, Queue.Tasks, _demands);
+        Credits = new CreditBook(call, Offers, _demands);
     }
 
     public Backlog Backlog { get; }
@@ -56,6 +62,27 @@ internal sealed class WaitingRoom
         Gates.Drop(gone);
     }
 
+    /// <summary>Takes a message about slots or limits, and passes over any other.</summary>
+    public void OnMessage(NodeId from, PeerMessage message)
+    {
+        switch (message)
+        {
+            case CreditGrant grant:
+                Credits.OnGrant(from, grant);
+                break;
+            case PermitAsks asks:
+                Limits.OnAsks(from, asks);
+                break;
+            case PermitAnswers answers:
+                Gates.OnAnswers(from, answers);
+                break;
+            case WorkerCatalog catalog:
+                Offers.OnCatalog(from, catalog);
+                _call.Send(from, new WorkerCatalogAck(_call.Placement.Epoch, catalog.Epoch, catalog.Version));
+                break;
+        }
+    }
+
     /// <summary>The task neither waits nor runs.</summary>
     public void Leave(TaskRef task)
     {
@@ -67,7 +94,7 @@ internal sealed class WaitingRoom
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        Queue.Tasks.Age(_state.Now.WallMs);
+        Queue.Tasks.Age(_call.Now.WallMs);
         Backlog.Shares.Tend();
         Gates.Tend();
         Limits.Tend();
@@ -83,15 +110,15 @@ internal sealed class WaitingRoom
         Gates.Tell();
         Limits.Tell();
         if (_demands.IsUnsettled) CallSoon();
-        if (Retries.NextTicks < _state.Now.After(Ahead)) CallAt(Retries.NextTicks);
+        if (Retries.NextTicks < _call.Now.After(Ahead)) CallAt(Retries.NextTicks);
     }
 
     /// <summary>Something is left for another call.</summary>
-    public void CallSoon() => CallAt(_state.Now.After(Soon));
+    public void CallSoon() => CallAt(_call.Now.After(Soon));
 
     private void CallAt(long ticks)
     {
-        if (_state.Now.Ticks >= _timerTicks || ticks < _timerTicks)
-            _state.Outbox.SetTimer(new NodeTimer(Timer, 0, 0), _timerTicks = Math.Max(ticks, _state.Now.Ticks + Now.TicksPerMs));
+        if (_call.Now.Ticks >= _timerTicks || ticks < _timerTicks)
+            _call.Outbox.SetTimer(new NodeTimer(Timer, 0, 0), _timerTicks = Math.Max(ticks, _call.Now.Ticks + Now.TicksPerMs));
     }
 }

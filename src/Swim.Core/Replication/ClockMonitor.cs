@@ -1,3 +1,4 @@
+using System.Buffers;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -9,7 +10,7 @@ namespace Swim.Core.Replication;
 /// within half the round trip). While it is off their median by more than <see cref="OffMs"/> this node originates nothing and says so, and others
 /// plan for it; it merges and answers reads. Most of its peers also decide whether a step of its wall clock forward is right.
 /// </summary>
-internal sealed class ClockMonitor(ReplicaState state)
+internal sealed class ClockMonitor(ReplicaCall call)
 {
     /// <summary>A clock further from the median than this is off: 500 ms, as far ahead as a stamp may be.</summary>
     public const long OffMs = HybridLogicalClock.AcceptAheadMs;
@@ -39,17 +40,13 @@ internal sealed class ClockMonitor(ReplicaState state)
     private readonly record struct Sample(long OffsetMs, bool IsRight, long AtTicks);
 
     /// <summary>How far this clock is ahead of the others', in milliseconds, while it is off; behind where negative; 0 while it is not off.</summary>
-    public long OffByMs
-    {
-        get => state.ClockOffByMs;
-        private set => state.ClockOffByMs = value;
-    }
+    public long OffByMs { get; private set; }
 
-    private bool IsJudged
-    {
-        get => state.IsClockJudged;
-        set => state.IsClockJudged = value;
-    }
+    /// <summary>True once this node's clock was compared with the others', or there was nobody to ask.</summary>
+    public bool IsJudged { get; private set; }
+
+    /// <summary>The time of the input by the others' clocks. Stamps are judged by it, so merging goes on while this clock is off.</summary>
+    public Now SharedNow => call.Now with { WallMs = call.Now.WallMs - OffByMs };
 
     /// <summary>How many members refused what this node wrote, in the last minute, since its stamps were too far ahead of their clocks.</summary>
     public int RefusedBy => _refusedBy.Count;
@@ -58,12 +55,12 @@ internal sealed class ClockMonitor(ReplicaState state)
     public bool AcceptsWrites => IsJudged && OffByMs == 0;
 
     /// <summary>The members that originate nothing, as they say themselves, with this node where it does not: its clock is off, or its disk full.</summary>
-    public IEnumerable<NodeId> Off => OffByMs == 0 && !state.StandsStill ? _othersOff.Keys : _othersOff.Keys.Append(state.Self);
+    public IEnumerable<NodeId> Off => OffByMs == 0 && !call.IsDiskFull ? _othersOff.Keys : _othersOff.Keys.Append(call.Self);
 
     /// <summary>The node begins to take part.</summary>
     public void Begin()
     {
-        _judgeBy = state.Now.After(state.Settings.ReadyTimeout);
+        _judgeBy = call.Now.After(call.Settings.ReadyTimeout);
         _awaited = [.. Ask()];
         if (_awaited.Count == 0) Judge();
     }
@@ -75,16 +72,16 @@ internal sealed class ClockMonitor(ReplicaState state)
     }
 
     /// <summary>A peer asks for the time.</summary>
-    public void OnAsk(NodeId from, ClockAsk ask) => state.Send(from, new ClockTell(ask.AskedTicks, state.Now.WallMs, AcceptsWrites));
+    public void OnAsk(NodeId from, ClockAsk ask) => call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, AcceptsWrites));
 
     /// <summary>A peer told the time; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
     public bool OnTell(NodeId from, ClockTell tell)
     {
         var before = (AcceptsWrites, OffByMs == 0);
-        var roundTrip = state.Now.Since(tell.AskedTicks);
+        var roundTrip = call.Now.Since(tell.AskedTicks);
         _awaited.Remove(from);
         if (roundTrip >= TimeSpan.Zero && roundTrip <= RoundTripMax)
-            _samples[from] = new Sample(tell.WallMs + ((long)roundTrip.TotalMilliseconds / 2) - state.Now.WallMs, tell.IsRight, state.Now.Ticks);
+            _samples[from] = new Sample(tell.WallMs + ((long)roundTrip.TotalMilliseconds / 2) - call.Now.WallMs, tell.IsRight, call.Now.Ticks);
         if (IsJudged || _awaited.Count == 0) Judge();
         return before != (AcceptsWrites, OffByMs == 0);
     }
@@ -94,16 +91,16 @@ internal sealed class ClockMonitor(ReplicaState state)
     {
         if (off.ByMs == 0) return _othersOff.Remove(from);
         var isNews = !_othersOff.ContainsKey(from);
-        _othersOff[from] = state.Now.After(OffWordLife);
+        _othersOff[from] = call.Now.After(OffWordLife);
         return isNews;
     }
 
     /// <summary>A peer refused what this node wrote.</summary>
     public void OnAhead(NodeId from, ClockAhead ahead)
     {
-        if (!_refusedBy.ContainsKey(from)) state.Outbox.Notify(new StampRefused(from, ahead.AheadMs));
-        _refusedBy[from] = state.Now.After(RefusalLife);
-        _askAt = Math.Min(_askAt, state.Now.After(UrgentPeriod));
+        if (!_refusedBy.ContainsKey(from)) call.Outbox.Notify(new StampRefused(from, ahead.AheadMs));
+        _refusedBy[from] = call.Now.After(RefusalLife);
+        _askAt = Math.Min(_askAt, call.Now.After(UrgentPeriod));
     }
 
     /// <summary>Time has passed; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
@@ -112,9 +109,9 @@ internal sealed class ClockMonitor(ReplicaState state)
         var before = (AcceptsWrites, OffByMs == 0, _othersOff.Count);
         Expire(_othersOff);
         Expire(_refusedBy);
-        if (!IsJudged && state.Now.Ticks >= _judgeBy) Judge();
+        if (!IsJudged && call.Now.Ticks >= _judgeBy) Judge();
         FollowStep();
-        if (state.Now.Ticks >= _askAt)
+        if (call.Now.Ticks >= _askAt)
         {
             _ = Ask();
             if (OffByMs != 0) Say();
@@ -127,22 +124,22 @@ internal sealed class ClockMonitor(ReplicaState state)
     {
         foreach (var (peer, until) in words.ToList())
         {
-            if (state.Now.Ticks >= until) words.Remove(peer);
+            if (call.Now.Ticks >= until) words.Remove(peer);
         }
     }
 
     private List<NodeId> Ask()
     {
-        _askAt = state.Now.After(OffByMs != 0 || _steppedSince is not null ? UrgentPeriod : Period);
+        _askAt = call.Now.After(OffByMs != 0 || _steppedSince is not null ? UrgentPeriod : Period);
         foreach (var (peer, sample) in _samples.ToList())
         {
-            if (state.Now.Since(sample.AtTicks) > SampleLife || state.Placement.IsDown(peer)) _samples.Remove(peer);
+            if (call.Now.Since(sample.AtTicks) > SampleLife || call.Placement.IsDown(peer)) _samples.Remove(peer);
         }
 
-        var peers = state.Placement.LivePeers.ToArray();
-        state.Prng.Shuffle(peers);
+        var peers = call.Placement.LivePeers.ToArray();
+        call.Prng.Shuffle(peers);
         var asked = peers.Take(AskedMax).ToList();
-        foreach (var peer in asked) state.Send(peer, new ClockAsk(state.Now.Ticks));
+        foreach (var peer in asked) call.Send(peer, new ClockAsk(call.Now.Ticks));
         return asked;
     }
 
@@ -159,22 +156,22 @@ internal sealed class ClockMonitor(ReplicaState state)
         OffByMs = Math.Abs(ahead) > OffMs && !InjectedBugs.Is(Mutant.ClockOffIgnored) ? ahead : 0;
         _wasRight |= OffByMs == 0;
         if ((was == 0) == (OffByMs == 0)) return;
-        state.Outbox.Notify(new ClockIsOff(OffByMs));
-        _askAt = state.Now.Ticks;
+        call.Outbox.Notify(new ClockIsOff(OffByMs));
+        _askAt = call.Now.Ticks;
         Say();
     }
 
     /// <summary>Tells the others whether this node originates nothing, so that they act for it.</summary>
     public void Say()
     {
-        var byMs = OffByMs == 0 && state.StandsStill ? ClockOff.StandsStill : OffByMs;
-        foreach (var peer in state.Placement.LivePeers) state.Send(peer, new ClockOff(byMs));
+        var byMs = OffByMs == 0 && call.IsDiskFull ? ClockOff.StandsStill : OffByMs;
+        foreach (var peer in call.Placement.LivePeers) call.Send(peer, new ClockOff(byMs));
     }
 
     // What was asked before the step is as good: offsets are against the clock that did not follow.
     private void FollowStep()
     {
-        if (state.Now.SteppedMs == 0)
+        if (call.Now.SteppedMs == 0)
         {
             _steppedSince = null;
             return;
@@ -182,18 +179,18 @@ internal sealed class ClockMonitor(ReplicaState state)
 
         if (_steppedSince is null)
         {
-            _steppedSince = state.Now.Ticks;
-            _askAt = state.Now.Ticks;
+            _steppedSince = call.Now.Ticks;
+            _askAt = call.Now.Ticks;
             return;
         }
 
-        var agree = _samples.Values.Count(sample => Math.Abs(sample.OffsetMs - state.Now.SteppedMs) <= OffMs);
-        var isAlone = _samples.Count == 0 && state.Now.Since(_steppedSince.Value) >= StepHold;
+        var agree = _samples.Values.Count(sample => Math.Abs(sample.OffsetMs - call.Now.SteppedMs) <= OffMs);
+        var isAlone = _samples.Count == 0 && call.Now.Since(_steppedSince.Value) >= StepHold;
         if (!isAlone && 2 * agree <= _samples.Count) return;
-        state.Outbox.Add(new FollowClockStep());
+        call.Outbox.Add(new FollowClockStep());
         _steppedSince = null;
         _samples.Clear();
-        _askAt = state.Now.Ticks;
+        _askAt = call.Now.Ticks;
     }
 }
 

@@ -31,7 +31,7 @@ public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notic
 /// Whether the owners of a bucket have memory for more. A replica cannot refuse what is pushed to it, so it tells those who push how
 /// full it is, and whoever writes goes by the fullest. Design: docs/design/limits.md.
 /// </summary>
-internal sealed class MemoryRoom(ReplicaState state)
+internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 {
     // A result of this size takes no more room than the failure in its place would.
     private const int SmallBytes = 256;
@@ -45,9 +45,9 @@ internal sealed class MemoryRoom(ReplicaState state)
     private long _tellTicks;
     private bool _wasFull;
 
-    public long HeldBytes => state.Store.Commons.Memory.Bytes;
+    public long HeldBytes => store.Commons.Memory.Bytes;
 
-    private MemoryShares Shares => state.Store.Commons.Shares;
+    private MemoryShares Shares => store.Commons.Shares;
 
     // Early enough that a planner with more memory learns this node's share for one workflow before any reaches it.
     private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2;
@@ -77,7 +77,7 @@ internal sealed class MemoryRoom(ReplicaState state)
         return new TaskFailure(
             MemoryShares.NotEnough,
             $"The workflow and its children would take over {MemoryShares.Text(report.Shares.OfWorkflow)}, a quarter of the memory of "
-            + $"{state.Placement.NameOf(node)}: pass large data by reference, split the workflow, or give the nodes more memory.",
+            + $"{call.Placement.NameOf(node)}: pass large data by reference, split the workflow, or give the nodes more memory.",
             Retryable: false);
     }
 
@@ -93,33 +93,33 @@ internal sealed class MemoryRoom(ReplicaState state)
         if (IsWorthTelling && (isNew || Math.Abs(HeldBytes - _toldBytes) >= Shares.Bytes / 64)) Tell();
     }
 
-    public void OnReport(NodeId from, MemoryReport report) => _others[from] = (report, state.Now.After(ReportLife));
+    public void OnReport(NodeId from, MemoryReport report) => _others[from] = (report, call.Now.After(ReportLife));
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        if (state.Now.Ticks < _tellTicks) return;
-        _tellTicks = state.Now.After(Period);
-        foreach (var (node, _) in _others.Where(other => other.Value.UntilTicks <= state.Now.Ticks).ToList()) _others.Remove(node);
+        if (call.Now.Ticks < _tellTicks) return;
+        _tellTicks = call.Now.After(Period);
+        foreach (var (node, _) in _others.Where(other => other.Value.UntilTicks <= call.Now.Ticks).ToList()) _others.Remove(node);
         if (IsWorthTelling) Tell();
         // What is held swings as workflows end, and the log is not to follow each swing.
         var isFull = HeldBytes >= (_wasFull ? Shares.RefusesAt / 10 * 9 : Shares.RefusesAt);
-        if (isFull != _wasFull) state.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
+        if (isFull != _wasFull) call.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
     }
 
     private void Tell()
     {
         _toldBytes = HeldBytes;
-        _writers.RemoveWhere(state.Placement.IsDown);
-        foreach (var writer in _writers.Where(writer => state.Placement.LevelOf(writer) >= MemoryReport.Level))
-            state.Send(writer, new MemoryReport(Shares.Bytes, HeldBytes));
+        _writers.RemoveWhere(call.Placement.IsDown);
+        foreach (var writer in _writers.Where(writer => call.Placement.LevelOf(writer) >= MemoryReport.Level))
+            call.Send(writer, new MemoryReport(Shares.Bytes, HeldBytes));
     }
 
     private (NodeId Node, MemoryReport Report)? Find(int bucket, Func<MemoryReport, bool> isShort)
     {
-        if (new MemoryReport(Shares.Bytes, HeldBytes) is var own && isShort(own)) return (state.Self, own);
+        if (new MemoryReport(Shares.Bytes, HeldBytes) is var own && isShort(own)) return (call.Self, own);
         if (_others.Count == 0) return null;
-        foreach (var owner in state.Placement.ActingOwners(bucket))
+        foreach (var owner in call.Placement.ActingOwners(bucket))
         {
             if (_others.TryGetValue(owner, out var other) && isShort(other.Report)) return (owner, other.Report);
         }
@@ -132,7 +132,7 @@ internal sealed class MemoryRoom(ReplicaState state)
 
     private string Words((NodeId Node, MemoryReport Report) full) =>
         $"Workflows take {MemoryShares.Text(full.Report.HeldBytes)} of the {MemoryShares.Text(full.Report.Bytes)} of memory of "
-        + $"{state.Placement.NameOf(full.Node)}. Ended ones stay for the retention of "
-        + $"{DurationText.Of(state.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or give the node "
+        + $"{call.Placement.NameOf(full.Node)}. Ended ones stay for the retention of "
+        + $"{DurationText.Of(call.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or give the node "
         + "more memory.";
 }

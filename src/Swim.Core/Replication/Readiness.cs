@@ -6,7 +6,7 @@ namespace Swim.Core.Replication;
 /// Whether this node may plan and write: not before it has exchanged state with every other member it can reach, after a start
 /// and after a partition healed, or waited in vain for a while. Meanwhile commands wait.
 /// </summary>
-internal sealed class Readiness(ReplicaState state)
+internal sealed class Readiness(ReplicaCall call)
 {
     /// <summary>
     /// How long a node with old data waits for a member that is up and silent. One whose state loop stands still is taken for dead sooner.
@@ -23,7 +23,7 @@ internal sealed class Readiness(ReplicaState state)
     public required ClockMonitor Clock { get; init; }
 
     /// <summary>True when it may answer reads: it holds what the others did, or stands still, when no exchange can end.</summary>
-    public bool HasState => HasExchangedAll || (_started && state.StandsStill);
+    public bool HasState => HasExchangedAll || (_started && call.IsDiskFull);
 
     /// <summary>True when it may plan and write.</summary>
     public bool IsReady => HasExchangedAll && Clock.AcceptsWrites;
@@ -51,7 +51,7 @@ internal sealed class Readiness(ReplicaState state)
     /// True for a node of which this one, which has exchanged state with nobody yet, has not heard: that one sees another ring, and what this one takes for its
     /// own, and for all there is, is not. Others, whom it knows, it has asked.
     /// </summary>
-    public bool IsStrangerTo(NodeId asker) => !HasExchanged && asker != state.Self && state.Placement.Find(asker) is null;
+    public bool IsStrangerTo(NodeId asker) => !HasExchanged && asker != call.Self && call.Placement.Find(asker) is null;
 
     /// <summary>Begins, or adds to, the wait for these peers: the longer, the longer this node was <paramref name="away"/>.</summary>
     public void Await(IReadOnlyCollection<NodeId> peers, TimeSpan away = default)
@@ -60,14 +60,14 @@ internal sealed class Readiness(ReplicaState state)
         if (peers.Count == 0) return;
         if (_awaited.Count == 0) _deadline = 0;
         _awaited.UnionWith(peers);
-        var patience = Math.Clamp(away.Ticks, state.Settings.ReadyTimeout.Ticks, SlowMemberPatience.Ticks);
-        _deadline = Math.Max(_deadline, state.Now.Ticks + patience);
+        var patience = Math.Clamp(away.Ticks, call.Settings.ReadyTimeout.Ticks, SlowMemberPatience.Ticks);
+        _deadline = Math.Max(_deadline, call.Now.Ticks + patience);
     }
 
     /// <summary>A member says that its disk is full.</summary>
     public void OnFull(NodeId peer)
     {
-        if (_awaited.Count == 1 && _awaited.Min == peer) _deadline = Math.Min(_deadline, state.Now.After(state.Settings.ReadyTimeout));
+        if (_awaited.Count == 1 && _awaited.Min == peer) _deadline = Math.Min(_deadline, call.Now.After(call.Settings.ReadyTimeout));
     }
 
     /// <summary>Nobody else is known: nothing to wait for.</summary>
@@ -84,7 +84,7 @@ internal sealed class Readiness(ReplicaState state)
     /// <summary>True when the wait has just run out.</summary>
     public bool Expire()
     {
-        if (_awaited.Count == 0 || state.Now.Ticks < _deadline) return false;
+        if (_awaited.Count == 0 || call.Now.Ticks < _deadline) return false;
         _awaited.Clear();
         Miss();
         return true;

@@ -27,7 +27,7 @@ public sealed record AsideCovered : Output;
 /// they hold, or have forgotten for good reason. What none of them has seen stays here, is counted, and is asked about again, now and
 /// then and whenever an owner is back. It is never merged: the cluster may have forgotten the workflows it tells of.
 /// </summary>
-internal sealed class UnreplicatedData(ReplicaState state)
+internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
 {
     /// <summary>Buckets asked about at once.</summary>
     public const int AskedMax = 64;
@@ -61,28 +61,28 @@ internal sealed class UnreplicatedData(ReplicaState state)
 
     /// <summary>Another node asks what this one has seen.</summary>
     public void OnAsk(NodeId from, ContextAsk ask) =>
-        state.Send(from, new ContextTell(ask.Bucket, state.Store.Find(ask.Bucket)?.Context.Clone() ?? new DotContext()));
+        call.Send(from, new ContextTell(ask.Bucket, store.Find(ask.Bucket)?.Context.Clone() ?? new DotContext()));
 
     /// <summary>An owner has seen so much.</summary>
     public void OnTell(NodeId from, ContextTell told)
     {
-        if (!_uncovered.TryGetValue(told.Bucket, out var bucket) || !state.Placement.Map.IsHomeOwner(told.Bucket, from)) return;
+        if (!_uncovered.TryGetValue(told.Bucket, out var bucket) || !call.Placement.Map.IsHomeOwner(told.Bucket, from)) return;
         bucket.Told.Add(from);
         bucket.Cells.RemoveAll(cell => told.Context.Contains(cell.Dot));
         if (bucket.Cells.Count == 0) _uncovered.Remove(told.Bucket);
-        if (_uncovered.Count == 0) state.Outbox.Add(new AsideCovered());
+        if (_uncovered.Count == 0) call.Outbox.Add(new AsideCovered());
     }
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        if (_uncovered.Count == 0 || state.Now.Ticks < _askDue) return;
-        _askDue = state.Now.After(AskPeriod);
+        if (_uncovered.Count == 0 || call.Now.Ticks < _askDue) return;
+        _askDue = call.Now.After(AskPeriod);
         var asked = 0;
         foreach (var (number, bucket) in _uncovered)
         {
             var open = OthersOf(number).Where(owner => !bucket.Told.Contains(owner)).ToList();
-            foreach (var owner in open) state.Send(owner, new ContextAsk(number));
+            foreach (var owner in open) call.Send(owner, new ContextAsk(number));
             if (open.Count > 0 && ++asked == AskedMax) return;
         }
 
@@ -96,18 +96,18 @@ internal sealed class UnreplicatedData(ReplicaState state)
     {
         if ((CellCount, WorkflowCount) is var found && found == _told) return;
         _told = found;
-        state.Outbox.Notify(new CellsLost(found.Item1, found.Item2));
+        call.Outbox.Notify(new CellsLost(found.Item1, found.Item2));
     }
 
     private void AskAgain()
     {
-        if (state.Now.Ticks < _againDue) return;
-        _againDue = state.Now.After(AgainPeriod);
+        if (call.Now.Ticks < _againDue) return;
+        _againDue = call.Now.After(AgainPeriod);
         foreach (var bucket in _uncovered.Values) bucket.Told.Clear();
     }
 
     private IEnumerable<NodeId> OthersOf(int bucket) =>
-        state.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != state.Self && !state.Placement.IsDown(owner));
+        call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
 
     private sealed class Uncovered(List<Cell> cells)
     {

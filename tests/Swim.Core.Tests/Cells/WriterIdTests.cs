@@ -1,5 +1,8 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+using Swim.Core.Replication.Writers;
 using Swim.Core.Tests.Replication.Writers;
 using Xunit;
 
@@ -33,9 +36,11 @@ public sealed class WriterIdTests
     {
         const int hourMs = 3_600_000;
         var state = new WriterStates().State;
-        state.Clock.Tick(state.Now);
-        state.ClockOffByMs = hourMs;
-        Assert.InRange(WriterId.TimeOf(WriterId.BirthOf(state.NextWriter())).PhysicalMs - WriterStates.WallMs + hourMs, 0, 1_100);
+        state.Writes.Tick();
+        var clock = new ClockMonitor(state.Call);
+        clock.OnTell(new NodeId(2), new ClockTell(state.Now.Ticks, state.Now.WallMs - hourMs, IsRight: true));
+        new OwnWriter(state.Call, state.Store, clock, new ReplicationAcks(state.Call, state.Store)).Renew();
+        Assert.InRange(WriterId.TimeOf(WriterId.BirthOf(state.Store.Writer)).PhysicalMs - WriterStates.WallMs + hourMs, 0, 1_100);
     }
 
     [Fact]

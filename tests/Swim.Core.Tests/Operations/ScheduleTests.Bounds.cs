@@ -47,12 +47,12 @@ public sealed partial class ScheduleTests
             return afterMs + 1;
         });
         var settings = new ReplicaSettings(new NodeId(1), 7) { TimetableOf = (_, _) => everySecond };
-        var state = new ReplicaState(settings, new Prng(1)) { Now = new Now(0, StartMs), Outbox = new Outbox() };
+        var state = new Replication.LoneReplica(settings, new Prng(1)) { Now = new Now(0, StartMs), Outbox = new Outbox() };
         state.Store.UseWriter(1);
         var saving = Saving(new("@every 1s", JitterMs: jitter * 1_000, CatchUp: policy), 0);
-        Assert.Null(new ScheduleEdits(state, saving).Apply());
+        Assert.Null(new ScheduleEdits(state.Call, state.Store, state.Writes, saving).Apply());
         state.Now = new Now(0, NowMs);
-        var due = ScheduleState.Of(state, saving.Id)!.Next()!.Value;
+        var due = ScheduleState.Of(state.Call, state.Store, saving.Id)!.Next()!.Value;
         Assert.InRange((NowMs - due.TickMs) / 1_000, least, most);
         Assert.InRange(asks, 1, 1_100);
     }

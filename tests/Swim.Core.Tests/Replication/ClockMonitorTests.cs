@@ -17,14 +17,14 @@ public sealed class ClockMonitorTests
 {
     private const long Wall = 1_700_000_000_000;
     private static readonly NodeId _self = new(1);
-    private readonly ReplicaState _state = new(new ReplicaSettings(_self, 7), new Prng(5));
+    private readonly LoneReplica _state = new(new ReplicaSettings(_self, 7), new Prng(5));
     private readonly ClockMonitor _watch;
     private readonly Outbox _outbox = new();
 
     public ClockMonitorTests()
     {
         (_state.Outbox, _state.Now) = (_outbox, new Now(TimeSpan.TicksPerSecond, Wall));
-        _watch = new ClockMonitor(_state);
+        _watch = new ClockMonitor(_state.Call);
     }
 
     [Fact]
@@ -189,14 +189,14 @@ public sealed class ClockMonitorTests
     public void The_writer_of_a_stamp_too_far_ahead_is_told_once_a_second_and_no_other()
     {
         Begin(2);
-        var intake = new FrameIntake(_state);
+        var intake = new FrameIntake(_state.Call, _state.Store, _watch);
         var id = new WorkflowId(5, 6);
         var cell = new Cell(new CellKey(id, (CellKind)0x9E, new Subkey(0)), HlcTimestamp.From(Wall + 20_000, 0), new NodeId(3), new Dot(9, 1), new byte[] { 1 });
         var frame = DeltaFrame.Repair(Buckets.BucketOf(id.Place), [cell], null);
         for (var i = 0; i < 5; i++) Assert.False(intake.TryMerge(new NodeId(2), frame));
         var told = Assert.Single(_outbox.Items.OfType<SendToPeer>(), static send => send.Message is ClockAhead);
         Assert.Equal((new NodeId(3), new ClockAhead(20_000)), (told.To, told.Message));
-        Assert.Equal(HlcTimestamp.Zero, _state.Clock.Last);
+        Assert.Equal(HlcTimestamp.Zero, _state.Store.Clock.Last);
     }
 
     [Fact]

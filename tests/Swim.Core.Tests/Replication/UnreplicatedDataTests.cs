@@ -17,13 +17,13 @@ public sealed class UnreplicatedDataTests
 {
     private const ulong Writer = 9;
     private static readonly NodeId Self = new(1);
-    private readonly ReplicaState _state = new(new ReplicaSettings(Self, 7), new Prng(3));
+    private readonly LoneReplica _state = new(new ReplicaSettings(Self, 7), new Prng(3));
     private readonly UnreplicatedData _lost;
     private long _ms;
 
     public UnreplicatedDataTests()
     {
-        _lost = new UnreplicatedData(_state);
+        _lost = new UnreplicatedData(_state.Call, _state.Store);
         Members();
         PassSeconds(0);
     }

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
@@ -14,7 +15,8 @@ internal delegate void Asking(Command command, Action<Reply> then);
 /// Handles one tick: looks at the last run, submits, and only then notes the tick. Each step may be repeated, by any owner. <paramref
 /// name="done"/> is told why the tick has to wait, or null.
 /// </summary>
-internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState schedule, DueTick due, Action<string?> done)
+internal sealed class Firing(
+    ReplicaCall call, CellStore store, RunWriter writes, Asking ask, ScheduleState schedule, DueTick due, Action<string?> done)
 {
     private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
     private readonly string _namespace = schedule.Cells.Submission!.Namespace;
@@ -26,7 +28,7 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     private WorkflowId _last = schedule.Progress.Run;
 
     // Somebody may have paused or replaced it meanwhile.
-    private bool IsCurrent => state.Store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
+    private bool IsCurrent => store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
 
     public void Begin()
     {
@@ -54,8 +56,8 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     // Only most of its owners together can say that a run does not exist.
     private bool HasMostOwners(WorkflowId run)
     {
-        var homes = state.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
-        return 2 * homes.Count(state.Placement.IsDown) < homes.Length;
+        var homes = call.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
+        return 2 * homes.Count(call.Placement.IsDown) < homes.Length;
     }
 
     private void LookAtNext()
@@ -71,7 +73,7 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     private void OnSeen(WorkflowId run, Reply reply)
     {
         if (!IsCurrent) done(null);
-        else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || state.StandsStill))
+        else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || call.IsDiskFull))
             done($"The last run cannot be seen. {refusal.Message}");
         else if (reply is Shown { View.State: var shown } && !shown.IsTerminal()) OnOverlap(run);
         else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
@@ -83,8 +85,8 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     // Later ticks need not ask for a triggered run that is over.
     private void PassOver(WorkflowId run, Reply reply)
     {
-        var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeOnItsWay(state, schedule.Cells, run);
-        TriggeredRuns.Remove(state, schedule.Cells, one => reply is Shown ? one.Place == run.Place : isGone && one == run);
+        var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeOnItsWay(call, schedule.Cells, run);
+        TriggeredRuns.Remove(writes, schedule.Cells, one => reply is Shown ? one.Place == run.Place : isGone && one == run);
         _version = schedule.Cells.Version;
         LookAtNext();
     }
@@ -121,10 +123,10 @@ internal sealed class Firing(ReplicaState state, Asking ask, ScheduleState sched
     // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.
     private void Finish(WorkflowId? run)
     {
-        if (state.Store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
+        if (store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
             Write(schedule.After(due, run) with { Run = run ?? _last });
         done(null);
     }
 
-    private void Write(ScheduleProgress progress) => ProgressCells.Write(state, schedule.Cells, progress, due.IsBackfill);
+    private void Write(ScheduleProgress progress) => ProgressCells.Write(call, writes, schedule.Cells, progress, due.IsBackfill);
 }

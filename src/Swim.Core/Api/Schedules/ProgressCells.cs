@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Replication;
 
 namespace Swim.Core.Api.Schedules;
@@ -28,14 +29,14 @@ internal static class ProgressCells
     }
 
     /// <summary>A backfill always has a copy: it can go far before a partition is noticed.</summary>
-    public static void Write(ReplicaState state, WorkflowCells cells, ScheduleProgress progress, bool isBackfill)
+    public static void Write(ReplicaCall call, RunWriter writes, WorkflowCells cells, ScheduleProgress progress, bool isBackfill)
     {
         var (key, payload) = (new CellKey(cells.Id, CellKind.ScheduleProgress, default), CellPayloads.Write(progress.Write));
-        state.Write(key, payload);
-        var homes = state.Placement.Map.HomeOwners(cells.Bucket);
-        if (!isBackfill && homes.SequenceEqual(state.Placement.ActingOwners(cells.Bucket))) return;
+        writes.Write(key, payload);
+        var homes = call.Placement.Map.HomeOwners(cells.Bucket);
+        if (!isBackfill && homes.SequenceEqual(call.Placement.ActingOwners(cells.Bucket))) return;
 
         // Stand-ins share the first copy.
-        state.Write(key with { Subkey = new Subkey((ulong)(homes.IndexOf(state.Self) + 2)) }, payload);
+        writes.Write(key with { Subkey = new Subkey((ulong)(homes.IndexOf(call.Self) + 2)) }, payload);
     }
 }

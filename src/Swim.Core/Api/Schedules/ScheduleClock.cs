@@ -9,7 +9,7 @@ namespace Swim.Core.Api.Schedules;
 /// <summary>
 /// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/design/schedules.md.
 /// </summary>
-internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking ask)
+internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Asking ask)
 {
     // Ticks under way. One with a large document counts as several.
     private const int FiringMax = 512;
@@ -23,7 +23,7 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
     private int _firing;
 
     /// <summary>Those that are held here and not deleted.</summary>
-    public IEnumerable<ScheduleState> All => _entries.Keys.Select(id => ScheduleState.Of(state, id)).OfType<ScheduleState>();
+    public IEnumerable<ScheduleState> All => _entries.Keys.Select(id => ScheduleState.Of(call, store, id)).OfType<ScheduleState>();
 
     public static bool Has(WorkflowId id) => id.Content == ScheduleCommand.Content;
 
@@ -43,7 +43,7 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
     }
 
     public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
-        ? $"{state.Placement.NameOf(state.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
+        ? $"{call.Placement.NameOf(call.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
         : _ofOthers.Contains(schedule.Cells.Id) ? ""
         : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "");
 
@@ -53,27 +53,27 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
         for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
         {
             if (IsOfOthers(id)) _ofOthers.Add(id);
-            else if (ScheduleState.Of(state, id) is { } schedule) Look(id, _entries[id], schedule);
+            else if (ScheduleState.Of(call, store, id) is { } schedule) Look(id, _entries[id], schedule);
             else _entries.Remove(id);
         }
     }
 
     private WorkflowId? TakeDue()
     {
-        if (_ordered.Count == 0 || (_ordered.Min is var first && first.AtMs > state.Now.WallMs)) return null;
+        if (_ordered.Count == 0 || (_ordered.Min is var first && first.AtMs > call.Now.WallMs)) return null;
         _ordered.Remove(first);
         return first.Id;
     }
 
-    private bool IsOfOthers(WorkflowId id) => !duties.Plans(id) && state.Store.Find(id) is not null;
+    private bool IsOfOthers(WorkflowId id) => !duties.Plans(id) && store.Find(id) is not null;
 
     private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
     {
-        using var holding = state.InHand.Take(new Subject(id, schedule.Stored.Name));
+        using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
         var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
-        if (due.AtMs > state.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
+        if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
         // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
-        else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, state.Now.WallMs + AgainMs);
+        else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
         else Fire(id, entry, schedule, due);
     }
 
@@ -81,12 +81,12 @@ internal sealed class ScheduleClock(ReplicaState state, Duties duties, Asking as
     {
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
         (entry.IsFiring, _firing) = (true, _firing + weight);
-        new Firing(state, ask, schedule, due, problem =>
+        new Firing(call, store, writes, ask, schedule, due, problem =>
         {
             (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
             // One that waits for long is looked at less often.
             Set(id, entry,
-                problem is null ? 0 : state.Now.WallMs + Math.Clamp((state.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
+                problem is null ? 0 : call.Now.WallMs + Math.Clamp((call.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
         }).Begin();
     }
 

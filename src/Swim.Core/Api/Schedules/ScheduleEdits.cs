@@ -7,9 +7,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api.Schedules;
 
 /// <summary>Writes what a command changes of a schedule.</summary>
-internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
+internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter writes, ScheduleCommand command)
 {
-    private readonly ScheduleState? _old = ScheduleState.Of(state, command.Id);
+    private readonly ScheduleState? _old = ScheduleState.Of(call, store, command.Id);
 
     // Every version tells the age of a bucket's contents by a definition cell. No version runs this one: it has no plan.
     private static ReadOnlySpan<byte> NoWorkflow => """{"$level":2,"$schedule":true}"""u8;
@@ -19,7 +19,7 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     {
         if (command.Action is ScheduleAction.Create or ScheduleAction.Replace) return Save();
         if (_old is null)
-            return command.Action == ScheduleAction.Delete && state.Store.Find(command.Id)?.Submission is not null ? null : Unknown();
+            return command.Action == ScheduleAction.Delete && store.Find(command.Id)?.Submission is not null ? null : Unknown();
         if (WhyNotAllowed(_old.Stored) is { } refusal) return refusal;
         if (command.Action is ScheduleAction.Pause or ScheduleAction.Resume) SetPause(command.Action == ScheduleAction.Pause);
         if (command.Action == ScheduleAction.Backfill) Write(CellKind.Backfill, CellPayloads.Write(command.Range.Write));
@@ -34,13 +34,13 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
     // These start the programs of whoever saved it.
     private Refused? WhyNotAllowed(StoredSchedule stored) =>
         command is { By: { } by, Action: ScheduleAction.Trigger or ScheduleAction.Backfill or ScheduleAction.Resume }
-            ? Operations.WhyNotAllowed(by, stored, state, command.Id)
+            ? Operations.WhyNotAllowed(by, stored, store, command.Id)
             : null;
 
     private Refused? Save()
     {
         const int ToolsMax = 200;
-        if (state.Store.Read(command.Definition) is not { } definition) return NeededLevel.NotReadable;
+        if (store.Read(command.Definition) is not { } definition) return NeededLevel.NotReadable;
         if (command.Action == ScheduleAction.Create && _old is not null) return IsSame(_old) ? null : Taken();
         var tools = GuardedTools.Of(definition).ToList();
         if (tools.Count > ToolsMax || tools.Sum(System.Text.Encoding.UTF8.GetByteCount) > Blob.ChunkBytes / 2)
@@ -48,11 +48,11 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
                 RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
         var timing = command.Timing;
         var hasSameTicks = _old is not null && TimingOf(_old) is var old && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
-        var sinceMs = hasSameTicks ? _old!.Stored.SinceMs : state.Now.WallMs;
-        var (document, input) = (state.WriteParts(command.Id, command.Definition), state.WriteParts(command.Id, command.Input));
+        var sinceMs = hasSameTicks ? _old!.Stored.SinceMs : call.Now.WallMs;
+        var (document, input) = (writes.WriteParts(command.Id, command.Definition), writes.WriteParts(command.Id, command.Input));
         var stored =
             new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
-        if (state.Store.Find(command.Id)?.Submission is null) WriteHead();
+        if (store.Find(command.Id)?.Submission is null) WriteHead();
         else if (_old is null) BeginAnew();
         Write(CellKind.Schedule, CellPayloads.Write(stored.Write));
         return null;
@@ -60,7 +60,7 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
 
     // An earlier version may have stored another name of the same zone, such as that of Windows.
     private ScheduleTiming TimingOf(ScheduleState old) =>
-        old.Ticks?.Zone is { } zone && zone == state.Settings.TimetableOf(command.Timing.Cron, command.Timing.Zone)?.Zone
+        old.Ticks?.Zone is { } zone && zone == call.Settings.TimetableOf(command.Timing.Cron, command.Timing.Zone)?.Zone
             ? old.Stored.Timing with { Zone = command.Timing.Zone }
             : old.Stored.Timing;
 
@@ -80,7 +80,7 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         Write(CellKind.Paused, CellPayloads.Write(static (ref writer) => writer.Write(false)));
         Write(CellKind.Backfill, CellPayloads.Write(default(TickRange).Write));
         Write(CellKind.ScheduleProgress, CellPayloads.Write(default(ScheduleProgress).Write));
-        TriggeredRuns.Remove(state, state.Store.Find(command.Id)!, static _ => true);
+        TriggeredRuns.Remove(writes, store.Find(command.Id)!, static _ => true);
     }
 
     // Ticks count from the resume on, so resuming what runs must write nothing.
@@ -97,5 +97,5 @@ internal sealed class ScheduleEdits(ReplicaState state, ScheduleCommand command)
         Write(CellKind.Schedule, CellPayloads.Empty);
     }
 
-    private void Write(CellKind kind, byte[] payload) => state.Write(new CellKey(command.Id, kind, default), payload);
+    private void Write(CellKind kind, byte[] payload) => writes.Write(new CellKey(command.Id, kind, default), payload);
 }

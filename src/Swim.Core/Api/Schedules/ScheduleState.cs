@@ -10,7 +10,7 @@ namespace Swim.Core.Api.Schedules;
 internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, bool IsBackfill = false);
 
 /// <summary>What follows from the cells of a schedule at one moment.</summary>
-internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, StoredSchedule stored)
+internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, StoredSchedule stored)
 {
     /// <summary>A tick that is later than this after its longest jitter was missed. A takeover is quicker.</summary>
     public const long LateMs = 30_000;
@@ -31,9 +31,9 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
 
     /// <summary>Null where this node cannot read the cron or the zone.</summary>
-    public Timetable? Ticks => field ??= state.Settings.TimetableOf(stored.Timing.Cron, stored.Timing.Zone);
+    public Timetable? Ticks => field ??= call.Settings.TimetableOf(stored.Timing.Cron, stored.Timing.Zone);
 
-    private long NowMs => state.Now.WallMs;
+    private long NowMs => call.Now.WallMs;
 
     private long FromMs => Math.Max(Math.Max(Progress.TickMs, stored.SinceMs), _pause?.Timestamp.PhysicalMs ?? 0);
 
@@ -49,8 +49,8 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
         }
     }
 
-    public static ScheduleState? Of(ReplicaState state, WorkflowId id) =>
-        state.Store.Find(id) is { IsSetAside: false } cells && StoredSchedule.Of(cells) is { } stored ? new(state, cells, stored) : null;
+    public static ScheduleState? Of(ReplicaCall call, CellStore store, WorkflowId id) =>
+        store.Find(id) is { IsSetAside: false } cells && StoredSchedule.Of(cells) is { } stored ? new(call, cells, stored) : null;
 
     public ScheduleView View(string problem) =>
         new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem);
@@ -88,7 +88,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     {
         if (cells.BytesOf(stored.Definition) is not { } definition || cells.BytesOf(stored.Input) is not { } input) return null;
         var (@namespace, key) = (cells.Submission!.Namespace, Timetables.KeyOf(stored.Name, tick));
-        if (InjectedBugs.Is(Mutant.TickKeyOfNode)) key = Timetables.KeyOf($"{stored.Name}/{state.Self}", tick);
+        if (InjectedBugs.Is(Mutant.TickKeyOfNode)) key = Timetables.KeyOf($"{stored.Name}/{call.Self}", tick);
         var id = WorkflowId.FromKey(@namespace, key, definition.Span, input.Span);
         return new SubmitCommand(id, @namespace, key, definition, input, AckLevel.K)
         {
@@ -98,7 +98,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     }
 
     // An older member would plan the run without it, and a run must read the same values on every owner.
-    private RunZone? ZoneAt(long unixMs) => Ticks is { } ticks && NeededLevel.WhyNot(state, RunZone.Level) is null
+    private RunZone? ZoneAt(long unixMs) => Ticks is { } ticks && NeededLevel.WhyNot(call, RunZone.Level) is null
         ? new RunZone(ticks.Zone, ticks.OffsetMinutesAt(unixMs))
         : null;
 
@@ -121,7 +121,7 @@ internal sealed class ScheduleState(ReplicaState state, WorkflowCells cells, Sto
     private long? FirstInWindow(long afterMs)
     {
         if (InjectedBugs.Is(Mutant.CatchUpWithoutWindow)) return Ticks?.Next(afterMs);
-        var (timing, graceMs) = (stored.Timing, (long)state.Settings.Forgetting.Grace.TotalMilliseconds);
+        var (timing, graceMs) = (stored.Timing, (long)call.Settings.Forgetting.Grace.TotalMilliseconds);
         var windowMs = timing.WindowMs == 0 ? graceMs : Math.Min(graceMs, Math.Max(LateMs, timing.WindowMs));
         var tick = Ticks?.Next(Math.Max(afterMs, NowMs - timing.JitterMs - windowMs));
 

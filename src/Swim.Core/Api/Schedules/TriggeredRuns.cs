@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
@@ -18,7 +19,7 @@ internal static class TriggeredRuns
 
     public static IEnumerable<WorkflowId> Of(WorkflowCells schedule) => Taken(schedule).Select(RunIn);
 
-    public static void Add(ReplicaState state, WorkflowCells schedule, WorkflowId run)
+    public static void Add(RunWriter writes, WorkflowCells schedule, WorkflowId run)
     {
         var taken = Taken(schedule).ToList();
         if (taken.Exists(cell => RunIn(cell) == run)) return;
@@ -26,16 +27,16 @@ internal static class TriggeredRuns
         // The search begins at a place of the run's own, so that two owners rarely choose the same for different runs.
         var free = Enumerable.Range(0, Max).Select(step => new Subkey(((run.Place % Max) + (ulong)step) % Max))
             .Where(place => !taken.Exists(cell => cell.Key.Subkey == place)).ToList();
-        Write(state, schedule, free.Count > 0 ? free[0] : taken.MinBy(static cell => cell.Timestamp.Value)!.Key.Subkey, run);
+        Write(writes, schedule, free.Count > 0 ? free[0] : taken.MinBy(static cell => cell.Timestamp.Value)!.Key.Subkey, run);
     }
 
     /// <summary>True where the submission of that run may not have arrived yet.</summary>
-    public static bool MayBeOnItsWay(ReplicaState state, WorkflowCells schedule, WorkflowId run) =>
-        Taken(schedule).Any(cell => RunIn(cell) == run && state.Now.WallMs - cell.Timestamp.PhysicalMs < OnItsWayMs);
+    public static bool MayBeOnItsWay(ReplicaCall call, WorkflowCells schedule, WorkflowId run) =>
+        Taken(schedule).Any(cell => RunIn(cell) == run && call.Now.WallMs - cell.Timestamp.PhysicalMs < OnItsWayMs);
 
-    public static void Remove(ReplicaState state, WorkflowCells schedule, Predicate<WorkflowId> isOver)
+    public static void Remove(RunWriter writes, WorkflowCells schedule, Predicate<WorkflowId> isOver)
     {
-        foreach (var cell in Taken(schedule).Where(cell => isOver(RunIn(cell))).ToList()) Write(state, schedule, cell.Key.Subkey, default);
+        foreach (var cell in Taken(schedule).Where(cell => isOver(RunIn(cell))).ToList()) Write(writes, schedule, cell.Key.Subkey, default);
     }
 
     private static IEnumerable<Cell> Taken(WorkflowCells schedule) =>
@@ -43,6 +44,6 @@ internal static class TriggeredRuns
 
     private static WorkflowId RunIn(Cell cell) => CellPayloads.Read(cell, static (ref from) => from.ReadId());
 
-    private static void Write(ReplicaState state, WorkflowCells schedule, Subkey place, WorkflowId run) =>
-        state.Write(new CellKey(schedule.Id, CellKind.TriggeredRun, place), CellPayloads.Write((ref to) => to.WriteId(run)));
+    private static void Write(RunWriter writes, WorkflowCells schedule, Subkey place, WorkflowId run) =>
+        writes.Write(new CellKey(schedule.Id, CellKind.TriggeredRun, place), CellPayloads.Write((ref to) => to.WriteId(run)));
 }

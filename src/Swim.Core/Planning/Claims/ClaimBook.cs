@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Credits;
@@ -14,13 +15,13 @@ namespace Swim.Core.Planning.Claims;
 /// The claims that this node's planner looks after: who shows signs of life, what has to be sent again, what is lost. All of it can be
 /// made anew from the cells.
 /// </summary>
-internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retries)
+internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter writes, Offers pools, Deadlines retries)
 {
     private readonly SortedDictionary<AttemptId, ClaimWatch> _claims = [];
     private readonly SortedDictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
 
     /// <summary>Those with large arguments or results.</summary>
-    public LargeClaims Large { get; } = new(state, retries);
+    public LargeClaims Large { get; } = new(store, retries);
 
     /// <summary>The workflows of which it watches a claim.</summary>
     public IEnumerable<WorkflowId> Workflows => _claims.Keys.Select(static attempt => attempt.Workflow);
@@ -34,7 +35,7 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
     /// <summary>What is known of the claim; from now on it is watched.</summary>
     public ClaimWatch Watch(AttemptId attempt, TaskStatus status)
     {
-        var task = state.Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task];
+        var task = store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task];
         var (executor, epoch) = (status.Detail.Executor, status.Detail.ExecutorEpoch);
         if (_claims.TryGetValue(attempt, out var claim))
         {
@@ -47,10 +48,10 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
         {
             MayRunAgain = task?.AtMostOnce != true,
             MayMove = task is { Need.IsForWorker: true } && !pools.Directory.IsInProcess(executor, epoch, task.Need),
-            HeardTicks = state.Now.Ticks,
-            SentTicks = state.Now.Ticks,
+            HeardTicks = call.Now.Ticks,
+            SentTicks = call.Now.Ticks,
         };
-        if (state.Store.Find(attempt.Workflow)?.Submission is { Voters.Count: > 0 } submission) claim.Ballot = new MajorityBallot(attempt, submission.Voters, state.Placement);
+        if (store.Find(attempt.Workflow)?.Submission is { Voters.Count: > 0 } submission) claim.Ballot = new MajorityBallot(attempt, submission.Voters, call.Placement);
         _claimOf[(attempt.Workflow, attempt.Task)] = attempt;
         return _claims[attempt] = claim;
     }
@@ -62,24 +63,24 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
     public bool IsLost(ClaimWatch claim)
     {
         if (InjectedBugs.Is(Mutant.LostClaimKept)) return false;
-        if (InjectedBugs.Is(Mutant.SilenceIsLoss) && state.Now.Since(claim.HeardTicks) >= state.Settings.Lease) return true;
+        if (InjectedBugs.Is(Mutant.SilenceIsLoss) && call.Now.Since(claim.HeardTicks) >= call.Settings.Lease) return true;
         if (IsAwaitedElsewhere(claim)) return false;
-        var isOver = state.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || state.Placement.HasLeft(claim.Executor) || state.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
-        return isOver || (claim.MayRunAgain && state.Placement.IsDown(claim.Executor)) || claim.Unanswered * state.Settings.DispatchResend >= PatienceWith(claim);
+        var isOver = call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || call.Placement.HasLeft(claim.Executor) || call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
+        return isOver || (claim.MayRunAgain && call.Placement.IsDown(claim.Executor)) || claim.Unanswered * call.Settings.DispatchResend >= PatienceWith(claim);
     }
 
     // Whatever became of its node, a worker has its lease to show up at another.
     private bool IsAwaitedElsewhere(ClaimWatch claim) =>
-        claim.MayMove && claim.Unanswered * state.Settings.DispatchResend < WorkerTiming.Lease
+        claim.MayMove && claim.Unanswered * call.Settings.DispatchResend < WorkerTiming.Lease
             && !InjectedBugs.Is(Mutant.WorkerLostWithNode);
 
     // Without a new lease it has stopped by itself.
-    private TimeSpan PatienceWith(ClaimWatch claim) => claim is { Ballot: not null, MayRunAgain: true } ? state.Settings.Lease : state.Settings.AnswerPatience;
+    private TimeSpan PatienceWith(ClaimWatch claim) => claim is { Ballot: not null, MayRunAgain: true } ? call.Settings.Lease : call.Settings.AnswerPatience;
 
     /// <summary>The executor has no slot: the same attempt is granted anew. What was seen running was not handed back by the life that ran it.</summary>
     public void OnHandedBack(AttemptId attempt)
     {
-        if (!_claims.TryGetValue(attempt, out var claim) || state.Store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Running }) return;
+        if (!_claims.TryGetValue(attempt, out var claim) || store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Running }) return;
         claim.HandedBack = true;
         Touch(attempt);
     }
@@ -92,7 +93,7 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
             if (!_claims.TryGetValue(attempt, out var claim) || claim.Executor != executor)
             {
                 // Cancelled while its executor was taken for dead.
-                if (state.Store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Cancelled }) state.Send(executor, new StopAttempt(attempt));
+                if (store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Cancelled }) call.Send(executor, new StopAttempt(attempt));
                 continue;
             }
 
@@ -103,7 +104,7 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
     /// <summary>The claim's executor says that it runs.</summary>
     public void OnHeard(AttemptId attempt, ClaimWatch claim)
     {
-        (claim.HeardTicks, claim.Unanswered) = (state.Now.Ticks, 0);
+        (claim.HeardTicks, claim.Unanswered) = (call.Now.Ticks, 0);
         MarkRunning(attempt);
     }
 
@@ -119,7 +120,7 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
                 Touch(attempt);
                 touched.Add(attempt.Workflow);
             }
-            else if (state.Now.Since(claim.LastSignTicks) >= state.Settings.DispatchResend) Ask(attempt, claim);
+            else if (call.Now.Since(claim.LastSignTicks) >= call.Settings.DispatchResend) Ask(attempt, claim);
         }
 
         return touched;
@@ -128,7 +129,7 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
     /// <summary>Forgets the claims of buckets that are not this node's any more.</summary>
     public void OnPlacement()
     {
-        foreach (var attempt in _claims.Keys.Where(attempt => !state.Placement.Holds(Buckets.BucketOf(attempt.Workflow.Place))).ToList()) Drop(attempt);
+        foreach (var attempt in _claims.Keys.Where(attempt => !call.Placement.Holds(Buckets.BucketOf(attempt.Workflow.Place))).ToList()) Drop(attempt);
     }
 
     /// <summary>The task has no claim to watch any more.</summary>
@@ -145,46 +146,46 @@ internal sealed class ClaimBook(ReplicaState state, Offers pools, Deadlines retr
         Large.Remove(claim);
     }
 
-    private void Touch(AttemptId attempt) => state.Store.Find(attempt.Workflow)?.Run?.Touch(attempt.Task);
+    private void Touch(AttemptId attempt) => store.Find(attempt.Workflow)?.Run?.Touch(attempt.Task);
 
     // By hand, on the side of a partition where it had ended.
-    private bool IsDeleted(WorkflowId workflow) => state.Store.Find(Buckets.BucketOf(workflow.Place))?.Forgotten.Find(workflow) is not null;
+    private bool IsDeleted(WorkflowId workflow) => store.Find(Buckets.BucketOf(workflow.Place))?.Forgotten.Find(workflow) is not null;
 
     private void Abandon(AttemptId attempt, ClaimWatch claim)
     {
-        state.Send(claim.Executor, new StopAttempt(attempt));
+        call.Send(claim.Executor, new StopAttempt(attempt));
         Drop(attempt);
     }
 
     private void MarkRunning(AttemptId attempt)
     {
-        var status = state.Store.Find(attempt.Workflow)?.StatusOf(attempt.Task);
+        var status = store.Find(attempt.Workflow)?.StatusOf(attempt.Task);
         if (status is not { State: TaskState.Claimed } || ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status) != attempt) return;
         var claim = _claims[attempt];
-        var stamp = state.Clock.Tick(state.Now);
-        var running = status with { State = TaskState.Running, Timestamp = stamp, Node = state.Self, Detail = status.Detail with { Token = attempt.Token } };
-        state.WriteStatus(attempt.Workflow, attempt.Task, stamp, running);
-        claim.HeardTicks = state.Now.Ticks;
+        var stamp = writes.Tick();
+        var running = status with { State = TaskState.Running, Timestamp = stamp, Node = call.Self, Detail = status.Detail with { Token = attempt.Token } };
+        writes.WriteStatus(attempt.Workflow, attempt.Task, stamp, running);
+        claim.HeardTicks = call.Now.Ticks;
     }
 
     // The dispatch, sent again, is the question: the executor shows that it runs, tells its end, or begins what it never heard of.
     private void Ask(AttemptId attempt, ClaimWatch claim)
     {
-        claim.SentTicks = state.Now.Ticks;
+        claim.SentTicks = call.Now.Ticks;
         claim.Unanswered++;
-        if (state.Placement.IsDown(claim.Executor)) return;
-        if (claim.StopSent) state.Send(claim.Executor, new StopAttempt(attempt));
-        else if ((claim.Dispatch ??= Rebuild(attempt, claim)) is { } dispatch) state.Send(claim.Executor, dispatch);
+        if (call.Placement.IsDown(claim.Executor)) return;
+        if (claim.StopSent) call.Send(claim.Executor, new StopAttempt(attempt));
+        else if ((claim.Dispatch ??= Rebuild(attempt, claim)) is { } dispatch) call.Send(claim.Executor, dispatch);
     }
 
     // After a takeover the dispatch is made again from the cells, with what the claim gave: the executor knows the attempt and ignores a second one.
     private Dispatch? Rebuild(AttemptId attempt, ClaimWatch claim)
     {
-        if (state.Store.Find(attempt.Workflow) is not { Definition: not null } cells) return null;
+        if (store.Find(attempt.Workflow) is not { Definition: not null } cells) return null;
         // Nobody but who won the votes knows whether most owners have the claim on their disks: it begins from there or not at all.
         if (claim.Ballot is not null) return null;
         return CallArguments.Given(cells, attempt, claim.Executor) is { Failure: null } arguments
-            ? Dispatches.Of(state, cells, attempt, new SlotSource(claim.Executor, claim.ExecutorEpoch), arguments)
+            ? Dispatches.Of(call, cells, attempt, new SlotSource(claim.Executor, claim.ExecutorEpoch), arguments)
             : null;
     }
 }

@@ -18,7 +18,8 @@ namespace Swim.Core.Planning.Claims;
 /// Grants attempts. Every ready task goes into the queue first; when its turn comes there is a slot in hand that it may use, and only then
 /// it is settled who runs it.
 /// </summary>
-internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
+internal sealed class ClaimGrants(
+    ReplicaCall call, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
 
@@ -49,7 +50,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
     /// </summary>
     public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
     {
-        if (state.Memory.WhyWait(cells.Bucket) is not null && !cells.CleansUp(task))
+        if (writes.Memory.WhyWait(cells.Bucket) is not null && !cells.CleansUp(task))
         {
             majority.Forget(cells.Id, task.Index);
             Pause(cells, task, MemoryPause);
@@ -77,7 +78,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
         var given = StaleInputs.Winners(cells, task);
         if (!TryResolve(cells, task, generation, attemptNumber, out var arguments) || WaitsForLarge(cells, task)) return;
         var used = waiting.Credits.TryUse(slot);
-        Grant(cells, task, new Order(generation, attemptNumber, slot, state.Clock.Tick(state.Now), used, arguments, given), home);
+        Grant(cells, task, new Order(generation, attemptNumber, slot, writes.Tick(), used, arguments, given), home);
     }
 
     // Asked again once the arguments are made: only then is the size of a workflow's first task known.
@@ -107,7 +108,7 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
     // The slot, and the home by which it was chosen, where it is the task's turn; else it waits.
     private (SlotSource Slot, NodeId? Home)? TakeTurn(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
     {
-        var terms = new TaskTerms(cells, task, state.Now);
+        var terms = new TaskTerms(cells, task, call.Now);
         var turn = _turn?.Task == terms.Ref ? _turn : null;
         if (turn is not null) EndTurn();
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
@@ -148,36 +149,36 @@ internal sealed class ClaimGrants(ReplicaState state, WaitingRoom waiting, Claim
     private void Grant(WorkflowCells cells, TaskDefinition task, Order order, NodeId? home)
     {
         var detail = TaskStatusDetail.Empty with { Executor = order.Slot.Executor, ExecutorEpoch = order.Slot.Epoch };
-        var status = new TaskStatus(order.Generation, TaskState.Claimed, order.Attempt, order.Timestamp, state.Self, detail);
-        state.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, order.Attempt, order.Slot.Executor, cells.WaitOf(task, state.Now)));
-        var dot = state.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
+        var status = new TaskStatus(order.Generation, TaskState.Claimed, order.Attempt, order.Timestamp, call.Self, detail);
+        call.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, order.Attempt, order.Slot.Executor, cells.WaitOf(task, call.Now)));
+        var dot = writes.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        state.WriteInputs(attempt, order.Slot.Executor, order.Given);
+        writes.WriteInputs(attempt, order.Slot.Executor, order.Given);
         if (home is { } other && other != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, other);
         var claim = claims.Watch(attempt, status);
         claims.Large.Add(claim, cells);
-        var dispatch = Dispatches.Of(state, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
+        var dispatch = Dispatches.Of(call, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (claim.Ballot is not null)
         {
-            majority.Dispatch(order.Slot, dispatch with { LeaseUntilUnixMs = MajorityTiming.UntilMs(attempt.Token, state.Settings.Lease) }, dot.Seq);
+            majority.Dispatch(order.Slot, dispatch with { LeaseUntilUnixMs = MajorityTiming.UntilMs(attempt.Token, call.Settings.Lease) }, dot.Seq);
             return;
         }
 
         claim.Dispatch = dispatch;
-        state.Send(order.Slot.Executor, dispatch);
+        call.Send(order.Slot.Executor, dispatch);
     }
 
     private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor, NodeId home)
     {
-        state.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
+        call.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
         var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
-        if (cells.Find(CellKind.Stolen, key) is null) state.Write(new CellKey(cells.Id, CellKind.Stolen, key), Steals.Encode(home));
+        if (cells.Find(CellKind.Stolen, key) is null) writes.Write(new CellKey(cells.Id, CellKind.Stolen, key), Steals.Encode(home));
     }
 
     private bool TryResolve(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber, out CallArguments arguments)
     {
         // Its result could not be stored, so it is not to have its effect.
-        arguments = state.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
+        arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             ? new CallArguments([], full)
             : CallArguments.Of(cells, task, generation, attemptNumber);
         if (arguments.Failure is null) cells.Run!.LastArgumentBytes = arguments.Json.Length;

@@ -9,17 +9,17 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.Claims;
 
 /// <summary>Lets the claim of a worker's attempt follow the worker from node to node, and shows how far the attempt is.</summary>
-internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
+internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims)
 {
     /// <summary>A node has heard the worker of an attempt. True where the attempt's progress is new.</summary>
     public bool OnHeld(NodeId executor, ulong epoch, HeldAttempt held)
     {
         var attempt = held.Attempt;
-        if (state.Store.Find(attempt.Workflow) is not { Run: { } run } cells || cells.StatusOf(attempt.Task) is not { } status)
+        if (store.Find(attempt.Workflow) is not { Run: { } run } cells || cells.StatusOf(attempt.Task) is not { } status)
             return false;
         if (IsOver(cells, attempt, status))
         {
-            state.Send(executor, new StopAttempt(attempt));
+            call.Send(executor, new StopAttempt(attempt));
             return false;
         }
 
@@ -40,7 +40,7 @@ internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
         var given = cells.OfTask(CellKind.Inputs, attempt.Task)
             .FirstOrDefault(cell => cell.Key.Subkey == KeyOf(attempt, RunPayloads.Inputs(cell).Executor));
         if (given is null) return;
-        state.Write(new CellKey(cells.Id, CellKind.Inputs, key), RunPayloads.Encode(RunPayloads.Inputs(given) with { Executor = executor }));
+        writes.Write(new CellKey(cells.Id, CellKind.Inputs, key), RunPayloads.Encode(RunPayloads.Inputs(given) with { Executor = executor }));
     }
 
     private static Subkey KeyOf(AttemptId attempt, NodeId executor) =>
@@ -65,18 +65,18 @@ internal sealed class ClaimMoves(ReplicaState state, ClaimBook claims)
     // Progress may come fifty times a second.
     private void TellOfKey(WorkflowCells cells, AttemptId attempt, ClaimWatch claim)
     {
-        if (state.Now.Ticks < claim.KeyDueTicks || state.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
-        claim.KeyDueTicks = state.Now.After(WorkerTiming.PingPeriod / 2);
+        if (call.Now.Ticks < claim.KeyDueTicks || call.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
+        claim.KeyDueTicks = call.Now.After(WorkerTiming.PingPeriod / 2);
         if (cells.Definition!.Tasks[attempt.Task].Scheduling.Limits.Any(static limit => !limit.IsRate))
-            state.Send(claim.Executor, new AttemptHasKey(attempt));
+            call.Send(claim.Executor, new AttemptHasKey(attempt));
     }
 
     private void Move(WorkflowCells cells, AttemptId attempt, TaskStatus status, NodeId executor, ulong epoch)
     {
         CopyInputs(cells, attempt, executor);
-        var stamp = state.Clock.Tick(state.Now);
+        var stamp = writes.Tick();
         var detail = status.Detail with { Executor = executor, ExecutorEpoch = epoch, Token = attempt.Token };
-        var moved = status with { State = TaskState.Running, Timestamp = stamp, Node = state.Self, Detail = detail };
-        state.WriteStatus(cells.Id, attempt.Task, stamp, moved);
+        var moved = status with { State = TaskState.Running, Timestamp = stamp, Node = call.Self, Detail = detail };
+        writes.WriteStatus(cells.Id, attempt.Task, stamp, moved);
     }
 }

@@ -14,17 +14,17 @@ namespace Swim.Core.Planning.Claims;
 internal static class Dispatches
 {
     /// <summary>The dispatch of a claimed attempt, without a credit.</summary>
-    public static Dispatch Of(ReplicaState state, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
+    public static Dispatch Of(ReplicaCall call, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = TaskKeys.Of(cells, attempt.Task, attempt.Generation);
-        var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && state.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
+        var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && call.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
         var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Into(task.Tool, arguments.Json, TraceOf(cells)) : arguments.Json;
-        return new Dispatch(attempt, state.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
+        return new Dispatch(attempt, call.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
         {
             TaskName = task.Id,
             HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
-                && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && state.Placement.LevelOf(slot.Executor) >= Principal.Level,
+                && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && call.Placement.LevelOf(slot.Executor) >= Principal.Level,
             Call = key == attempt.IdempotencyKey && arguments.SecretMark == ""
                 ? null
                 : new(key, arguments.SecretMark, cells.Submission!.Namespace),

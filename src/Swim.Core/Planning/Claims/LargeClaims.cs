@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Planning.Queue;
-using Swim.Core.Replication;
 using Swim.Core.Runs;
 
 namespace Swim.Core.Planning.Claims;
@@ -9,7 +8,7 @@ namespace Swim.Core.Planning.Claims;
 /// Bounds the large arguments and results that are under way for one planner. Planner, executor and the streams between them each have
 /// copies, and the number of slots says nothing of their size. Design: docs/design/limits.md.
 /// </summary>
-internal sealed class LargeClaims(ReplicaState state, Deadlines retries)
+internal sealed class LargeClaims(CellStore store, Deadlines retries)
 {
     private const int LargeBytes = 64 * 1024;
 
@@ -21,7 +20,7 @@ internal sealed class LargeClaims(ReplicaState state, Deadlines retries)
     private long _bytes;
 
     /// <summary>True while the tasks of that workflow have to wait for large ones to end.</summary>
-    public bool IsFullFor(WorkflowCells cells) => _bytes >= state.Store.Commons.Shares.OfBuffer && BytesOf(cells) > 0;
+    public bool IsFullFor(WorkflowCells cells) => _bytes >= store.Commons.Shares.OfBuffer && BytesOf(cells) > 0;
 
     /// <summary>The task is looked at when its turn in the line has come.</summary>
     public void Await(TaskRef task)

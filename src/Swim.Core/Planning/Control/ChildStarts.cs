@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
@@ -10,7 +9,7 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Starts children. The ID is made from the cause, so two planners that start the same child write the same cells.</summary>
-internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds controls)
+internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls)
 {
     public void Begin(ValueScope scope, TaskDefinition task, int round)
     {
@@ -27,21 +26,21 @@ internal sealed class ChildStarts(ReplicaState state, Agenda agenda, ControlEnds
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);
         // Also where it fails: that took as long.
         var parsed = JsonSize.InMemory(input.Json);
-        state.Store.Budget.Spend(definition.Length + (parsed / 2));
+        store.Budget.Spend(definition.Length + (parsed / 2));
         if (CanonicalWorkflow.CheckSize(definition, input.Json) is { } size) return TooLarge(size);
         if (new ValueReads() is var reads && !reads.HasRoom(parent, parsed)) return reads.Failure;
         if (FaultOf(input) is { } error) return TooLarge(error);
         if (input.Elements * body.Tasks.Sum(static task => (long)task.DependsOn.Count) > WorkflowLimits.EdgesMax)
             return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
         if (!TryGrow(parent.Root!, tasks)) return TooLarge(tasks);
-        if (state.Memory.FailureOf(parent, definition.Length + input.Json.Length + (tasks * HeldMemory.OfTask)) is { } full) return full;
+        if (writes.Memory.FailureOf(parent, definition.Length + input.Json.Length + (tasks * HeldMemory.OfTask)) is { } full) return full;
         var lineage = LineageOf(scope, round, input.Source).Encode();
         var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
         var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
         controls.Begin(scope, ControlStatus.OfChild(id, round), given);
-        if (parent.Relative(id) is null) state.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
-        state.Store.Budget.Spend(tasks * CallBudget.OfItem);
+        if (parent.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
+        store.Budget.Spend(tasks * CallBudget.OfItem);
         agenda.Soon(id);
         return null;
     }

@@ -9,7 +9,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Keeps a child and the task that runs it in step: the child stops with the task, and the task ends with the child.</summary>
-internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds controls, TaskEnds ends, ChildStarts starts)
+internal sealed class Children(
+    ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends, ChildStarts starts)
 {
     // A child is written in one record with the status that names it. One that stays away so long was lost with a disk.
     private const long LostAfterMs = 60_000;
@@ -46,7 +47,7 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
             Compare(cells, task, status, child!);
         else if (!isOpen) return;
         else if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
-        else if (child is null && state.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
+        else if (child is null && call.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
         else if (child?.Cause == StopCause.Cancelled)
             ends.Cancel(cells, task.Index, status, new("CANCELLED", "Its child was cancelled.", false));
         else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1);
@@ -69,7 +70,7 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
 
     private void Stop(WorkflowCells child, StopCause cause, WorkflowId by)
     {
-        if (child.Phase == WorkflowPhase.Active && !InjectedBugs.Is(Mutant.ChildOutlivesCancel)) state.WriteStop(child, cause, by);
+        if (child.Phase == WorkflowPhase.Active && !InjectedBugs.Is(Mutant.ChildOutlivesCancel)) writes.WriteStop(child, cause, by);
     }
 
     // A third side took the child for superseded. Its tasks keep their idempotency keys.
@@ -85,16 +86,16 @@ internal sealed class Children(ReplicaState state, Agenda agenda, ControlEnds co
 
     private void AskHandlerAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        var stamp = state.Clock.Tick(state.Now);
-        var waits = new TaskStatus(status.Generation, TaskState.RetryWait, status.Attempt, stamp, state.Self, TaskStatusDetail.Empty);
-        state.WriteStatus(cells.Id, task.Index, stamp, waits);
+        var stamp = writes.Tick();
+        var waits = new TaskStatus(status.Generation, TaskState.RetryWait, status.Attempt, stamp, call.Self, TaskStatusDetail.Empty);
+        writes.WriteStatus(cells.Id, task.Index, stamp, waits);
     }
 
     private void Compare(WorkflowCells cells, TaskDefinition task, TaskStatus status, WorkflowCells child)
     {
         var (memory, definition) = (child.Run!.Memory, child.Definition!);
         if (memory.Compared == (child.Version, status.Timestamp.Value) || cells.Run![task.Index] != status.State) return;
-        state.Store.Budget.Spend(definition.Tasks.Count * CallBudget.OfItem);
+        store.Budget.Spend(definition.Tasks.Count * CallBudget.OfItem);
         var end = new ChildEnd(child).Judge();
         // The rule was met on one side. That stands unless a success was undone; the cells that tell of it may be on their way.
         var isBehind = status.State == TaskState.Succeeded && end.Failure is not null && !HasUndoneSuccess(child)

@@ -15,7 +15,7 @@ namespace Swim.Core.Planning.Control;
 /// Writes the status of control tasks. One that has ended is corrected when a merge changes what it follows: a success replaces a
 /// failure, and another result comes in a new generation, which <c>on_winner_change</c> then answers.
 /// </summary>
-internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds rounds, TaskEnds ends)
+internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, Rounds rounds, TaskEnds ends)
 {
     /// <summary>Claims the task, without executor or votes. Unless <paramref name="given"/> says otherwise, on the winners.</summary>
     public void Begin(ValueScope scope, TaskStatusDetail follows, IReadOnlyList<TaskInput>? given = null)
@@ -23,9 +23,9 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
         var (cells, task) = (scope.Cells, scope.Task!.Value);
         var stamp = NextToken(cells, task);
         var detail = follows with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
-        var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, state.Self, detail);
-        state.WriteStatus(cells.Id, task, stamp, status);
-        state.WriteInputs(
+        var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, call.Self, detail);
+        writes.WriteStatus(cells.Id, task, stamp, status);
+        writes.WriteInputs(
             ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, given ?? StaleInputs.Winners(cells, cells.Definition!.Tasks[task]));
     }
 
@@ -47,8 +47,8 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
 
     // Its inputs are found by the token alone, and a timer wakes both sides of a partition in the same millisecond.
     private HlcTimestamp NextToken(WorkflowCells cells, int task) => cells.Definition!.Tasks[task].RecordsInputs
-        ? new HlcTimestamp(MajorityTokens.Next(state.Clock, state.Now, state.Self, [.. state.Placement.Map.HomeOwners(cells.Bucket)]))
-        : state.Clock.Tick(state.Now);
+        ? new HlcTimestamp(MajorityTokens.Next(store.Clock, call.Now, call.Self, [.. call.Placement.Map.HomeOwners(cells.Bucket)]))
+        : writes.Tick();
 
     private bool End(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end)
     {
@@ -77,22 +77,22 @@ internal sealed class ControlEnds(ReplicaState state, Agenda agenda, Rounds roun
 
     private void Replace(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
     {
-        DisplacedEnds.Keep(state, cells.Id, task.Index, status);
+        DisplacedEnds.Keep(writes, cells.Id, task.Index, status);
         var next = new AttemptId(cells.Id, task.Index, status.Generation + 1, status.Attempt, token);
-        state.WriteInputs(next, NodeId.None, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);
+        writes.WriteInputs(next, NodeId.None, StaleInputs.OfStatus(cells, task)?.Inputs ?? []);
         Write(cells, task, status with { Generation = next.Generation }, end, token);
     }
 
     private void Write(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
     {
         var detail = status.Detail with { Token = token, Result = default, Failure = TaskFailure.None };
-        if ((end.Failure ?? state.Memory.FailureOf(cells, end.Json.Length)) is { } failure)
+        if ((end.Failure ?? writes.Memory.FailureOf(cells, end.Json.Length)) is { } failure)
         {
             ends.Fail(cells.Id, task.Index, status with { State = TaskState.Running, Detail = detail }, failure.Code, failure.Message);
             return;
         }
 
         var result = new ResultValue(status.Generation, end.NamesChild ? 0 : status.Attempt, NodeId.None, token, Blob.Of(end.Json));
-        state.WriteSuccess(cells.Id, task.Index, result, end.Json, detail with { Token = 0 }, status.Attempt);
+        writes.WriteSuccess(cells.Id, task.Index, result, end.Json, detail with { Token = 0 }, status.Attempt);
     }
 }

@@ -14,20 +14,26 @@ namespace Swim.Core.Planning.Control;
 /// </summary>
 internal sealed class ControlFlow
 {
-    private readonly ReplicaState _state;
+    private readonly ReplicaCall _call;
+    private readonly CellStore _store;
+    private readonly RunWriter _writes;
     private readonly ControlEnds _ends;
     private readonly Waits _waits;
     private readonly ChildStarts _starts;
     private readonly Children _children;
 
-    public ControlFlow(ReplicaState state, Agenda agenda, TaskEnds ends)
+    public ControlFlow(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, TaskEnds ends)
     {
-        (_state, Agenda, Rounds) = (state, agenda, new Rounds(state, ends));
-        _ends = new ControlEnds(state, agenda, Rounds, ends);
-        _waits = new Waits(state, agenda, _ends, ends);
-        _starts = new ChildStarts(state, agenda, _ends);
-        Returns = new ReturnedChildren(state, _starts, ends);
-        _children = new Children(state, agenda, _ends, ends, _starts);
+        _call = call;
+        _store = store;
+        _writes = writes;
+        Agenda = agenda;
+        Rounds = new Rounds(call, writes, ends);
+        _ends = new ControlEnds(call, store, writes, agenda, Rounds, ends);
+        _waits = new Waits(call, writes, agenda, _ends, ends);
+        _starts = new ChildStarts(store, writes, agenda, _ends);
+        Returns = new ReturnedChildren(call, store, writes, _starts, ends);
+        _children = new Children(call, store, writes, agenda, _ends, ends, _starts);
     }
 
     public Agenda Agenda { get; }
@@ -53,7 +59,7 @@ internal sealed class ControlFlow
 
         if (cells.Phase != WorkflowPhase.Active || rules.HasMainEnded) Agenda.Drop(cells.Id);
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet)
-            _state.WriteStop(cells, StopCause.NotNeeded);
+            _writes.WriteStop(cells, StopCause.NotNeeded);
         else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
         return true;
     }
@@ -77,7 +83,7 @@ internal sealed class ControlFlow
         if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Rounds.KeepSuccess(cells, task);
         if (run.HasMemory && run.Memory.Children.Count > 0) _children.Wake(run, task.Index);
         if (cells.StatusOf(task.Index) is not { IsControl: true } status) return false;
-        _state.Store.Budget.Spend(CallBudget.OfEvaluation);
+        _store.Budget.Spend(CallBudget.OfEvaluation);
         Agenda.Drop(cells.Id, task.Index);
         if (task.Tool == ControlTools.Wait) _waits.Follow(cells, task, status);
         else _children.Follow(cells, task, status);
@@ -88,17 +94,17 @@ internal sealed class ControlFlow
     public bool Allows(WorkflowCells cells, TaskDefinition task, int generation)
     {
         if (task.Flow.When is not { } when) return true;
-        _state.Store.Budget.Spend(CallBudget.OfEvaluation);
+        _store.Budget.Spend(CallBudget.OfEvaluation);
         var (values, scope) = (new FlowValues(), new ValueScope(cells, task.Index) { Generation = generation });
         if (values.Holds("when", when, scope) && values.Failure is null) return true;
         if (values.Failure is { } failure && !InjectedBugs.Is(Mutant.FailedConditionIsFalse)) _ends.Refuse(scope, failure);
-        else _state.Write(new CellKey(cells.Id, CellKind.ConditionFalse, cells.Run!.ConditionKey(task)), CellPayloads.Empty);
+        else _writes.Write(new CellKey(cells.Id, CellKind.ConditionFalse, cells.Run!.ConditionKey(task)), CellPayloads.Empty);
         return false;
     }
 
     public void Begin(WorkflowCells cells, TaskDefinition task, int generation)
     {
-        _state.Store.Budget.Spend(CallBudget.OfEvaluation);
+        _store.Budget.Spend(CallBudget.OfEvaluation);
         var scope = new ValueScope(cells, task.Index) { Generation = generation };
         if (task.Tool == ControlTools.Run) _starts.Begin(scope, task, generation);
         else if (task.Tool == ControlTools.Wait) _waits.Begin(scope);
@@ -116,9 +122,9 @@ internal sealed class ControlFlow
 
     private void WatchTime(WorkflowCells cells, TimeSpan timeout)
     {
-        var leftMs = (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + (long)timeout.TotalMilliseconds - _state.Now.WallMs;
+        var leftMs = (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + (long)timeout.TotalMilliseconds - _call.Now.WallMs;
         if (leftMs > 0) Agenda.After(leftMs, cells.Id);
-        else if (!InjectedBugs.Is(Mutant.TimeoutForgotten)) _state.WriteStop(cells, StopCause.Timeout);
+        else if (!InjectedBugs.Is(Mutant.TimeoutForgotten)) _writes.WriteStop(cells, StopCause.Timeout);
     }
 
     private void Resume(WorkflowCells root, SortedSet<WorkflowId> held)

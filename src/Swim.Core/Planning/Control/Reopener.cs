@@ -9,7 +9,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Writes the new generations of a retry by hand.</summary>
-internal sealed class Reopener(ReplicaState state)
+internal sealed class Reopener(ReplicaCall call, RunWriter writes)
 {
     private const int ToldMax = 1_000;
 
@@ -27,7 +27,7 @@ internal sealed class Reopener(ReplicaState state)
     {
         var entry = new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { Outer = cells.Parent?.Generation ?? 0 };
         if (!InjectedBugs.Is(Mutant.RetryStaysCancelled))
-            state.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+            writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
     public static int DepthOf(WorkflowCells cells) => cells.Parent is { } parent ? 1 + DepthOf(parent) : 0;
@@ -37,12 +37,12 @@ internal sealed class Reopener(ReplicaState state)
         var (cells, task) = (one.Cells, one.Cells.Definition!.Tasks[one.Task]);
         var (status, given) = (cells.StatusOf(one.Task)!, StaleInputs.OfStatus(cells, task, evenCancelled: true)?.Inputs ?? []);
         WriteKey(one, task, status);
-        var stamp = state.Clock.Tick(state.Now);
-        var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, state.Self, TaskStatusDetail.Empty);
+        var stamp = writes.Tick();
+        var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, call.Self, TaskStatusDetail.Empty);
         var follows = status.Detail with { Token = stamp.Value, Result = default, Failure = TaskFailure.None };
         if (one.KeepsChild) next = next with { State = TaskState.Running, Attempt = status.Attempt, Detail = follows };
-        state.WriteStatus(cells.Id, one.Task, stamp, next);
-        if (one.KeepsChild) state.WriteInputs(ClaimedAttempt.Of(cells.Id, one.Task, next), NodeId.None, given);
+        writes.WriteStatus(cells.Id, one.Task, stamp, next);
+        if (one.KeepsChild) writes.WriteInputs(ClaimedAttempt.Of(cells.Id, one.Task, next), NodeId.None, given);
     }
 
     private void WriteKey(Reopening one, TaskDefinition task, TaskStatus ended)
@@ -53,7 +53,7 @@ internal sealed class Reopener(ReplicaState state)
             : Generations.OfKey(one.Cells, one.Task, one.Cells.ChildIdOf(one.Task) is not null ? ended.Round : ended.Generation);
         var since = one.NewKey || hasSucceeded ? next : Generations.Since(one.Cells, task, ended.Generation);
         var was = hasSucceeded ? EnumName.Of(ended.State) : FailureOf(one, ended);
-        state.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));
+        writes.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));
     }
 
     // A failure without an attempt stands only in the status, which the retry replaces. The history gets it, as far as the record has room.

@@ -10,7 +10,7 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Starts the workflow that a handler returned. From then on its task is like one with <c>run</c>.</summary>
-internal sealed class ReturnedChildren(ReplicaState state, ChildStarts starts, TaskEnds ends)
+internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWriter writes, ChildStarts starts, TaskEnds ends)
 {
     /// <summary>How deep recursion may go.</summary>
     public const int DepthMax = 100;
@@ -19,18 +19,18 @@ internal sealed class ReturnedChildren(ReplicaState state, ChildStarts starts, T
     public bool TryCommit(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {
         if (status is not null && (status.IsControl || status.State.IsTerminal())) return true;
-        if (cells.Root is not { } root || state.Level.Value < TaskFlow.Level) return false;
+        if (cells.Root is not { } root || store.System.Level.Value < TaskFlow.Level) return false;
         var (attempt, (canonical, input)) = (ended.Attempt, ReturnedWorkflow.Decode(ended.Outcome.Output));
         var (task, given) = (cells.Definition!.Tasks[attempt.Task], GivenTo(cells, attempt, executor));
         // The claim was made on another side, and is still on its way.
         if (task.Inputs.Count > 0 && given is null && status?.Detail.Token != attempt.Token) return false;
-        var body = WorkflowReader.FromCanonical(canonical.Span, state.Settings.Level).Definition;
+        var body = WorkflowReader.FromCanonical(canonical.Span, call.Settings.Level).Definition;
         // One more than any attempt of the handler, so that no late word of those counts.
         var next = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
         var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = next };
         var detail = TaskStatusDetail.Empty with { Executor = executor };
         var ran = new TaskStatus(attempt.Generation, default, attempt.Attempt, default, default, detail);
-        state.WritePassed(cells.Id, attempt.Task, ran, "it returned a workflow");
+        writes.WritePassed(cells.Id, attempt.Task, ran, "it returned a workflow");
         var failure = WhyNot(root, cells, body) is { } why
             ? new TaskFailure(ReturnedWorkflow.Invalid, $"The workflow that the handler returned {why}.", false)
             : starts.TryBegin(scope, AsChildOf(task, body!), new ChildInput(1, input), attempt.Generation, given);

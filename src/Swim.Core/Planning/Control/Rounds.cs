@@ -11,7 +11,7 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Decides <c>until</c>, in the call that takes in a round's success. Only the last round has a result.</summary>
-internal sealed class Rounds(ReplicaState state, TaskEnds ends)
+internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
 {
     /// <summary>
     /// True where the success ends the task. False where the next round or a failure was written in its place; null where that cannot be
@@ -43,8 +43,8 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
         if (cells.ResultsOf(task.Index).Min(RunOrder.OfResults) is not { } cell || RunPayloads.Result(cell) is not { } result) return;
         if (result.Generation >= status.Generation || result.Generation < Generations.Since(cells, task, status.Generation)) return;
         if (cells.BytesOf(result.Output) is not { } json) return;
-        state.CopyInputs(cells, task.Index, result, status.Generation);
-        state.WriteSuccess(cells.Id, task.Index, result with { Generation = status.Generation }, json, TaskStatusDetail.Empty);
+        writes.CopyInputs(cells, task.Index, result, status.Generation);
+        writes.WriteSuccess(cells.Id, task.Index, result with { Generation = status.Generation }, json, TaskStatusDetail.Empty);
     }
 
     private static TaskFailure TooMany(TaskDefinition task) =>
@@ -52,11 +52,11 @@ internal sealed class Rounds(ReplicaState state, TaskEnds ends)
 
     private void Next(WorkflowCells cells, TaskDefinition task, TaskStatus round)
     {
-        DisplacedEnds.Keep(state, cells.Id, task.Index, round);
-        state.WritePassed(cells.Id, task.Index, round, "'until' is false");
-        var stamp = state.Clock.Tick(state.Now);
-        var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = state.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };
-        state.WriteStatus(
-            cells.Id, task.Index, stamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, stamp, state.Self, detail));
+        DisplacedEnds.Keep(writes, cells.Id, task.Index, round);
+        writes.WritePassed(cells.Id, task.Index, round, "'until' is false");
+        var stamp = writes.Tick();
+        var detail = TaskStatusDetail.Empty with { RetryAtUnixMs = call.Now.WallMs + (long)task.Flow.Every.TotalMilliseconds };
+        writes.WriteStatus(
+            cells.Id, task.Index, stamp, new TaskStatus(round.Generation + 1, TaskState.RetryWait, 0, stamp, call.Self, detail));
     }
 }

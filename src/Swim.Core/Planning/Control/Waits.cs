@@ -12,7 +12,7 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Runs <see cref="ControlTools.Wait"/>. A wait costs its status, a timer and an entry under its event's name.</summary>
-internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds controls, TaskEnds ends)
+internal sealed class Waits(ReplicaCall call, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends)
 {
     public void Begin(ValueScope scope)
     {
@@ -22,7 +22,7 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
             values.Fail(ToolFailureCode.InvalidArgument, fault);
         var after = Events.LastUsed(scope.Cells, scope.Task!.Value, scope.Generation);
         if (values.Failure is { } failure) controls.Refuse(scope, failure);
-        else controls.Begin(scope, ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, state.Now.WallMs)));
+        else controls.Begin(scope, ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, call.Now.WallMs)));
     }
 
     /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>
@@ -65,7 +65,7 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
         }
 
         var use = Events.UseOf(cells, task.Index, status.Generation, stamp);
-        if (root.Find(CellKind.EventUsed, use) is null) state.Write(new CellKey(root.Id, CellKind.EventUsed, use), CellPayloads.Empty);
+        if (root.Find(CellKind.EventUsed, use) is null) writes.Write(new CellKey(root.Id, CellKind.EventUsed, use), CellPayloads.Empty);
         controls.Settle(cells, task, status, EndOf(task, name, payload));
     }
 
@@ -86,7 +86,7 @@ internal sealed class Waits(ReplicaState state, Agenda agenda, ControlEnds contr
     private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd then)
     {
         if (status.State.IsTerminal() || status.DeadlineMs == 0) return;
-        if (status.DeadlineMs > state.Now.WallMs) agenda.After(status.DeadlineMs - state.Now.WallMs, cells.Id, task.Index);
+        if (status.DeadlineMs > call.Now.WallMs) agenda.After(status.DeadlineMs - call.Now.WallMs, cells.Id, task.Index);
         else controls.Settle(cells, task, status, then);
     }
 }

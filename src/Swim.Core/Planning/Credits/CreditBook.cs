@@ -6,7 +6,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Credits;
 
 /// <summary>The slots that executors promised this planner: a claim is written only against one in hand.</summary>
-internal sealed class CreditBook(ReplicaState state, Offers offers, Demands demands)
+internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demands)
 {
     private readonly HashSet<Offer> _inHand = [];
     private readonly Queue<ulong> _favoured = [];
@@ -14,7 +14,7 @@ internal sealed class CreditBook(ReplicaState state, Offers offers, Demands dema
 
     /// <summary>True when a slot is in hand that the next task of the line should take.</summary>
     public bool HasFor(SlotQueue.Line line) => _inHand.Count > 0 && demands.SearchOf(line) is var search
-        && BestTier(search.Candidates, line.First.Order.Priority) is { } tier && search.Allows(state.Now, tier);
+        && BestTier(search.Candidates, line.First.Order.Priority) is { } tier && search.Allows(call.Now, tier);
 
     /// <summary>The fairness key for which the next of the credits that just came was granted, if any.</summary>
     public ulong? TakeFavoured() => _favoured.TryDequeue(out var key) ? key : null;
@@ -26,7 +26,7 @@ internal sealed class CreditBook(ReplicaState state, Offers offers, Demands dema
         var tier = BestTier(candidates, priority);
         var best = _inHand.Where(offer => offer.Account.MaySpendOn(priority) && candidates.TierOf(offer) == tier);
         var chosen = wish.Strategy == Strategy.Weighted ? Strategies.BySlots([.. best], taskHash)
-            : best.MaxBy(offer => Strategies.ScoreOf(wish.Strategy, offer, taskHash, state.Placement))!;
+            : best.MaxBy(offer => Strategies.ScoreOf(wish.Strategy, offer, taskHash, call.Placement))!;
         chosen.LastTurn = ++_turns;
         return chosen.Source;
     }
@@ -58,8 +58,8 @@ internal sealed class CreditBook(ReplicaState state, Offers offers, Demands dema
     /// <summary>An executor promises slots, or asks for some back.</summary>
     public void OnGrant(NodeId executor, CreditGrant grant)
     {
-        if (grant.PlannerEpoch != state.Placement.Epoch) return;
-        Touch(new SlotSource(executor, grant.ExecutorEpoch, grant.Group))?.OnGrant(state.Now, grant);
+        if (grant.PlannerEpoch != call.Placement.Epoch) return;
+        Touch(new SlotSource(executor, grant.ExecutorEpoch, grant.Group))?.OnGrant(call.Now, grant);
         _favoured.Clear();
         foreach (var key in grant.Keys) _favoured.Enqueue(key);
     }

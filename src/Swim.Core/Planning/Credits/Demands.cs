@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Ownership;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Replication;
@@ -9,7 +10,7 @@ namespace Swim.Core.Planning.Credits;
 /// Tells executors what this planner wants of them: slots for the tasks that wait, and some in reserve, so that a ready task starts at
 /// once. All planners together like one in reserve for each slot. Offers that nothing is wanted of cost nothing.
 /// </summary>
-internal sealed class Demands(ReplicaState state, Offers offers, SlotQueue queue)
+internal sealed class Demands(ReplicaCall call, CellStore store, Offers offers, SlotQueue queue)
 {
     private const int ReserveMax = 256;
 
@@ -40,7 +41,7 @@ internal sealed class Demands(ReplicaState state, Offers offers, SlotQueue queue
     /// <summary>Follows the members.</summary>
     public void Follow()
     {
-        if (!ReferenceEquals(_placement, state.Placement)) OnPlacement(_placement = state.Placement);
+        if (!ReferenceEquals(_placement, call.Placement)) OnPlacement(_placement = call.Placement);
         if (_seen.Offers == offers.Version) return;
         (_seen.Offers, _sweepDue) = (offers.Version, 0);
         foreach (var line in _searches.Keys) End(line);
@@ -75,25 +76,25 @@ internal sealed class Demands(ReplicaState state, Offers offers, SlotQueue queue
     {
         var hasChanged = _seen.Queue != queue.Version;
         (_seen.Queue, _isBehind) = (queue.Version, _isBehind || hasChanged);
-        if (_isBehind && (state.Now.Ticks >= _askedDue || (hasChanged && _asked.Count <= FewMax)))
+        if (_isBehind && (call.Now.Ticks >= _askedDue || (hasChanged && _asked.Count <= FewMax)))
         {
-            (_askedDue, _isBehind) = (state.Now.After(CreditAccount.Pause), false);
+            (_askedDue, _isBehind) = (call.Now.After(CreditAccount.Pause), false);
             _due.UnionWith(_asked);
         }
 
-        if (state.Now.Ticks < _sweepDue) return;
-        _sweepDue = state.Now.After(SweepPeriod);
+        if (call.Now.Ticks < _sweepDue) return;
+        _sweepDue = call.Now.After(SweepPeriod);
         _due.UnionWith(_active);
     }
 
     private void Widen(SlotQueue.Line line, Search search)
     {
-        foreach (var (offer, _) in search.Widen(state.Now))
+        foreach (var (offer, _) in search.Widen(call.Now))
         {
             offer.Lines.Add(line);
             _due.Add(offer);
             if (offer.Group is not null && search.Asked.Take(Search.First).Contains(offer))
-                offer.Reserve = (offer.Slots / Math.Max(1, state.Placement.LiveMembers), state.Now.After(WorkersReserved));
+                offer.Reserve = (offer.Slots / Math.Max(1, call.Placement.LiveMembers), call.Now.After(WorkersReserved));
         }
 
         IsUnsettled |= !search.IsWide;
@@ -112,7 +113,7 @@ internal sealed class Demands(ReplicaState state, Offers offers, SlotQueue queue
     private void Settle(Offer offer)
     {
         var exists = offers.Find(offer.Source) == offer;
-        var isUp = exists && !state.Placement.IsDown(offer.Source.Executor);
+        var isUp = exists && !call.Placement.IsDown(offer.Source.Executor);
         if (isUp) Say(offer);
         _ = exists && !offer.Account.IsAtRest ? _active.Add(offer) : _active.Remove(offer);
         _ = isUp && offer.Account.IsAsking ? _asked.Add(offer) : _asked.Remove(offer);
@@ -121,18 +122,18 @@ internal sealed class Demands(ReplicaState state, Offers offers, SlotQueue queue
     private void Say(Offer offer)
     {
         var (node, _, group) = offer.Source;
-        var reserve = state.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), offer.Reserve.Count) : 0;
+        var reserve = call.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), offer.Reserve.Count) : 0;
         var wanted = new Wanted(offer.Waiting, reserve, BidsFor(offer));
-        if (offer.Account.Settle(state.Now, state.Placement.Epoch, wanted, Math.Min(SeldomMax, 1 + (_asked.Count / FewMax))) is { } demand)
-            state.Send(node, demand with { Group = group });
+        if (offer.Account.Settle(call.Now, call.Placement.Epoch, wanted, Math.Min(SeldomMax, 1 + (_asked.Count / FewMax))) is { } demand)
+            call.Send(node, demand with { Group = group });
         _isBehind |= offer.Account.IsBehind;
     }
 
     // Until the cluster uses priorities, planners may be in it whose tasks do not age. They must not be outbid.
     private Bid[] BidsFor(Offer offer)
     {
-        if (state.Placement.LevelOf(offer.Source.Executor) < Scheduling.Level) return [];
-        if (state.Level.Value >= Scheduling.Level) return offer.Bids();
+        if (call.Placement.LevelOf(offer.Source.Executor) < Scheduling.Level) return [];
+        if (store.System.Level.Value >= Scheduling.Level) return offer.Bids();
         return Array.ConvertAll(offer.Bids(), static bid => bid with { Precedence = bid.Precedence with { Priority = Priority.Normal } });
     }
 

@@ -10,7 +10,7 @@ namespace Swim.Core.Planning.Credits;
 /// Asks one executor to stop a preemptible attempt for each task that finds no free slot anywhere. That task then waits as a critical
 /// one, so that the slot goes to it.
 /// </summary>
-internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands demands)
+internal sealed class Preemptions(ReplicaCall call, SlotQueue queue, Demands demands)
 {
     private static readonly TimeSpan Patience = WorkerTiming.StopGrace + TimeSpan.FromSeconds(1);
 
@@ -24,7 +24,7 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
         {
             var entry = queue.Find(task);
             // Where nothing is being stopped any more, the attempt or its slot has gone to another task.
-            if (entry is not null && account.Load.IsPreempting && state.Now.Ticks < untilTicks) continue;
+            if (entry is not null && account.Load.IsPreempting && call.Now.Ticks < untilTicks) continue;
             _asking.Remove(task);
             if (entry is not null) queue.Enter(task, entry.Line.Key, given);
         }
@@ -37,7 +37,7 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
     /// <summary>Sends the requests; after the demands, so that the executor knows whom the slot is for.</summary>
     public void Tell()
     {
-        foreach (var (executor, message) in _unsent) state.Send(executor, message);
+        foreach (var (executor, message) in _unsent) call.Send(executor, message);
         _unsent.Clear();
     }
 
@@ -48,7 +48,7 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
     {
         if (demands.SearchOf(line) is not { IsWide: true } search) return [];
         var lowest = search.Asked.Select(static offer => offer.Account.Load.Lowest).DefaultIfEmpty().Max();
-        return lowest > Priority.Critical && search.ExpectsNothing(state.Now) ? line.Lanes.Where(lane => RightOf(lane) < lowest) : [];
+        return lowest > Priority.Critical && search.ExpectsNothing(call.Now) ? line.Lanes.Where(lane => RightOf(lane) < lowest) : [];
     }
 
     private IEnumerable<SlotQueue.Entry> Ask(SlotQueue.Lane lane) =>
@@ -60,7 +60,7 @@ internal sealed class Preemptions(ReplicaState state, SlotQueue queue, Demands d
         var able = demands.SearchOf(entry.Line).Asked.Where(offer => offer.Account.Load.YieldsTo(priority));
         if (able.MaxBy(static offer => offer.Account.Load.Lowest) is not { Account: var account, Source: var source }) return false;
         account.Load = account.Load with { Preemptible = account.Load.Preemptible - 1, IsPreempting = true };
-        _asking[entry.Item] = (account, state.Now.After(Patience), entry.Precedence);
+        _asking[entry.Item] = (account, call.Now.After(Patience), entry.Precedence);
         _unsent.Add((source.Executor, new Preempt(source.Epoch, source.Group, priority)));
         demands.Hurry();
         return true;

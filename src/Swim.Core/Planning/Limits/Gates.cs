@@ -11,7 +11,7 @@ namespace Swim.Core.Planning.Limits;
 /// Holds ready tasks back until their limits let them wait for a slot: first the workflow's <c>max_concurrency</c>, then a permit of each
 /// key and rate. All of it can be made anew from the cells.
 /// </summary>
-internal sealed class Gates(ReplicaState state)
+internal sealed class Gates(ReplicaCall call, CellStore store)
 {
     // The owner of a limit hears of so many waiting tasks of a kind. No more are asked for while so many wait only for a slot.
     private const int AskingMax = 32;
@@ -19,10 +19,10 @@ internal sealed class Gates(ReplicaState state)
     private const int AheadMax = 1_024;
 
     private readonly Dictionary<TaskRef, Passage> _passages = [];
-    private readonly Turnstile<WorkflowId> _places = new(state.Settings.Aging);
-    private readonly Turnstile<(LimitKey, OnLimit, Kind, ulong)> _asking = new(state.Settings.Aging);
-    private readonly Turnstile<Kind> _ahead = new(state.Settings.Aging);
-    private readonly PermitBook _permits = new(state);
+    private readonly Turnstile<WorkflowId> _places = new(call.Settings.Aging);
+    private readonly Turnstile<(LimitKey, OnLimit, Kind, ulong)> _asking = new(call.Settings.Aging);
+    private readonly Turnstile<Kind> _ahead = new(call.Settings.Aging);
+    private readonly PermitBook _permits = new(call);
     private readonly Queue<TaskRef> _moved = [];
 
     /// <summary>True when the attempt may have a slot. If not, <see cref="TakeMoved"/> gives its task once it may.</summary>
@@ -43,7 +43,7 @@ internal sealed class Gates(ReplicaState state)
         if (!IsLimited(cells, task)) return;
         var known = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
         if (known is { HasStarted: true } || (known is null && InjectedBugs.Is(Mutant.TakeoverForgetsLimits))) return;
-        var passage = known ?? Open(cells, new TaskTerms(cells, task, state.Now), generation, attempt);
+        var passage = known ?? Open(cells, new TaskTerms(cells, task, call.Now), generation, attempt);
         (passage.HasStarted, passage.HasPlace) = (true, true);
         if (LimitOf(cells) is var (owner, max)) _places.Force(passage, owner, max);
         _asking.Leave(passage);
@@ -61,7 +61,7 @@ internal sealed class Gates(ReplicaState state)
     public void Drop(IReadOnlySet<WorkflowId> workflows)
     {
         foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow)))
-            Close(task, isHandedOver: state.Store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true);
+            Close(task, isHandedOver: store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true);
     }
 
     /// <summary>Why a limit cancels the task; null where none does.</summary>
@@ -102,7 +102,7 @@ internal sealed class Gates(ReplicaState state)
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        _places.Age(state.Now.WallMs);
+        _places.Age(call.Now.WallMs);
         foreach (var permit in _permits.Renew().Where(permit => GiveUpLapsed(permit.Passage))) _moved.Enqueue(permit.Passage.Terms.Ref);
     }
 
@@ -153,7 +153,7 @@ internal sealed class Gates(ReplicaState state)
     // A permit that was not renewed may be another's by now. Those after it go too, to keep the order.
     private bool GiveUpLapsed(Passage passage)
     {
-        var lapsed = passage.Permits.FindIndex(permit => permit.IsGranted && permit.ValidTicks <= state.Now.Ticks);
+        var lapsed = passage.Permits.FindIndex(permit => permit.IsGranted && permit.ValidTicks <= call.Now.Ticks);
         if (lapsed < 0 || passage.HasStarted) return false;
         GiveUp(passage, lapsed, tells: true);
         GoOn(passage);

@@ -10,12 +10,12 @@ namespace Swim.Core.Planning.Limits;
 /// Grants the permits of the limits that this node owns, as leases. A rate is a limit whose permits are held for its period after the
 /// start. Design: docs/design/scheduling.md.
 /// </summary>
-internal sealed class LimitOwner(ReplicaState state)
+internal sealed class LimitOwner(ReplicaCall call)
 {
     private readonly Dictionary<LimitKey, OwnedLimit> _limits = [];
-    private readonly FairQueue<PermitLease, OwnedLimit> _waiting = new(state.Settings.Aging, static limit => limit.Key.ToString());
+    private readonly FairQueue<PermitLease, OwnedLimit> _waiting = new(call.Settings.Aging, static limit => limit.Key.ToString());
     private readonly PriorityQueue<PermitLease, long> _expiries = new();
-    private readonly Tenure _tenure = new(state);
+    private readonly Tenure _tenure = new(call);
     private readonly HashSet<OwnedLimit> _changed = [];
     private readonly HashSet<OwnedLimit> _quiet = [];
     private readonly HashSet<PermitLease> _toAnswer = [];
@@ -32,7 +32,7 @@ internal sealed class LimitOwner(ReplicaState state)
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        _waiting.Age(state.Now.WallMs);
+        _waiting.Age(call.Now.WallMs);
         _changed.UnionWith(_quiet);
         _quiet.Clear();
     }
@@ -41,12 +41,12 @@ internal sealed class LimitOwner(ReplicaState state)
     public void Tell()
     {
         FollowOwners();
-        while (_expiries.TryPeek(out _, out var ticks) && ticks <= state.Now.Ticks) Expire(_expiries.Dequeue());
+        while (_expiries.TryPeek(out _, out var ticks) && ticks <= call.Now.Ticks) Expire(_expiries.Dequeue());
         if (_changed.Count == 0) return;
         foreach (var limit in _changed.ToList()) Settle(limit);
         foreach (var leases in _toAnswer.GroupBy(static lease => lease.Planner))
         {
-            foreach (var part in leases.Select(AnswerTo).Chunk(PermitAsks.CountMax)) state.Send(leases.Key, new PermitAnswers(part));
+            foreach (var part in leases.Select(AnswerTo).Chunk(PermitAsks.CountMax)) call.Send(leases.Key, new PermitAnswers(part));
         }
 
         _changed.Clear();
@@ -93,14 +93,14 @@ internal sealed class LimitOwner(ReplicaState state)
         // The permit of a cancelled holder goes to the task that it was cancelled for.
         _waiting.Enter(lease, lease.Limit, lease.Ask.OnLimit == OnLimit.CancelRunning ? new(Priority.Critical, 0) : lease.Ask.Precedence);
         if (lease.Ask.OnLimit != OnLimit.Queue) lease.Limit.Impatient.Add(lease);
-        _expiries.Enqueue(lease, state.Now.After(state.Settings.Lease));
+        _expiries.Enqueue(lease, call.Now.After(call.Settings.Lease));
         return lease.Limit.Leases[lease.Ask.Id.Attempt] = lease;
     }
 
     private void Renew(PermitLease lease, PermitAsk ask, long askedTicks)
     {
         if (askedTicks < lease.AskedTicks) return;
-        (lease.AskedTicks, lease.UntilTicks, lease.IsSpent) = (askedTicks, state.Now.After(state.Settings.Lease), false);
+        (lease.AskedTicks, lease.UntilTicks, lease.IsSpent) = (askedTicks, call.Now.After(call.Settings.Lease), false);
         _toAnswer.Add(lease);
         if (ask.Step == PermitStep.Hold) Grant(lease);
         if (ask.Left > TimeSpan.Zero) Spend(lease, ask.Left);
@@ -109,14 +109,14 @@ internal sealed class LimitOwner(ReplicaState state)
     private void Spend(PermitLease lease, TimeSpan time)
     {
         lease.IsSpent = true;
-        _expiries.Enqueue(lease, lease.UntilTicks = state.Now.After(time));
+        _expiries.Enqueue(lease, lease.UntilTicks = call.Now.After(time));
     }
 
     private void Expire(PermitLease lease)
     {
         if (!lease.IsOpen) return;
         if (lease is { IsSpent: false, IsGranted: true }) lease.UntilTicks = Math.Max(lease.UntilTicks, RespiteOf(lease.Planner));
-        if (lease.UntilTicks > state.Now.Ticks) _expiries.Enqueue(lease, lease.UntilTicks);
+        if (lease.UntilTicks > call.Now.Ticks) _expiries.Enqueue(lease, lease.UntilTicks);
         // Its attempt may have started unheard.
         else if (lease is { IsSpent: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 }) Spend(lease, lease.Limit.Key.Period);
         else Remove(lease);
@@ -124,11 +124,11 @@ internal sealed class LimitOwner(ReplicaState state)
 
     // Nobody takes over from a planner that is only suspected, and its attempts run on.
     private long RespiteOf(NodeId planner) =>
-        state.Placement.Find(planner)?.State == MemberState.Suspect ? state.Now.After(state.Settings.Lease) : _tenure.DeafUntilTicks;
+        call.Placement.Find(planner)?.State == MemberState.Suspect ? call.Now.After(call.Settings.Lease) : _tenure.DeafUntilTicks;
 
     private void Settle(OwnedLimit limit)
     {
-        if (state.Now.Ticks >= limit.GrantsFrom) Decide(limit);
+        if (call.Now.Ticks >= limit.GrantsFrom) Decide(limit);
         else if (limit.GrantsFrom is not null && _waiting.FirstOf(limit) is not null) _quiet.Add(limit);
         if (limit.Leases.Count == 0 && _limits.GetValueOrDefault(limit.Key) == limit) _limits.Remove(limit.Key);
     }
@@ -178,8 +178,8 @@ internal sealed class LimitOwner(ReplicaState state)
             { RevokedFor: { } newer } => (PermitVerdict.Revoked, newer),
             { IsGranted: true } => (PermitVerdict.Granted, ""),
             { IsOpen: false } => (PermitVerdict.Refused, lease.Limit.HeldBy()),
-            _ when state.Now.Ticks >= lease.Limit.GrantsFrom => (PermitVerdict.Waiting, lease.Limit.HeldBy()),
-            _ => (PermitVerdict.Waiting, $"Its owner {state.Placement.NameOf(state.Self)} is new, and first listens for who holds it."),
+            _ when call.Now.Ticks >= lease.Limit.GrantsFrom => (PermitVerdict.Waiting, lease.Limit.HeldBy()),
+            _ => (PermitVerdict.Waiting, $"Its owner {call.Placement.NameOf(call.Self)} is new, and first listens for who holds it."),
         };
         return new PermitAnswer(lease.Ask.Id, verdict, lease.AskedTicks, why);
     }

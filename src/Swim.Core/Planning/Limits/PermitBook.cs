@@ -5,7 +5,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>The permits that a planner has asked for: tells their owners, and again every second.</summary>
-internal sealed class PermitBook(ReplicaState state)
+internal sealed class PermitBook(ReplicaCall call)
 {
     private const int TicketBits = 40;
 
@@ -27,9 +27,9 @@ internal sealed class PermitBook(ReplicaState state)
 
     public void Want(Passage passage, Limit limit)
     {
-        var ticket = (state.Placement.Epoch << TicketBits) + ++_tickets;
+        var ticket = (call.Placement.Epoch << TicketBits) + ++_tickets;
         passage.Permits.Add(_open[ticket] = new Permit(passage, limit, passage.AskFor(limit, ticket)));
-        _renewals.Enqueue(ticket, state.Now.After(RenewPeriod));
+        _renewals.Enqueue(ticket, call.Now.After(RenewPeriod));
         if (!passage.HasStarted) _unsent.Add(_open[ticket].Ask);
     }
 
@@ -39,7 +39,7 @@ internal sealed class PermitBook(ReplicaState state)
         _unsent.Add(permit.Ask = permit.Ask with { Step = PermitStep.Hold, Left = permit.Limit.Period });
         if (!permit.Limit.IsRate || InjectedBugs.Is(Mutant.RateFreedAtEnd)) return;
         _open.Remove(permit.Ask.Id.Ticket);
-        _starts[permit.Ask.Id.Ticket] = new Start(permit.Ask, state.Now.Ticks);
+        _starts[permit.Ask.Id.Ticket] = new Start(permit.Ask, call.Now.Ticks);
     }
 
     /// <summary>Gives up a permit. Unless it <paramref name="tells"/> the owner, the lease is left to the next planner.</summary>
@@ -55,24 +55,24 @@ internal sealed class PermitBook(ReplicaState state)
     {
         if (_starts.TryGetValue(answer.Id.Ticket, out var start) && answer.AskedTicks >= start.Ticks) start.KnownTo = LifeOf(owner);
         if (!_open.TryGetValue(answer.Id.Ticket, out var permit) || permit.Ask.Id != answer.Id) return null;
-        if (answer.Verdict == PermitVerdict.Waiting) _reasons[answer.Id.Key] = (answer.Why, state.Now.Ticks);
+        if (answer.Verdict == PermitVerdict.Waiting) _reasons[answer.Id.Key] = (answer.Why, call.Now.Ticks);
         // Half a lease is left for the owner to hear of the start.
         if (answer.Verdict == PermitVerdict.Granted)
-            permit.ValidTicks = Math.Max(permit.ValidTicks, answer.AskedTicks + (state.Settings.Lease.Ticks / 2));
+            permit.ValidTicks = Math.Max(permit.ValidTicks, answer.AskedTicks + (call.Settings.Lease.Ticks / 2));
         return permit;
     }
 
     /// <summary>Who stands in the way, as the owner said last.</summary>
     public string WhyOf(LimitKey key) => _reasons.TryGetValue(key, out var said)
         ? said.Why
-        : $"Its owner {state.Placement.NameOf(key.OwnerIn(state.Placement))} has not answered yet.";
+        : $"Its owner {call.Placement.NameOf(key.OwnerIn(call.Placement))} has not answered yet.";
 
     /// <summary>Repeats what is due. Gives the permits that were renewed.</summary>
     public List<Permit> Renew()
     {
-        if (state.Now.Ticks >= _renewDue) RepeatClosed();
+        if (call.Now.Ticks >= _renewDue) RepeatClosed();
         var renewed = new List<Permit>();
-        while (_renewals.TryPeek(out _, out var ticks) && ticks <= state.Now.Ticks)
+        while (_renewals.TryPeek(out _, out var ticks) && ticks <= call.Now.Ticks)
         {
             if (_open.TryGetValue(_renewals.Dequeue(), out var permit)) renewed.Add(permit);
         }
@@ -85,9 +85,9 @@ internal sealed class PermitBook(ReplicaState state)
     public void Tell()
     {
         if (_unsent.Count == 0) return;
-        foreach (var asks in _unsent.GroupBy(ask => ask.Id.Key.OwnerIn(state.Placement)).Where(static asks => asks.Key != NodeId.None))
+        foreach (var asks in _unsent.GroupBy(ask => ask.Id.Key.OwnerIn(call.Placement)).Where(static asks => asks.Key != NodeId.None))
         {
-            foreach (var part in asks.Chunk(PermitAsks.CountMax)) state.Send(asks.Key, new PermitAsks(state.Now.Ticks, part));
+            foreach (var part in asks.Chunk(PermitAsks.CountMax)) call.Send(asks.Key, new PermitAsks(call.Now.Ticks, part));
         }
 
         _unsent.Clear();
@@ -97,28 +97,28 @@ internal sealed class PermitBook(ReplicaState state)
     {
         var isWanted = permit.Ask.Step == PermitStep.Want;
         if (isWanted || !InjectedBugs.Is(Mutant.PermitNotRenewed)) _unsent.Add(permit.Ask);
-        _renewals.Enqueue(permit.Ask.Id.Ticket, state.Now.After(isWanted && _open.Count > FewMax ? Seldom * RenewPeriod : RenewPeriod));
+        _renewals.Enqueue(permit.Ask.Id.Ticket, call.Now.After(isWanted && _open.Count > FewMax ? Seldom * RenewPeriod : RenewPeriod));
     }
 
     // A release is said twice. If both are lost, the lease ends by itself.
     private void RepeatClosed()
     {
-        _renewDue = state.Now.After(RenewPeriod);
+        _renewDue = call.Now.After(RenewPeriod);
         _unsent.AddRange(_released);
         _released.Clear();
         foreach (var start in _starts.Values) Repeat(start);
-        foreach (var (key, _) in _reasons.Where(said => state.Now.Since(said.Value.Ticks) > state.Settings.Lease)) _reasons.Remove(key);
+        foreach (var (key, _) in _reasons.Where(said => call.Now.Since(said.Value.Ticks) > call.Settings.Lease)) _reasons.Remove(key);
     }
 
     private void Repeat(Start start)
     {
         var (key, _, ticket) = start.Ask.Id;
-        var left = key.Period - state.Now.Since(start.Ticks);
+        var left = key.Period - call.Now.Since(start.Ticks);
         if (left <= TimeSpan.Zero) _starts.Remove(ticket);
-        else if (start.KnownTo != LifeOf(key.OwnerIn(state.Placement))) _unsent.Add(start.Ask with { Left = left });
+        else if (start.KnownTo != LifeOf(key.OwnerIn(call.Placement))) _unsent.Add(start.Ask with { Left = left });
     }
 
-    private (NodeId, ulong) LifeOf(NodeId node) => (node, state.Placement.EpochOf(node));
+    private (NodeId, ulong) LifeOf(NodeId node) => (node, call.Placement.EpochOf(node));
 
     private sealed record Start(PermitAsk Ask, long Ticks)
     {

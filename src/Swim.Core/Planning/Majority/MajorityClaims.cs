@@ -14,7 +14,7 @@ namespace Swim.Core.Planning.Majority;
 /// so nobody else can; then the claim is written and most home owners have it on disk, so whoever plans next knows of it. Only then is it
 /// dispatched. While votes are wanting nothing is written: the task stays ready.
 /// </summary>
-internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, CreditBook credits, ClaimBook claims)
+internal sealed class MajorityClaims(ReplicaCall call, CellStore store, ReplicationAcks acks, CreditBook credits, ClaimBook claims)
 {
     /// <summary>Claims under way or to be asked for again; of more only the workflow is remembered.</summary>
     public const int ClaimsMax = 20_000;
@@ -35,7 +35,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     {
         if (!_claims.TryGetValue((workflow, task), out var claim)) return false;
         if (claim.Generation == generation && claim.Number == number)
-            return claim.Phase == MajorityPhase.Asking || (claim.Phase == MajorityPhase.Waiting && state.Now.Ticks < claim.RetryTicks);
+            return claim.Phase == MajorityPhase.Asking || (claim.Phase == MajorityPhase.Waiting && call.Now.Ticks < claim.RetryTicks);
         Remove((workflow, task), claim);
         return false;
     }
@@ -57,11 +57,11 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     /// <summary>True when enough voters are believed to be up; if not, the claim waits.</summary>
     public bool CanBeWon(WorkflowCells cells, int task, int generation, int number)
     {
-        var counted = MajorityBallot.CountedOf(cells.Submission!.Voters, state.Placement);
-        if (counted.Length > 0 && counted.Count(voter => !state.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length)) return true;
+        var counted = MajorityBallot.CountedOf(cells.Submission!.Voters, call.Placement);
+        if (counted.Length > 0 && counted.Count(voter => !call.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length)) return true;
         if (InjectedBugs.Is(Mutant.StandInVotes)) return true;
         var claim = Open((cells.Id, task), generation, number);
-        (claim.Phase, claim.Ballot, claim.RetryTicks) = (MajorityPhase.Waiting, null, state.Now.After(MajorityTiming.RetryMax));
+        (claim.Phase, claim.Ballot, claim.RetryTicks) = (MajorityPhase.Waiting, null, call.Now.After(MajorityTiming.RetryMax));
         return false;
     }
 
@@ -69,12 +69,12 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     public void Ask(WorkflowCells cells, int task, int generation, int number, SlotSource slot, NodeId? home)
     {
         var claim = Open((cells.Id, task), generation, number);
-        var token = MajorityTokens.Next(state.Clock, state.Now, state.Self, cells.Submission!.Voters);
-        var ballot = new MajorityBallot(new AttemptId(cells.Id, task, generation, number, token), cells.Submission!.Voters, state.Placement);
-        ballot.Begin(token, state.Placement, state.Now.Ticks);
+        var token = MajorityTokens.Next(store.Clock, call.Now, call.Self, cells.Submission!.Voters);
+        var ballot = new MajorityBallot(new AttemptId(cells.Id, task, generation, number, token), cells.Submission!.Voters, call.Placement);
+        ballot.Begin(token, call.Placement, call.Now.Ticks);
         (claim.Phase, claim.Ballot, claim.Slot, claim.Home) = (MajorityPhase.Asking, ballot, slot, home);
-        var lease = ballot.Ask(state.Placement, _ended.GetValueOrDefault((cells.Id, task)) ?? []);
-        foreach (var voter in ballot.Counted) state.Send(voter, new MajorityAsk(token, [lease]));
+        var lease = ballot.Ask(call.Placement, _ended.GetValueOrDefault((cells.Id, task)) ?? []);
+        foreach (var voter in ballot.Counted) call.Send(voter, new MajorityAsk(token, [lease]));
     }
 
     /// <summary>A voter's answer on a claim; gives the workflow to plan anew where it decides.</summary>
@@ -82,11 +82,11 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     {
         var key = (vote.Attempt.Workflow, vote.Attempt.Task);
         if (!_claims.TryGetValue(key, out var claim) || claim.Phase != MajorityPhase.Asking || claim.Attempt != vote.Attempt) return null;
-        var isWon = claim.Ballot!.Take(from, round, vote, state.Now.Ticks);
+        var isWon = claim.Ballot!.Take(from, round, vote, call.Now.Ticks);
         if (isWon) claim.Phase = MajorityPhase.Won;
         else if (claim.Ballot.IsHopeless) Fail(key, claim, WaitAfter(claim.Ballot));
         if (!isWon) return null;
-        state.Store.Find(vote.Attempt.Workflow)?.Run?.Touch(vote.Attempt.Task);
+        store.Find(vote.Attempt.Workflow)?.Run?.Touch(vote.Attempt.Task);
         return vote.Attempt.Workflow;
     }
 
@@ -133,13 +133,13 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     public SortedSet<WorkflowId> Tend(Func<WorkflowId, bool> plans)
     {
         var touched = new SortedSet<WorkflowId>(_crowded);
-        foreach (var workflow in _crowded) state.Store.Find(workflow)?.Run?.TouchAll();
+        foreach (var workflow in _crowded) store.Find(workflow)?.Run?.TouchAll();
         _crowded.Clear();
         foreach (var (key, claim) in _claims.ToList())
         {
             if (!plans(key.Workflow)) Remove(key, claim);
-            else if (claim.Phase == MajorityPhase.Waiting && state.Now.Ticks >= claim.RetryTicks) Retry(key, touched);
-            else if (claim.Phase != MajorityPhase.Waiting && state.Now.Since(claim.Ballot!.AskedTicks) >= MajorityTiming.AskTimeout) Fail(key, claim, WaitAfter(claim.Ballot));
+            else if (claim.Phase == MajorityPhase.Waiting && call.Now.Ticks >= claim.RetryTicks) Retry(key, touched);
+            else if (claim.Phase != MajorityPhase.Waiting && call.Now.Since(claim.Ballot!.AskedTicks) >= MajorityTiming.AskTimeout) Fail(key, claim, WaitAfter(claim.Ballot));
         }
 
         foreach (var attempt in _undurable.Keys.Where(attempt => claims.Find(attempt) is null).ToList()) Drop(attempt);
@@ -149,7 +149,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
 
     private void Retry((WorkflowId Workflow, int Task) key, SortedSet<WorkflowId> touched)
     {
-        state.Store.Find(key.Workflow)?.Run?.Touch(key.Task);
+        store.Find(key.Workflow)?.Run?.Touch(key.Task);
         touched.Add(key.Workflow);
     }
 
@@ -165,7 +165,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     {
         var (seq, slot, dispatch) = _undurable[attempt];
         if (!InjectedBugs.Is(Mutant.ClaimBeforeDurable) && !IsOnMost(Buckets.BucketOf(attempt.Workflow.Place), seq)) return;
-        if (claims.Find(attempt) is not { } claim || state.Now.WallMs >= dispatch.LeaseUntilUnixMs)
+        if (claims.Find(attempt) is not { } claim || call.Now.WallMs >= dispatch.LeaseUntilUnixMs)
         {
             Drop(attempt);
             return;
@@ -174,8 +174,8 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
         _undurable.Remove(attempt);
         // Without it the executor may have no slot, and hands it back.
         claim.Dispatch = dispatch with { CreditsUsed = credits.UseHeld(slot) };
-        claim.SentTicks = state.Now.Ticks;
-        state.Send(slot.Executor, claim.Dispatch);
+        claim.SentTicks = call.Now.Ticks;
+        call.Send(slot.Executor, claim.Dispatch);
     }
 
     private void Drop(AttemptId attempt)
@@ -184,13 +184,13 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     }
 
     private bool IsUsable(SlotSource slot) =>
-        state.Placement.TakesTasks(slot.Executor) && state.Placement.EpochOf(slot.Executor) == slot.Epoch;
+        call.Placement.TakesTasks(slot.Executor) && call.Placement.EpochOf(slot.Executor) == slot.Epoch;
 
     private bool IsOnMost(int bucket, ulong seq)
     {
-        var homes = state.Placement.Map.HomeOwners(bucket);
+        var homes = call.Placement.Map.HomeOwners(bucket);
         var have = 0;
-        foreach (var home in homes) have += home == state.Self || acks.IsOnDisk(home, bucket, seq) ? 1 : 0;
+        foreach (var home in homes) have += home == call.Self || acks.IsOnDisk(home, bucket, seq) ? 1 : 0;
         return have >= MajorityBallot.NeededOf(homes.Length);
     }
 
@@ -204,7 +204,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
             Remove(last, dropped);
         }
 
-        return _claims[key] = new MajorityClaim(generation, number, state.Now.WallMs);
+        return _claims[key] = new MajorityClaim(generation, number, call.Now.WallMs);
     }
 
     // Its token was never dispatched and never will be.
@@ -212,7 +212,7 @@ internal sealed class MajorityClaims(ReplicaState state, ReplicationAcks acks, C
     {
         credits.Unhold(claim.Slot);
         NoteEnded(claim.Attempt);
-        (claim.Phase, claim.RetryTicks) = (MajorityPhase.Waiting, state.Now.After(wait));
+        (claim.Phase, claim.RetryTicks) = (MajorityPhase.Waiting, call.Now.After(wait));
     }
 
     private void Remove((WorkflowId Workflow, int Task) key, MajorityClaim claim)

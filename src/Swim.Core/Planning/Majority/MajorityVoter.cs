@@ -14,7 +14,7 @@ namespace Swim.Core.Planning.Majority;
 /// generation, unless the asker knows the granted one to have ended. Times only by the monotonic clock. Its votes are in memory alone: after
 /// a start it refuses for one whole lease whatever it may have voted on in an earlier life, which covers a lost disk and an old backup as well.
 /// </summary>
-internal sealed class MajorityVoter(ReplicaState state)
+internal sealed class MajorityVoter(ReplicaCall call, CellStore store, ClockMonitor clock)
 {
     /// <summary>Leases kept in mind; beyond it claims are refused.</summary>
     public const int LeasesMax = 100_000;
@@ -53,19 +53,19 @@ internal sealed class MajorityVoter(ReplicaState state)
     /// <summary>The members changed: notes who has left or come back, and when that was heard of.</summary>
     public void OnPlacement()
     {
-        var left = state.Placement.LeftMembers.ToList();
+        var left = call.Placement.LeftMembers.ToList();
         if (_isStarted)
         {
-            foreach (var node in left.Where(node => !_left.Contains(node)).Concat(_left.Where(node => !state.Placement.HasLeft(node)))) _movedTicks[node] = state.Now.Ticks;
+            foreach (var node in left.Where(node => !_left.Contains(node)).Concat(_left.Where(node => !call.Placement.HasLeft(node)))) _movedTicks[node] = call.Now.Ticks;
         }
         else
         {
-            _isFirstLife = state.Store.Writer == 0 && !state.Store.IsDamaged && state.Placement.Epoch == 1;
+            _isFirstLife = store.Writer == 0 && !store.IsDamaged && call.Placement.Epoch == 1;
         }
 
         // A boot counter that the others had to correct: there were lives of which this disk knows nothing.
-        if (!_isStarted || state.Placement.Epoch != _epoch) (_started, _isFirstLife) = (state.Now, _isFirstLife && !_isStarted);
-        (_isStarted, _epoch) = (true, state.Placement.Epoch);
+        if (!_isStarted || call.Placement.Epoch != _epoch) (_started, _isFirstLife) = (call.Now, _isFirstLife && !_isStarted);
+        (_isStarted, _epoch) = (true, call.Placement.Epoch);
 
         _left.Clear();
         _left.UnionWith(left);
@@ -75,49 +75,49 @@ internal sealed class MajorityVoter(ReplicaState state)
     public void OnAsk(NodeId planner, MajorityAsk ask)
     {
         Func<AskedLease, LeaseVote> vote = IsAhead(ask.Round) ? static lease => new LeaseVote(lease.Attempt, VoteVerdict.Ahead, 0, 0) : Vote;
-        state.Send(planner, new MajorityVotes(ask.Round, [.. ask.Leases.Select(vote)]));
+        call.Send(planner, new MajorityVotes(ask.Round, [.. ask.Leases.Select(vote)]));
     }
 
     /// <summary>Forgets what has run out.</summary>
     public void Tend()
     {
-        if (state.Now.Ticks < _sweepDue) return;
-        _sweepDue = state.Now.After(SweepPeriod);
+        if (call.Now.Ticks < _sweepDue) return;
+        _sweepDue = call.Now.After(SweepPeriod);
         foreach (var (key, lease) in _leases.ToList())
         {
-            if (lease.UntilTicks <= state.Now.Ticks) _leases.Remove(key);
+            if (lease.UntilTicks <= call.Now.Ticks) _leases.Remove(key);
         }
 
         foreach (var (node, ticks) in _movedTicks.ToList())
         {
-            if (state.Now.Since(ticks) > state.Settings.Lease) _movedTicks.Remove(node);
+            if (call.Now.Since(ticks) > call.Settings.Lease) _movedTicks.Remove(node);
         }
     }
 
     // The executor would count its lease from a time that has not come.
-    private bool IsAhead(ulong round) => new HlcTimestamp(round).PhysicalMs > state.SharedNow.WallMs + MajorityTiming.SkewMs;
+    private bool IsAhead(ulong round) => new HlcTimestamp(round).PhysicalMs > clock.SharedNow.WallMs + MajorityTiming.SkewMs;
 
     private LeaseVote Vote(AskedLease asked)
     {
         if (Refuse(asked) is { } refusal) return refusal;
         var attempt = asked.Attempt;
-        _leases[(attempt.Workflow, attempt.Task, attempt.Generation)] = (attempt.Token, state.Now.After(state.Settings.Lease));
+        _leases[(attempt.Workflow, attempt.Task, attempt.Generation)] = (attempt.Token, call.Now.After(call.Settings.Lease));
         return new LeaseVote(attempt, VoteVerdict.Granted, 0, 0);
     }
 
     private LeaseVote? Refuse(AskedLease asked)
     {
         var attempt = asked.Attempt;
-        var cells = state.Store.Find(attempt.Workflow);
-        var isVoter = asked.Voters.Contains(state.Self) || InjectedBugs.Is(Mutant.StandInVotes);
+        var cells = store.Find(attempt.Workflow);
+        var isVoter = asked.Voters.Contains(call.Self) || InjectedBugs.Is(Mutant.StandInVotes);
         if (!isVoter || IsOtherSubmission(asked, cells) || LeftOut(asked) is not { } leftOut) return new LeaseVote(attempt, VoteVerdict.OtherVoters, 0, 0);
         if (LeftOf(Math.Max(MovedTicks(asked.Voters), StrangersTicks(leftOut))) is > 0 and var settling) return new LeaseVote(attempt, VoteVerdict.Settling, 0, settling);
         if (!IsNewborn(cells) && LeftOf(_started.Ticks) is > 0 and var restarted) return new LeaseVote(attempt, VoteVerdict.Restarted, 0, restarted);
         if (cells is not null && IsOutdated(cells, asked)) return new LeaseVote(attempt, VoteVerdict.Outdated, 0, 0);
         var isNew = !_leases.TryGetValue((attempt.Workflow, attempt.Task, attempt.Generation), out var lease);
         if (isNew) return _leases.Count < LeasesMax ? null : new LeaseVote(attempt, VoteVerdict.Full, 0, 0);
-        var isFree = lease.Token == attempt.Token || lease.UntilTicks <= state.Now.Ticks || asked.Ended.Contains(lease.Token) || InjectedBugs.Is(Mutant.VotesTwice);
-        return isFree ? null : new LeaseVote(attempt, VoteVerdict.Held, lease.Token, Math.Max(1, (lease.UntilTicks - state.Now.Ticks) / Now.TicksPerMs));
+        var isFree = lease.Token == attempt.Token || lease.UntilTicks <= call.Now.Ticks || asked.Ended.Contains(lease.Token) || InjectedBugs.Is(Mutant.VotesTwice);
+        return isFree ? null : new LeaseVote(attempt, VoteVerdict.Held, lease.Token, Math.Max(1, (lease.UntilTicks - call.Now.Ticks) / Now.TicksPerMs));
     }
 
     private static bool IsOtherSubmission(AskedLease asked, WorkflowCells? cells) =>
@@ -127,8 +127,8 @@ internal sealed class MajorityVoter(ReplicaState state)
     // again. They do not vote, so that harms nobody: any two majorities have one in common of those that are left, whoever else is counted.
     private List<NodeId>? LeftOut(AskedLease asked)
     {
-        if (CountingOf(state.Placement, asked.Voters) == asked.Counting || InjectedBugs.Is(Mutant.StandInVotes)) return [];
-        var gone = asked.Voters.Where(voter => state.Placement.Find(voter) is null or { State: MemberState.Left }).Take(GoneMax + 1).ToList();
+        if (CountingOf(call.Placement, asked.Voters) == asked.Counting || InjectedBugs.Is(Mutant.StandInVotes)) return [];
+        var gone = asked.Voters.Where(voter => call.Placement.Find(voter) is null or { State: MemberState.Left }).Take(GoneMax + 1).ToList();
         for (var set = 0; gone.Count <= GoneMax && set < 1 << gone.Count; set++)
         {
             var leftOut = gone.Where((_, at) => (set & (1 << at)) != 0).ToList();
@@ -142,10 +142,10 @@ internal sealed class MajorityVoter(ReplicaState state)
     private long StrangersTicks(List<NodeId> leftOut)
     {
         var last = long.MinValue;
-        foreach (var stranger in leftOut.Where(node => state.Placement.Find(node) is null))
+        foreach (var stranger in leftOut.Where(node => call.Placement.Find(node) is null))
         {
             if (_strangerSince.Count >= StrangersMax) _strangerSince.Clear();
-            _strangerSince.TryAdd(stranger, state.Now.Ticks);
+            _strangerSince.TryAdd(stranger, call.Now.Ticks);
             last = Math.Max(last, _strangerSince[stranger]);
         }
 
@@ -161,14 +161,14 @@ internal sealed class MajorityVoter(ReplicaState state)
 
     // Milliseconds until a lease has passed since then.
     private long LeftOf(long sinceTicks) =>
-        sinceTicks == long.MinValue ? 0 : Math.Max(0, (long)Math.Ceiling((state.Settings.Lease - state.Now.Since(sinceTicks)).TotalMilliseconds));
+        sinceTicks == long.MinValue ? 0 : Math.Max(0, (long)Math.Ceiling((call.Settings.Lease - call.Now.Since(sinceTicks)).TotalMilliseconds));
 
     // Submitted in this life of the voter, whatever the submitter's clock, or there was no earlier one: none can have voted on it. By the others' clocks: one that
     // is far behind would take everything for newer than its start.
     private bool IsNewborn(WorkflowCells? cells) =>
-        _isFirstLife || InjectedBugs.Is(Mutant.VoteForgotten) || (state.IsClockJudged && cells?.Created.PhysicalMs > StartedMs + MajorityTiming.SkewMs);
+        _isFirstLife || InjectedBugs.Is(Mutant.VoteForgotten) || (clock.IsJudged && cells?.Created.PhysicalMs > StartedMs + MajorityTiming.SkewMs);
 
-    private long StartedMs => state.SharedNow.WallMs - (long)state.Now.Since(_started.Ticks).TotalMilliseconds;
+    private long StartedMs => clock.SharedNow.WallMs - (long)call.Now.Since(_started.Ticks).TotalMilliseconds;
 
     private static bool IsOutdated(WorkflowCells cells, AskedLease asked)
     {

@@ -9,34 +9,34 @@ namespace Swim.Core.Planning.Majority;
 internal static class MajorityWords
 {
     /// <summary>Who is in reach, who agreed, who refused and for how long.</summary>
-    public static string Of(ReplicaState state, WorkflowCells cells, MajorityClaim claim)
+    public static string Of(ReplicaCall call, WorkflowCells cells, MajorityClaim claim)
     {
         var voters = cells.Submission!.Voters;
-        var counted = MajorityBallot.CountedOf(voters, state.Placement);
+        var counted = MajorityBallot.CountedOf(voters, call.Placement);
         var left = counted.Length < voters.Count ? $" {voters.Count - counted.Length} of the {voters.Count} original voters have left the cluster." : "";
         if (counted.Length == 0) return "The workflow cannot continue: all its voters have left the cluster. Cancel it and submit it again.";
         var needed = MajorityBallot.NeededOf(counted.Length);
-        var forgotten = counted.Where(voter => state.Placement.Find(voter) is null).ToList();
+        var forgotten = counted.Where(voter => call.Placement.Find(voter) is null).ToList();
         if (counted.Length - forgotten.Count < needed)
         {
-            return $"The workflow cannot continue: {needed} of {counted.Length} voters are needed, and these are no longer members: {Names(state, forgotten)}. "
+            return $"The workflow cannot continue: {needed} of {counted.Length} voters are needed, and these are no longer members: {Names(call, forgotten)}. "
                 + "Cancel it and submit it again.";
         }
 
-        var up = counted.Where(voter => !state.Placement.IsDown(voter)).ToList();
+        var up = counted.Where(voter => !call.Placement.IsDown(voter)).ToList();
         if (up.Count < needed)
         {
-            return $"Waiting for a quorum: this node sees {up.Count} of {counted.Length} voters ({Names(state, up)}) and needs {needed}. "
-                + $"Unreachable: {Names(state, counted.Where(voter => !up.Contains(voter)))}.{left}";
+            return $"Waiting for a quorum: this node sees {up.Count} of {counted.Length} voters ({Names(call, up)}) and needs {needed}. "
+                + $"Unreachable: {Names(call, counted.Where(voter => !up.Contains(voter)))}.{left}";
         }
 
-        return $"Waiting for the votes of {needed} of {counted.Length} voters: {(claim.Ballot is { } ballot ? Votes(state, ballot) : "they are asked next")}.{left}";
+        return $"Waiting for the votes of {needed} of {counted.Length} voters: {(claim.Ballot is { } ballot ? Votes(call, ballot) : "they are asked next")}.{left}";
     }
 
-    private static string Votes(ReplicaState state, MajorityBallot ballot) => string.Join("; ", ballot.Counted.Select(voter =>
-        state.Placement.NameOf(voter) + " " + (ballot.Granted.Contains(voter) ? "agreed"
-            : ballot.Refused.TryGetValue(voter, out var refusal) ? Refusal(refusal.Vote, state.Now.Since(refusal.Ticks))
-            : state.Placement.IsDown(voter) ? "is unreachable" : "has not answered")));
+    private static string Votes(ReplicaCall call, MajorityBallot ballot) => string.Join("; ", ballot.Counted.Select(voter =>
+        call.Placement.NameOf(voter) + " " + (ballot.Granted.Contains(voter) ? "agreed"
+            : ballot.Refused.TryGetValue(voter, out var refusal) ? Refusal(refusal.Vote, call.Now.Since(refusal.Ticks))
+            : call.Placement.IsDown(voter) ? "is unreachable" : "has not answered")));
 
     private static string Refusal(LeaseVote vote, TimeSpan ago)
     {
@@ -53,6 +53,6 @@ internal static class MajorityWords
         };
     }
 
-    private static string Names(ReplicaState state, IEnumerable<NodeId> nodes) =>
-        nodes.Select(state.Placement.NameOf).ToList() is { Count: > 0 } names ? string.Join(", ", names) : "none";
+    private static string Names(ReplicaCall call, IEnumerable<NodeId> nodes) =>
+        nodes.Select(call.Placement.NameOf).ToList() is { Count: > 0 } names ? string.Join(", ", names) : "none";
 }

@@ -7,7 +7,7 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>Counts the tasks of a planner that have not started, ready or not, and refuses submissions while they are too many.</summary>
-internal sealed class Backlog(ReplicaState state)
+internal sealed class Backlog(ReplicaCall call, CellStore store)
 {
     private const double ComeBackSecondsMax = 30;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
@@ -18,17 +18,17 @@ internal sealed class Backlog(ReplicaState state)
 
     public long Count { get; private set; }
 
-    public NamespaceShares Shares { get; } = new(state);
+    public NamespaceShares Shares { get; } = new(call, store);
 
     /// <summary>The answer to a new submission; null while there is room.</summary>
-    public Refused? Refusal => Count < state.Settings.BacklogMax ? null : new Refused(RefusalReason.ResourceExhausted, "QUEUE_FULL",
-        $"{Count} tasks wait on {state.Placement.NameOf(state.Self)}; its limit is {state.Settings.BacklogMax} (--max-queued). "
+    public Refused? Refusal => Count < call.Settings.BacklogMax ? null : new Refused(RefusalReason.ResourceExhausted, "QUEUE_FULL",
+        $"{Count} tasks wait on {call.Placement.NameOf(call.Self)}; its limit is {call.Settings.BacklogMax} (--max-queued). "
         + $"Try again in {ComeBack.TotalSeconds} s, or add slots or workers.")
     { RetryAfter = ComeBack };
 
     // When there is room again at the recent rate. Where nothing moves, one a second is assumed.
     private TimeSpan ComeBack => TimeSpan.FromSeconds(
-        Math.Min(ComeBackSecondsMax, Math.Ceiling((Count - state.Settings.BacklogMax + 1) / Math.Max(1, _rate.PerSecond))));
+        Math.Min(ComeBackSecondsMax, Math.Ceiling((Count - call.Settings.BacklogMax + 1) / Math.Max(1, _rate.PerSecond))));
 
     /// <summary>The workflow was planned.</summary>
     public void Follow(WorkflowCells cells, RunState run)
@@ -46,10 +46,10 @@ internal sealed class Backlog(ReplicaState state)
     /// <summary>Takes out the workflows that this node plans no more; null for none. Looks only now and then.</summary>
     public HashSet<WorkflowId>? TakeGone()
     {
-        var passed = state.Now.Since(_rate.SinceTicks);
-        if (passed >= Period) _rate = (state.Now.Ticks, 0, _rate.Started / passed.TotalSeconds);
-        else if (ReferenceEquals(_placement, state.Placement)) return null;
-        _placement = state.Placement;
+        var passed = call.Now.Since(_rate.SinceTicks);
+        if (passed >= Period) _rate = (call.Now.Ticks, 0, _rate.Started / passed.TotalSeconds);
+        else if (ReferenceEquals(_placement, call.Placement)) return null;
+        _placement = call.Placement;
         var gone = _counts.Keys.Where(IsGone).ToHashSet();
         foreach (var id in gone) Drop(id);
         return gone.Count > 0 ? gone : null;
@@ -64,5 +64,5 @@ internal sealed class Backlog(ReplicaState state)
 
     // One may have ended while this node was not ready to plan.
     private bool IsGone(WorkflowId id) =>
-        state.Store.Find(id) is not { Run: { } run } cells || !state.Plans(cells) || run.Outcome.IsTerminal();
+        store.Find(id) is not { Run: { } run } cells || !call.Plans(cells) || run.Outcome.IsTerminal();
 }

@@ -4,7 +4,7 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>At most one deadline for each task.</summary>
-internal sealed class Deadlines(ReplicaState state)
+internal sealed class Deadlines(ReplicaCall call)
 {
     private readonly SortedSet<(long Ticks, WorkflowId Workflow, int Task)> _ordered = [];
     private readonly Dictionary<TaskRef, long> _ticks = [];
@@ -15,7 +15,7 @@ internal sealed class Deadlines(ReplicaState state)
     public void Add(TaskRef task, TimeSpan after)
     {
         Remove(task);
-        _ordered.Add((_ticks[task] = state.Now.After(after), task.Workflow, task.Task));
+        _ordered.Add((_ticks[task] = call.Now.After(after), task.Workflow, task.Task));
     }
 
     public void Remove(TaskRef task)
@@ -26,7 +26,7 @@ internal sealed class Deadlines(ReplicaState state)
     /// <summary>Takes out the first task whose time has come; null where there is none.</summary>
     public TaskRef? TakeDue()
     {
-        if (NextTicks > state.Now.Ticks) return null;
+        if (NextTicks > call.Now.Ticks) return null;
         var task = new TaskRef(_ordered.Min.Workflow, _ordered.Min.Task);
         Remove(task);
         return task;

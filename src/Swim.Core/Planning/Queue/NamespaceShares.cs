@@ -6,7 +6,7 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>What this planner has of each namespace. Reported for those with limits: soon after a change, and every second.</summary>
-internal sealed class NamespaceShares(ReplicaState state)
+internal sealed class NamespaceShares(ReplicaCall call, CellStore store)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -23,11 +23,11 @@ internal sealed class NamespaceShares(ReplicaState state)
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        foreach (var (name, share) in _shares.Where(one => one.Value.DueTicks <= state.Now.Ticks).ToList())
+        foreach (var (name, share) in _shares.Where(one => one.Value.DueTicks <= call.Now.Ticks).ToList())
         {
-            if (state.Limits.ContainsKey(name)) Report(name, share);
+            if (store.System.Limits.ContainsKey(name)) Report(name, share);
             share.Counted.Clear();
-            share.DueTicks = state.Now.After(Period);
+            share.DueTicks = call.Now.After(Period);
             if (share is { Workflows: 0, Queued: 0 }) _shares.Remove(name);
         }
     }
@@ -36,9 +36,9 @@ internal sealed class NamespaceShares(ReplicaState state)
     private void Report(string name, Share share)
     {
         var report = new UsageReport(name, new NamespaceUse(share.Workflows, share.Queued), [.. share.Counted]);
-        var owners = state.Placement.ActingOwners(Buckets.BucketOf(LimitedNamespaces.PlaceOf(name)));
-        foreach (var owner in owners.Where(owner => state.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3))
-            state.Send(owner, report);
+        var owners = call.Placement.ActingOwners(Buckets.BucketOf(LimitedNamespaces.PlaceOf(name)));
+        foreach (var owner in owners.Where(owner => call.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3))
+            call.Send(owner, report);
     }
 
     private sealed class Share

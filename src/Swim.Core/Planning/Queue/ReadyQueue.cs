@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -7,12 +8,12 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>The ready tasks of a planner that wait only for a slot; in memory only.</summary>
-internal sealed class ReadyQueue(ReplicaState state, Offers offers)
+internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offers)
 {
-    private readonly Deadlines _deadlines = new(state);
+    private readonly Deadlines _deadlines = new(call);
     private long _homesVersion;
 
-    public SlotQueue Tasks { get; } = new(state.Settings.Aging, static wish => wish.Pool);
+    public SlotQueue Tasks { get; } = new(call.Settings.Aging, static wish => wish.Pool);
 
     /// <summary>Takes in a task; one that waits already keeps its place.</summary>
     public void Enter(TaskTerms terms)
@@ -78,8 +79,8 @@ internal sealed class ReadyQueue(ReplicaState state, Offers offers)
         var lanes = Tasks.Lines.Where(static line => line.Key.Home is not null).SelectMany(static line => line.Lanes);
         foreach (var entry in lanes.SelectMany(static lane => lane.Entries).ToList())
         {
-            if (state.Store.Find(entry.Item.Workflow) is not { Run: { } run } cells) continue;
-            var wish = WishOf(new TaskTerms(cells, run.Definition.Tasks[entry.Item.Task], state.Now));
+            if (store.Find(entry.Item.Workflow) is not { Run: { } run } cells) continue;
+            var wish = WishOf(new TaskTerms(cells, run.Definition.Tasks[entry.Item.Task], call.Now));
             if (wish != entry.Line.Key) Tasks.Enter(entry.Item, wish, entry.Precedence);
         }
     }

@@ -13,7 +13,8 @@ namespace Swim.Core.Replication.Collection;
 /// takes the place of its cells. A home owner drops a tombstone once all home owners have it and everything as old is known here, and
 /// raises the bucket's floor with it. Goes round all buckets again and again, a few at a time. Design: docs/design/deletion.md.
 /// </summary>
-internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement)
+internal sealed class GarbageCollector(
+    ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement)
 {
     /// <summary>Workflows collected in one call, which makes one record of the log.</summary>
     public const int CollectsMax = 128;
@@ -22,7 +23,7 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     private static readonly TimeSpan RoundMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(10);
 
-    private readonly Horizon _horizon = new(state);
+    private readonly Horizon _horizon = new(call);
     private long _startedMs;
     private long _lastTicks;
     private int _next;
@@ -32,7 +33,7 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     public long CollectedCount { get; private set; }
 
     /// <summary>Tombstones held.</summary>
-    public int TombstoneCount => state.Store.Buckets.Sum(static bucket => bucket.Forgotten.TombstoneCount);
+    public int TombstoneCount => store.Buckets.Sum(static bucket => bucket.Forgotten.TombstoneCount);
 
     /// <summary>
     /// How far that up to which this node has heard everything lies behind now: G at best. Counts from the start until everybody was heard once.
@@ -42,10 +43,10 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     /// <summary>The members changed.</summary>
     public void OnPlacement()
     {
-        if (_startedMs == 0) (_startedMs, _lastTicks) = (state.Now.WallMs, state.Now.Ticks);
+        if (_startedMs == 0) (_startedMs, _lastTicks) = (call.Now.WallMs, call.Now.Ticks);
         _horizon.OnPlacement();
-        state.Horizon = _horizon.Value;
-        state.Store.Writers.NoteLeft(state.Placement.LeftMembers, state.Now.WallMs);
+        store.Writers.Horizon = _horizon.Value;
+        store.Writers.NoteLeft(call.Placement.LeftMembers, call.Now.WallMs);
     }
 
     /// <summary>An exchange has brought all that the peer held then.</summary>
@@ -55,49 +56,49 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     public void Tend(Func<int, bool> isComplete)
     {
         if (!readiness.IsReady) return;
-        var horizon = state.Horizon = _horizon.Value;
+        var horizon = store.Writers.Horizon = _horizon.Value;
         Watch(horizon);
         var left = CollectsMax;
         for (var looks = Looks(); looks > 0 && left > 0; looks--)
         {
-            if (state.Store.Find(_next) is { } bucket)
+            if (store.Find(_next) is { } bucket)
             {
-                if (state.PlansSomeOf(_next) && isComplete(_next)) left -= Collect(bucket, horizon, left);
+                if (call.PlansSomeOf(_next, store.System.Level.Value) && isComplete(_next)) left -= Collect(bucket, horizon, left);
                 Drop(bucket, horizon);
                 retirement.Tend(bucket);
             }
 
             _next = (_next + 1) % Buckets.Count;
-            if (_next == 0 && state.Store.Find(Buckets.System) is { } system) retirement.Tend(system);
+            if (_next == 0 && store.Find(Buckets.System) is { } system) retirement.Tend(system);
         }
     }
 
     private int Looks()
     {
-        var round = state.Settings.Forgetting.Retention / RoundsPerRetention;
+        var round = call.Settings.Forgetting.Retention / RoundsPerRetention;
         round = round < RoundMin ? RoundMin : round > RoundMax ? RoundMax : round;
-        var looks = (long)Buckets.Count * state.Now.Since(_lastTicks).Ticks / round.Ticks;
-        if (looks > 0) _lastTicks = state.Now.Ticks;
+        var looks = (long)Buckets.Count * call.Now.Since(_lastTicks).Ticks / round.Ticks;
+        if (looks > 0) _lastTicks = call.Now.Ticks;
         return (int)Math.Min(looks, Buckets.Count);
     }
 
     private void Watch(HlcTimestamp horizon)
     {
-        var grace = state.Settings.Forgetting.Grace;
+        var grace = call.Settings.Forgetting.Grace;
         var since = Math.Max(horizon.PhysicalMs, _startedMs - (long)grace.TotalMilliseconds);
-        Lag = TimeSpan.FromMilliseconds(state.Now.WallMs - since);
-        if (Lag > 2 * grace && !_lags) state.Outbox.Notify(new FloorLagging(Lag));
+        Lag = TimeSpan.FromMilliseconds(call.Now.WallMs - since);
+        if (Lag > 2 * grace && !_lags) call.Outbox.Notify(new FloorLagging(Lag));
         _lags = Lag > 2 * grace;
     }
 
     private int Collect(Bucket bucket, HlcTimestamp horizon, int most)
     {
-        var due = bucket.Workflows.Where(cells => state.Plans(cells) && IsDue(cells, horizon)).Take(most).ToList();
+        var due = bucket.Workflows.Where(cells => call.Plans(cells) && IsDue(cells, horizon)).Take(most).ToList();
         foreach (var cells in due)
         {
             var outcome = cells.Run?.Outcome is { } end && end.IsTerminal() ? end : WorkflowState.Cancelled;
-            state.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, outcome)));
-            state.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
+            writes.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, outcome)));
+            call.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
         }
 
         CollectedCount += due.Count;
@@ -109,11 +110,11 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
     private bool IsDue(WorkflowCells cells, HlcTimestamp horizon)
     {
         if (cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.ChildCollectedAlone)) return IsOrphan(cells, lineage.Parent);
-        var nowMs = InjectedBugs.Is(Mutant.CollectedUnheard) ? state.Now.WallMs : _horizon.SlowestMs;
-        if (cells.Submission is null || nowMs - cells.Created.PhysicalMs <= 2 * state.Settings.Forgetting.Grace.TotalMilliseconds) return false;
+        var nowMs = InjectedBugs.Is(Mutant.CollectedUnheard) ? call.Now.WallMs : _horizon.SlowestMs;
+        if (cells.Submission is null || nowMs - cells.Created.PhysicalMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds) return false;
         if (cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
-        if (nowMs - last.PhysicalMs <= (run.Definition.Retention ?? state.Settings.Forgetting.Retention).TotalMilliseconds) return false;
+        if (nowMs - last.PhysicalMs <= (run.Definition.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds) return false;
         return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));
     }
 
@@ -123,12 +124,12 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
 
     private void Drop(Bucket bucket, HlcTimestamp horizon)
     {
-        if (bucket.Forgotten.TombstoneCount == 0 || !state.Placement.Map.IsHomeOwner(bucket.Number, state.Self)) return;
+        if (bucket.Forgotten.TombstoneCount == 0 || !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
         var byAge = InjectedBugs.Is(Mutant.TombstoneByAge);
         var dropped = bucket.Forgotten.Tombstones
             .Where(tombstone => byAge ? IsOld(tombstone.Cell) : IsOver(bucket, tombstone.Cell, tombstone.Version, horizon))
             .Select(static tombstone => tombstone.Cell.Key.Workflow).ToList();
-        if (dropped.Count > 0) state.Store.Forget(new Forgetting(bucket.Number, byAge ? HlcTimestamp.Zero : horizon, dropped, []));
+        if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, byAge ? HlcTimestamp.Zero : horizon, dropped, []));
     }
 
     // Its own stamp is later than the workflow's: for as long as G it says that there was one, and keeps the key.
@@ -138,5 +139,5 @@ internal sealed class GarbageCollector(ReplicaState state, ReplicationAcks acks,
         return InjectedBugs.Is(Mutant.TombstoneUnacked) || (tombstone.Timestamp < horizon && acks.IsEverywhere(bucket.Number, version));
     }
 
-    private bool IsOld(Cell tombstone) => state.Now.WallMs - tombstone.Timestamp.PhysicalMs > state.Settings.Forgetting.Grace.TotalMilliseconds;
+    private bool IsOld(Cell tombstone) => call.Now.WallMs - tombstone.Timestamp.PhysicalMs > call.Settings.Forgetting.Grace.TotalMilliseconds;
 }

@@ -8,7 +8,7 @@ namespace Swim.Core.Replication.Collection;
 /// not, the moment up to which this node has merged all that it held of the buckets both share, less the hint TTL. What was submitted
 /// before is known here, whoever was cut off. Nothing of it is kept: after a start, and when the ring changed, everybody is heard anew.
 /// </summary>
-internal sealed class Horizon(ReplicaState state)
+internal sealed class Horizon(ReplicaCall call)
 {
     private readonly SortedDictionary<NodeId, long> _heardMs = [];
     private ulong _ring;
@@ -16,8 +16,8 @@ internal sealed class Horizon(ReplicaState state)
     /// <summary>The placement changed: on another ring other buckets are shared.</summary>
     public void OnPlacement()
     {
-        if (_ring == state.Placement.Map.Fingerprint) return;
-        _ring = state.Placement.Map.Fingerprint;
+        if (_ring == call.Placement.Map.Fingerprint) return;
+        _ring = call.Placement.Map.Fingerprint;
         _heardMs.Clear();
     }
 
@@ -38,19 +38,19 @@ internal sealed class Horizon(ReplicaState state)
     {
         get
         {
-            var forgetting = state.Settings.Forgetting;
-            var heardMs = InjectedBugs.Is(Mutant.FloorWithoutRepair) ? state.Now.WallMs : HeardMs((long)forgetting.HintTtl.TotalMilliseconds);
-            var ms = Math.Min(state.Now.WallMs - (long)forgetting.Grace.TotalMilliseconds, heardMs);
+            var forgetting = call.Settings.Forgetting;
+            var heardMs = InjectedBugs.Is(Mutant.FloorWithoutRepair) ? call.Now.WallMs : HeardMs((long)forgetting.HintTtl.TotalMilliseconds);
+            var ms = Math.Min(call.Now.WallMs - (long)forgetting.Grace.TotalMilliseconds, heardMs);
             return ms <= 0 ? HlcTimestamp.Zero : HlcTimestamp.From(ms, 0);
         }
     }
 
     private long HeardMs(long hintTtlMs)
     {
-        var lowest = state.Now.WallMs;
-        foreach (var member in state.Placement.OtherHolders)
+        var lowest = call.Now.WallMs;
+        foreach (var member in call.Placement.OtherHolders)
         {
-            if (InjectedBugs.Is(Mutant.FloorWithoutTheDead) && state.Placement.IsDown(member)) continue;
+            if (InjectedBugs.Is(Mutant.FloorWithoutTheDead) && call.Placement.IsDown(member)) continue;
             lowest = Math.Min(lowest, _heardMs.GetValueOrDefault(member) - hintTtlMs);
         }
 

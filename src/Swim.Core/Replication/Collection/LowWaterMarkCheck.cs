@@ -11,7 +11,7 @@ namespace Swim.Core.Replication.Collection;
 /// collected is answered with its tombstone; a workflow that is unknown here and was submitted below the floor is refused, and its
 /// sender told. Where anything is refused nothing is marked seen: the context stays behind the cells.
 /// </summary>
-internal sealed class LowWaterMarkCheck(ReplicaState state)
+internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
 {
     /// <summary>Workflows refused so far; one that is offered again counts again.</summary>
     public long RefusedCount { get; private set; }
@@ -19,7 +19,7 @@ internal sealed class LowWaterMarkCheck(ReplicaState state)
     /// <summary>The part of a frame that may be merged. Its cells were checked and ascend by key.</summary>
     public DeltaFrame Pass(NodeId from, DeltaFrame frame)
     {
-        if (state.Store.Find(frame.Bucket) is not { } bucket || (bucket.Forgotten.Floor == HlcTimestamp.Zero && bucket.Forgotten.TombstoneCount == 0)) return frame;
+        if (store.Find(frame.Bucket) is not { } bucket || (bucket.Forgotten.Floor == HlcTimestamp.Zero && bucket.Forgotten.TombstoneCount == 0)) return frame;
         var pass = new Passing(bucket);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
@@ -29,11 +29,11 @@ internal sealed class LowWaterMarkCheck(ReplicaState state)
 
     private void Answer(NodeId to, Bucket bucket, Passing pass)
     {
-        if (pass.Tombstones.Count > 0) state.Send(to, new PushCells([DeltaFrame.Repair(bucket.Number, pass.Tombstones, null)]));
+        if (pass.Tombstones.Count > 0) call.Send(to, new PushCells([DeltaFrame.Repair(bucket.Number, pass.Tombstones, null)]));
         if (pass.Refused.Count == 0) return;
         RefusedCount += pass.Refused.Count;
-        foreach (var id in pass.Refused) state.Outbox.Notify(new WorkflowRefused(id, to));
-        foreach (var ids in pass.Refused.Chunk(WorkflowsRefused.CountMax)) state.Send(to, new WorkflowsRefused(bucket.Number, ids));
+        foreach (var id in pass.Refused) call.Outbox.Notify(new WorkflowRefused(id, to));
+        foreach (var ids in pass.Refused.Chunk(WorkflowsRefused.CountMax)) call.Send(to, new WorkflowsRefused(bucket.Number, ids));
     }
 
     private sealed class Passing(Bucket bucket)

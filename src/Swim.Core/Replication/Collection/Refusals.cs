@@ -9,7 +9,7 @@ namespace Swim.Core.Replication.Collection;
 /// What other home owners refuse of this node's workflows. One that all of them refuse is set aside: it is on this node's disk and shown to
 /// nobody. The word of one is never enough where there are more. Kept in memory: whoever refuses says so again.
 /// </summary>
-internal sealed class Refusals(ReplicaState state)
+internal sealed class Refusals(ReplicaCall call, CellStore store)
 {
     /// <summary>Workflows for which words are counted at once; others wait.</summary>
     public const int CountMax = 4_096;
@@ -23,17 +23,17 @@ internal sealed class Refusals(ReplicaState state)
     /// <summary>A node refuses workflows that this one offered.</summary>
     public void OnRefused(NodeId from, WorkflowsRefused refused)
     {
-        if (_ring != state.Placement.Map.Fingerprint) _words.Clear();
-        _ring = state.Placement.Map.Fingerprint;
-        if (!state.Placement.Map.IsHomeOwner(refused.Bucket, from) || state.Store.Find(refused.Bucket) is not { } bucket) return;
+        if (_ring != call.Placement.Map.Fingerprint) _words.Clear();
+        _ring = call.Placement.Map.Fingerprint;
+        if (!call.Placement.Map.IsHomeOwner(refused.Bucket, from) || store.Find(refused.Bucket) is not { } bucket) return;
         var aside = refused.Workflows.Where(id => bucket.Find(id) is not null && IsRefusedByAll(from, id, refused.Bucket)).Distinct().ToList();
         if (aside.Count == 0) return;
-        state.Store.Forget(new Forgetting(refused.Bucket, HlcTimestamp.Zero, [], aside));
+        store.Forget(new Forgetting(refused.Bucket, HlcTimestamp.Zero, [], aside));
         SetAsideCount += aside.Count;
         foreach (var id in aside)
         {
             _words.Remove(id);
-            state.Outbox.Notify(new WorkflowSetAside(id));
+            call.Outbox.Notify(new WorkflowSetAside(id));
         }
     }
 
@@ -46,9 +46,9 @@ internal sealed class Refusals(ReplicaState state)
         }
 
         words.Add(from);
-        foreach (var home in state.Placement.Map.HomeOwners(bucket))
+        foreach (var home in call.Placement.Map.HomeOwners(bucket))
         {
-            if (home != state.Self && !words.Contains(home)) return false;
+            if (home != call.Self && !words.Contains(home)) return false;
         }
 
         return true;

@@ -15,12 +15,12 @@ namespace Swim.Core.Replication.Gossip;
 /// Ack levels hold as with direct push. An owner that heard a rumour, from whomever, acknowledges to its origin; one that has not done so
 /// in time is repaired with (<see cref="ReplicationAcks.TakeOverdue"/>), and the contexts of that exchange acknowledge as well.
 /// </remarks>
-internal sealed class GossipHandler(ReplicaState state, FrameIntake intake, Repairer repairer)
+internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameIntake intake, Repairer repairer)
 {
     /// <summary>Its timer's kind.</summary>
     public const int TimerKind = 3;
 
-    private readonly Gossip _gossip = new(state.Prng);
+    private readonly Gossip _gossip = new(call.Prng);
     private long _nextRound;
     private bool _isArmed;
 
@@ -28,14 +28,14 @@ internal sealed class GossipHandler(ReplicaState state, FrameIntake intake, Repa
     public long DroppedCount => _gossip.DroppedCount;
 
     /// <summary>Own writes that were just appended.</summary>
-    public void OnWritten(DeltaFrame frame) => _gossip.Hear(new Rumour(state.Self, frame), state.Self);
+    public void OnWritten(DeltaFrame frame) => _gossip.Hear(new Rumour(call.Self, frame), call.Self);
 
     /// <summary>Another node tells of writes.</summary>
     public void OnGossip(NodeId from, GossipCells message)
     {
         foreach (var rumour in message.Rumours)
         {
-            if (!state.Gossips(rumour.Frame.Bucket) || rumour.Origin == state.Self) continue;
+            if (!call.Gossips(rumour.Frame.Bucket) || rumour.Origin == call.Self) continue;
             if (!intake.TryMerge(from, rumour.Frame, () => new GossipCells([rumour]))) continue;
             var isNews = intake.WasNews;
             if (isNews) _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
@@ -50,34 +50,34 @@ internal sealed class GossipHandler(ReplicaState state, FrameIntake intake, Repa
     public void Settle()
     {
         if (_gossip.Count == 0) return;
-        if (state.Now.Ticks >= _nextRound)
+        if (call.Now.Ticks >= _nextRound)
         {
-            _nextRound = state.Now.After(state.Settings.GossipPeriod);
-            Carry(_gossip.Next(state.Placement.LivePeers, state.Placement.Holds));
+            _nextRound = call.Now.After(call.Settings.GossipPeriod);
+            Carry(_gossip.Next(call.Placement.LivePeers, call.Placement.Holds));
         }
 
         if (_gossip.Count == 0 || _isArmed) return;
         _isArmed = true;
-        state.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _nextRound);
+        call.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _nextRound);
     }
 
     private void Carry(GossipRound round)
     {
-        foreach (var (to, rumours) in round.Messages) state.Send(to, new GossipCells(rumours));
+        foreach (var (to, rumours) in round.Messages) call.Send(to, new GossipCells(rumours));
         if (round.Sync is { } sync) repairer.Mend(sync.Peer, sync.Bucket);
     }
 
     // A write that was overwritten here goes on as the cell that stands in its place: whoever takes the frame in must hold what its context tells.
     private DeltaFrame AsItStands(DeltaFrame frame)
     {
-        var bucket = state.Store.Find(frame.Bucket)!;
+        var bucket = store.Find(frame.Bucket)!;
         return frame with { Cells = [.. frame.Cells.Select(cell => bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)).OfType<Cell>()] };
     }
 
     private void Acknowledge(Rumour rumour)
     {
         var frame = rumour.Frame;
-        if (!state.Placement.Map.IsHomeOwner(frame.Bucket, state.Self) && !state.Placement.Acts(frame.Bucket)) return;
-        state.Send(rumour.Origin, new PushAck(frame.Bucket, frame.Writer, state.Store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
+        if (!call.Placement.Map.IsHomeOwner(frame.Bucket, call.Self) && !call.Placement.Acts(frame.Bucket)) return;
+        call.Send(rumour.Origin, new PushAck(frame.Bucket, frame.Writer, store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
     }
 }

@@ -11,7 +11,7 @@ namespace Swim.Core.Replication.Handoff;
 /// for one too, has said that its disk holds all of it, with nothing changed here since. Acks of another ring do not count: two nodes
 /// that take each other for the owner would both drop. A home owner that is down is waited for.
 /// </summary>
-internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer repairer)
+internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier supplier, Repairer repairer)
 {
     /// <summary>Buckets given away at once; one that only waits for members that are down does not count.</summary>
     public const int Window = Repairer.Window;
@@ -27,7 +27,7 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
     private (Placement? Placement, long Opened) _lookedAt;
 
     // An answer to an offer of this node's life before is none to those of this one.
-    private long _requests = (long)(state.Prng.NextUInt64() >> 34);
+    private long _requests = (long)(call.Prng.NextUInt64() >> 34);
 
     /// <summary>Takes the next bucket that everybody has and that was dropped therefore.</summary>
     public bool TryTakeDropped(out int bucket) => _dropped.TryDequeue(out bucket);
@@ -63,7 +63,7 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
     public void Tend()
     {
         var departing = Departing();
-        foreach (var number in _giving.Keys.Where(number => state.Placement.Holds(number) || state.Store.Find(number) is null).ToList()) _giving.Remove(number);
+        foreach (var number in _giving.Keys.Where(number => call.Placement.Holds(number) || store.Find(number) is null).ToList()) _giving.Remove(number);
         var waiting = new SortedDictionary<NodeId, int>();
         var (active, dropped) = (0, 0);
         foreach (var bucket in departing)
@@ -77,10 +77,10 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
             }
 
             var unacked = Unacked(bucket);
-            foreach (var home in unacked.Where(state.Placement.IsDown)) waiting[home] = waiting.GetValueOrDefault(home) + 1;
-            if (active >= Window || unacked.TrueForAll(state.Placement.IsDown)) continue;
+            foreach (var home in unacked.Where(call.Placement.IsDown)) waiting[home] = waiting.GetValueOrDefault(home) + 1;
+            if (active >= Window || unacked.TrueForAll(call.Placement.IsDown)) continue;
             active++;
-            foreach (var home in unacked.Where(home => !state.Placement.IsDown(home))) OfferIfDue(home, bucket);
+            foreach (var home in unacked.Where(home => !call.Placement.IsDown(home))) OfferIfDue(home, bucket);
         }
 
         (Left, Waiting) = (Departing().Count, waiting);
@@ -90,18 +90,18 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
     /// <summary>Another node holds a bucket that it should not, and asks what is here of it.</summary>
     public void OnOffer(NodeId from, HandoffOffer offer)
     {
-        var bucket = state.Store.Find(offer.Bucket);
-        var isHome = state.Placement.Map.IsHomeOwner(offer.Bucket, state.Self);
-        state.Send(from, new HandoffAnswer(offer.Request, offer.Bucket, isHome, bucket?.Digest ?? 0, bucket?.Context.Clone() ?? new()));
+        var bucket = store.Find(offer.Bucket);
+        var isHome = call.Placement.Map.IsHomeOwner(offer.Bucket, call.Self);
+        call.Send(from, new HandoffAnswer(offer.Request, offer.Bucket, isHome, bucket?.Digest ?? 0, bucket?.Context.Clone() ?? new()));
     }
 
     /// <summary>A home owner said what it holds.</summary>
     public void OnAnswer(NodeId from, HandoffAnswer answer)
     {
-        if (!_giving.TryGetValue(answer.Bucket, out var giving) || state.Store.Find(answer.Bucket) is not { } bucket) return;
+        if (!_giving.TryGetValue(answer.Bucket, out var giving) || store.Find(answer.Bucket) is not { } bucket) return;
         if (!giving.Homes.TryGetValue(from, out var home) || home.Request != answer.Request) return;
         home.Request = 0;
-        if (!answer.IsHome || state.Placement.Holds(answer.Bucket)) return;
+        if (!answer.IsHome || call.Placement.Holds(answer.Bucket)) return;
         if (!Covers(answer, bucket, home.HasGiven)) Give(from, bucket, answer, home);
         else if (answer.Digest != bucket.Digest && answer.Context.SameAs(bucket.Context)) repairer.Mend(from, bucket.Number);
         else home.AckedSignature = bucket.Signature();
@@ -142,23 +142,23 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
     {
         if (!_giving.TryGetValue(bucket.Number, out var giving)) _giving[bucket.Number] = giving = new Giving();
         if (!giving.Homes.TryGetValue(to, out var home)) giving.Homes[to] = home = new Home();
-        if (home.OfferedTicks is { } last && state.Now.Since(last) < RetryAfter) return;
+        if (home.OfferedTicks is { } last && call.Now.Since(last) < RetryAfter) return;
         home.HasGiven = false;
         Offer(to, bucket, home);
     }
 
     private void Offer(NodeId to, Bucket bucket, Home home)
     {
-        (home.Request, home.OfferedTicks, home.IsReported) = (++_requests, state.Now.Ticks, false);
-        state.Send(to, new HandoffOffer(home.Request, bucket.Number));
+        (home.Request, home.OfferedTicks, home.IsReported) = (++_requests, call.Now.Ticks, false);
+        call.Send(to, new HandoffOffer(home.Request, bucket.Number));
     }
 
     private bool TryDrop(Bucket bucket)
     {
-        if (!state.Store.CanDrop(bucket.Number) || !IsWithAll(bucket)) return false;
+        if (!store.CanDrop(bucket.Number) || !IsWithAll(bucket)) return false;
         _giving.Remove(bucket.Number);
         DroppedCount++;
-        state.Store.Drop(bucket.Number);
+        store.Drop(bucket.Number);
         _dropped.Enqueue(bucket.Number);
         return true;
     }
@@ -167,7 +167,7 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
     {
         if (bucket.CellCount == 0 && bucket.Forgotten.TombstoneCount == 0) return true;
         // On a ring without members there is nobody to have it.
-        var homes = state.Placement.Map.HomeOwners(bucket.Number).Length;
+        var homes = call.Placement.Map.HomeOwners(bucket.Number).Length;
         var unacked = Unacked(bucket).Count;
         return homes > 0 && (InjectedBugs.Is(Mutant.DropsAfterFirstAck) ? unacked < homes : unacked == 0);
     }
@@ -177,7 +177,7 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
         var unacked = new List<NodeId>();
         var giving = _giving.GetValueOrDefault(bucket.Number);
         var signature = bucket.Signature();
-        foreach (var home in state.Placement.Map.HomeOwners(bucket.Number))
+        foreach (var home in call.Placement.Map.HomeOwners(bucket.Number))
         {
             if (giving is null || !giving.Homes.TryGetValue(home, out var its) || its.AckedSignature != signature) unacked.Add(home);
         }
@@ -187,14 +187,14 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
 
     private List<Bucket> Departing()
     {
-        if (!ReferenceEquals(_lookedAt.Placement, state.Placement) || _lookedAt.Opened != state.Store.OpenedCount)
+        if (!ReferenceEquals(_lookedAt.Placement, call.Placement) || _lookedAt.Opened != store.OpenedCount)
         {
-            _lookedAt = (state.Placement, state.Store.OpenedCount);
+            _lookedAt = (call.Placement, store.OpenedCount);
             _foreign =
-                [.. state.Store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(number => !state.Placement.Holds(number))];
+                [.. store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(number => !call.Placement.Holds(number))];
         }
 
-        return [.. _foreign.Select(state.Store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse)];
+        return [.. _foreign.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse)];
     }
 
     private void Tell(SortedDictionary<NodeId, int> waiting)
@@ -202,9 +202,9 @@ internal sealed class Handoff(ReplicaState state, Supplier supplier, Repairer re
         foreach (var home in _toldTicks.Keys.Where(home => !waiting.ContainsKey(home)).ToList()) _toldTicks.Remove(home);
         foreach (var (home, buckets) in waiting)
         {
-            if (_toldTicks.TryGetValue(home, out var told) && state.Now.Since(told) < TellPeriod) continue;
-            _toldTicks[home] = state.Now.Ticks;
-            state.Outbox.Notify(new HandoffWaits(home, buckets));
+            if (_toldTicks.TryGetValue(home, out var told) && call.Now.Since(told) < TellPeriod) continue;
+            _toldTicks[home] = call.Now.Ticks;
+            call.Outbox.Notify(new HandoffWaits(home, buckets));
         }
     }
 

@@ -12,13 +12,13 @@ namespace Swim.Core.Replication.Push;
 /// <see cref="HybridLogicalClock.AcceptAheadMs"/> ahead a frame is merged, up to <see cref="HybridLogicalClock.HoldAheadMs"/> it is
 /// held until due, beyond that it is refused; no such stamp moves the clock.
 /// </summary>
-internal sealed class FrameIntake(ReplicaState state)
+internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonitor clock)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
 
     private readonly HeldFrames _held = new();
-    private readonly LowWaterMarkCheck _guard = new(state);
-    private readonly WriterGuard _writers = new(state);
+    private readonly LowWaterMarkCheck _guard = new(call, store);
+    private readonly WriterGuard _writers = new(call, store);
     private readonly SortedDictionary<NodeId, long> _toldAt = [];
 
     /// <summary>Cells that were malformed, frames whose stamps are too far ahead, contexts with too many writers, and frames that found no room to wait.</summary>
@@ -43,19 +43,19 @@ internal sealed class FrameIntake(ReplicaState state)
     public ulong SkippedUpTo(ulong writer) => _writers.SkippedUpTo(writer);
 
     /// <summary>The next message that was held and is due; give it in again as if it came now.</summary>
-    public bool TryTakeDue(out NodeId from, out PeerMessage message) => _held.TryTakeDue(state.SharedNow, out from, out message);
+    public bool TryTakeDue(out NodeId from, out PeerMessage message) => _held.TryTakeDue(clock.SharedNow, out from, out message);
 
     /// <summary>Merges a frame; false when it was refused, or held: then <paramref name="again"/> is what comes back when it is due, or a push of the frame.</summary>
     public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null)
     {
         var (cells, latest) = WellFormed(frame.Cells, frame.Bucket);
-        var verdict = state.Clock.Witness(state.SharedNow, latest);
+        var verdict = store.Clock.Witness(clock.SharedNow, latest);
         if (verdict == SkewVerdict.Hold) _held.Hold(from, again?.Invoke() ?? new PushCells([frame]), frame, latest);
         if (verdict == SkewVerdict.Refuse) Refuse(cells.MaxBy(static cell => cell.Timestamp)!);
         if (verdict != SkewVerdict.Accept) return false;
         MalformedCount += frame.Cells.Count - cells.Count;
         // Writers first: a tombstone that is not taken again names one all the same.
-        WasNews = state.Store.Merge(_guard.Pass(from, _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells })));
+        WasNews = store.Merge(_guard.Pass(from, _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells })));
         return true;
     }
 
@@ -64,10 +64,10 @@ internal sealed class FrameIntake(ReplicaState state)
     {
         TooFarAheadCount++;
         var writer = cell.Node;
-        if (writer == state.Self || state.Placement?.IsDown(writer) != false) return;
-        if (_toldAt.TryGetValue(writer, out var at) && state.Now.Since(at) < TellEvery) return;
-        _toldAt[writer] = state.Now.Ticks;
-        state.Send(writer, new ClockAhead(cell.Timestamp.PhysicalMs - state.SharedNow.WallMs));
+        if (writer == call.Self || call.Placement?.IsDown(writer) != false) return;
+        if (_toldAt.TryGetValue(writer, out var at) && call.Now.Since(at) < TellEvery) return;
+        _toldAt[writer] = call.Now.Ticks;
+        call.Send(writer, new ClockAhead(cell.Timestamp.PhysicalMs - clock.SharedNow.WallMs));
     }
 
     // The same list where all are, as nearly always.

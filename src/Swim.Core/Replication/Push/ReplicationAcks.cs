@@ -9,7 +9,7 @@ namespace Swim.Core.Replication.Push;
 /// How far this node's own writes have spread: for each bucket and owner, up to which of them it holds on disk. From it follow
 /// the ack levels, and which pushes went unanswered.
 /// </summary>
-internal sealed class ReplicationAcks(ReplicaState state)
+internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 {
     private readonly SortedDictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
     private readonly SortedDictionary<int, ulong> _written = [];
@@ -26,7 +26,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
         foreach (var frame in frames)
         {
             _written[frame.Bucket] = frame.SeqTo;
-            var isGossiped = state.Gossips(frame.Bucket);
+            var isGossiped = call.Gossips(frame.Bucket);
             if (isGossiped) (gossip ??= []).Add(frame);
             foreach (var peer in Targets(frame.Bucket))
             {
@@ -37,7 +37,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
                 }
 
                 var progress = Of(frame.Bucket, peer);
-                if (progress.Sent == progress.Acked) progress.SentTicks = state.Now.Ticks;
+                if (progress.Sent == progress.Acked) progress.SentTicks = call.Now.Ticks;
                 progress.Sent = frame.SeqTo;
                 if (InjectedBugs.Is(Mutant.AckWithoutHolder)) progress.Acked = frame.SeqTo;
                 Note(frame.Bucket, peer, progress);
@@ -46,7 +46,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
 
         foreach (var (peer, list) in byPeer)
         {
-            foreach (var message in Messages(list)) state.Send(peer, message);
+            foreach (var message in Messages(list)) call.Send(peer, message);
         }
 
         return gossip ?? [];
@@ -75,13 +75,13 @@ internal sealed class ReplicationAcks(ReplicaState state)
     /// <summary>An owner has this node's writes of the bucket on disk up to <paramref name="seen"/>.</summary>
     public void OnAck(NodeId peer, int bucket, ulong writerId, ulong seen)
     {
-        if (writerId != state.Store.Writer) return;
+        if (writerId != store.Writer) return;
         var progress = Of(bucket, peer);
         if (seen == progress.Acked) return;
         // One that has seen less than before gave the bucket away meanwhile, and holds it no longer.
         if (seen < progress.Acked) progress.EqualAt = -1;
         progress.Acked = seen;
-        progress.SentTicks = state.Now.Ticks;
+        progress.SentTicks = call.Now.Ticks;
         Note(bucket, peer, progress);
     }
 
@@ -90,15 +90,15 @@ internal sealed class ReplicationAcks(ReplicaState state)
     {
         var progress = Of(bucket.Number, peer);
         progress.EqualAt = bucket.Version;
-        OnAck(peer, bucket.Number, state.Store.Writer, bucket.Context.SeenUpTo(state.Store.Writer));
+        OnAck(peer, bucket.Number, store.Writer, bucket.Context.SeenUpTo(store.Writer));
     }
 
     /// <summary>True when every home owner of the bucket, down or not, was found to hold all that this node did at that version of it.</summary>
     public bool IsEverywhere(int bucket, long version)
     {
-        foreach (var home in state.Placement.Map.HomeOwners(bucket))
+        foreach (var home in call.Placement.Map.HomeOwners(bucket))
         {
-            if (home != state.Self && !(_progress.TryGetValue((bucket, home), out var progress) && progress.EqualAt >= version)) return false;
+            if (home != call.Self && !(_progress.TryGetValue((bucket, home), out var progress) && progress.EqualAt >= version)) return false;
         }
 
         return true;
@@ -112,7 +112,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
     /// </summary>
     public AckLevel LevelOf(int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        var homes = state.Placement.Map.HomeOwners(bucket);
+        var homes = call.Placement.Map.HomeOwners(bucket);
         var homesWithIt = 0;
         foreach (var home in homes)
         {
@@ -131,10 +131,10 @@ internal sealed class ReplicationAcks(ReplicaState state)
         var overdue = new List<(int, NodeId)>();
         foreach (var (bucket, peer) in _unanswered)
         {
-            if (state.Placement.IsDown(peer)) continue;
+            if (call.Placement.IsDown(peer)) continue;
             var progress = _progress[(bucket, peer)];
-            if (state.Now.Since(progress.SentTicks) < state.Settings.PushTimeout) continue;
-            progress.SentTicks = state.Now.Ticks;
+            if (call.Now.Since(progress.SentTicks) < call.Settings.PushTimeout) continue;
+            progress.SentTicks = call.Now.Ticks;
             overdue.Add((bucket, peer));
         }
 
@@ -162,16 +162,16 @@ internal sealed class ReplicationAcks(ReplicaState state)
     /// </summary>
     public void OnPlacement(Placement? previous)
     {
-        foreach (var key in _progress.Keys.Where(key => !state.Placement.Holds(key.Peer, key.Bucket) || IsAnew(key.Peer)).ToList()) Forget(key);
+        foreach (var key in _progress.Keys.Where(key => !call.Placement.Holds(key.Peer, key.Bucket) || IsAnew(key.Peer)).ToList()) Forget(key);
 
-        bool IsAnew(NodeId peer) => previous is not null && previous.EpochOf(peer) != state.Placement.EpochOf(peer) && !state.Placement.IsDown(peer);
+        bool IsAnew(NodeId peer) => previous is not null && previous.EpochOf(peer) != call.Placement.EpochOf(peer) && !call.Placement.IsDown(peer);
     }
 
     /// <summary>The member says that it may lack writes of these buckets, whatever it said before: its own too.</summary>
     public void Doubt(NodeId peer, BucketSet buckets)
     {
         foreach (var bucket in buckets.Members) Forget((bucket, peer));
-        foreach (var bucket in state.Store.WorkflowBuckets.Where(bucket => buckets.Contains(bucket.Number))) Of(bucket.Number, peer).DoubtedAt = bucket.Version;
+        foreach (var bucket in store.WorkflowBuckets.Where(bucket => buckets.Contains(bucket.Number))) Of(bucket.Number, peer).DoubtedAt = bucket.Version;
     }
 
     /// <summary>True when the owner is known to have this node's write of the bucket on its disk.</summary>
@@ -188,7 +188,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
 
     private bool IsWithActing(int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        var acting = state.Placement.ActingOwners(bucket);
+        var acting = call.Placement.ActingOwners(bucket);
         foreach (ref readonly var write in writes)
         {
             var holders = 0;
@@ -197,7 +197,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
                 if (Has(owner, bucket, new ReadOnlySpan<LastWrite>(in write))) holders++;
             }
 
-            if (holders < state.Placement.AcksForK) return false;
+            if (holders < call.Placement.AcksForK) return false;
         }
 
         return true;
@@ -205,13 +205,13 @@ internal sealed class ReplicationAcks(ReplicaState state)
 
     private IEnumerable<NodeId> Targets(int bucket)
     {
-        var acting = state.Placement.ActingOwners(bucket);
-        return acting.Where(owner => owner != state.Self);
+        var acting = call.Placement.ActingOwners(bucket);
+        return acting.Where(owner => owner != call.Self);
     }
 
     private bool Has(NodeId owner, int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        if (owner == state.Self) return true;
+        if (owner == call.Self) return true;
         var progress = _progress.GetValueOrDefault((bucket, owner));
         foreach (ref readonly var write in writes)
         {
@@ -223,7 +223,7 @@ internal sealed class ReplicationAcks(ReplicaState state)
 
     private bool Has(NodeId owner, Progress? progress, in LastWrite write)
     {
-        if (write.Writer == state.Store.Writer) return progress is not null && (progress.Acked >= write.Seq || progress.EqualAt >= write.Version);
+        if (write.Writer == store.Writer) return progress is not null && (progress.Acked >= write.Seq || progress.EqualAt >= write.Version);
         // What a node wrote came from its disk.
         return progress is null ? write.Node == owner : progress.EqualAt >= write.Version || (write.Node == owner && progress.DoubtedAt < write.Version);
     }

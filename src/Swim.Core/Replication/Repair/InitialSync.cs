@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 
@@ -8,7 +9,7 @@ namespace Swim.Core.Replication.Repair;
 /// such a bucket with every former and every other home owner that can be reached it takes what comes, and offers, plans and refuses
 /// nothing. A member with no first answer within <see cref="ReplicaSettings.ReadyTimeout"/> is waited for no longer. Other buckets go on meanwhile.
 /// </summary>
-internal sealed class InitialSync(ReplicaState state)
+internal sealed class InitialSync(ReplicaCall call, CellStore store)
 {
     // For a member that has begun to answer, and after a start with old data. A busy node is slow, and a plan made from half of the
     // cells runs finished tasks again.
@@ -33,18 +34,18 @@ internal sealed class InitialSync(ReplicaState state)
     /// <summary>The placement changed from <paramref name="previous"/>, null while nobody was ever asked. Gives those of whom something new is awaited.</summary>
     public SortedSet<NodeId> OnPlacement(Placement? previous)
     {
-        var now = state.Placement;
+        var now = call.Placement;
         var asked = new SortedSet<NodeId>();
         if (previous is not null && previous.Map == now.Map) return asked;
-        foreach (var bucket in _buckets.Keys.Where(bucket => !now.Map.IsHomeOwner(bucket, state.Self)).ToList()) Forget(bucket);
+        foreach (var bucket in _buckets.Keys.Where(bucket => !now.Map.IsHomeOwner(bucket, call.Self)).ToList()) Forget(bucket);
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
-            var isMine = now.Map.IsHomeOwner(bucket, state.Self);
-            var isGained = isMine && previous?.Map.IsHomeOwner(bucket, state.Self) != true;
+            var isMine = now.Map.IsHomeOwner(bucket, call.Self);
+            var isGained = isMine && previous?.Map.IsHomeOwner(bucket, call.Self) != true;
             if (isGained || (isMine && _buckets.ContainsKey(bucket))) Begin(bucket, previous, asked);
         }
 
-        if (previous is null && _buckets.Keys.Any(bucket => state.Store.Find(bucket) is not null))
+        if (previous is null && _buckets.Keys.Any(bucket => store.Find(bucket) is not null))
         {
             foreach (var peer in asked) Heard(peer);
         }
@@ -55,15 +56,15 @@ internal sealed class InitialSync(ReplicaState state)
     /// <summary>A member goes on answering: it is waited for.</summary>
     public void Heard(NodeId peer)
     {
-        var patience = InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? state.Settings.ReadyTimeout : Patience;
-        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = state.Now.After(patience);
+        var patience = InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? call.Settings.ReadyTimeout : Patience;
+        if (_waits.TryGetValue(peer, out var wait)) wait.DeadlineTicks = call.Now.After(patience);
     }
 
     /// <summary>A member says that its disk is full.</summary>
     public void OnFull(NodeId peer)
     {
         if (_waits.TryGetValue(peer, out var wait))
-            wait.DeadlineTicks = Math.Min(wait.DeadlineTicks, state.Now.After(state.Settings.ReadyTimeout));
+            wait.DeadlineTicks = Math.Min(wait.DeadlineTicks, call.Now.After(call.Settings.ReadyTimeout));
     }
 
     /// <summary>All that the member holds of the bucket is here. Nobody gains the system bucket, which every member holds: it is not waited for.</summary>
@@ -88,7 +89,7 @@ internal sealed class InitialSync(ReplicaState state)
     {
         foreach (var (peer, wait) in _waits.ToList())
         {
-            if (!state.Placement.IsDown(peer) && state.Now.Ticks < wait.DeadlineTicks) continue;
+            if (!call.Placement.IsDown(peer) && call.Now.Ticks < wait.DeadlineTicks) continue;
             foreach (var bucket in wait.Buckets.Members) Settle(peer, bucket, isAnswered: false);
         }
     }
@@ -115,12 +116,12 @@ internal sealed class InitialSync(ReplicaState state)
         if (!_buckets.TryGetValue(bucket, out var progress)) _buckets[bucket] = progress = new Progress();
         if (previous is null)
         {
-            foreach (var peer in state.Placement.LivePeers) Await(peer, bucket, progress, asked);
+            foreach (var peer in call.Placement.LivePeers) Await(peer, bucket, progress, asked);
         }
         else
         {
             foreach (var peer in previous.Map.HomeOwners(bucket)) Await(peer, bucket, progress, asked);
-            foreach (var peer in state.Placement.Map.HomeOwners(bucket)) Await(peer, bucket, progress, asked);
+            foreach (var peer in call.Placement.Map.HomeOwners(bucket)) Await(peer, bucket, progress, asked);
         }
 
         if (progress.Left == 0) _done.Add(bucket);
@@ -128,10 +129,10 @@ internal sealed class InitialSync(ReplicaState state)
 
     private void Await(NodeId peer, int bucket, Progress progress, SortedSet<NodeId> asked)
     {
-        if (peer == state.Self || state.Placement.IsDown(peer)) return;
+        if (peer == call.Self || call.Placement.IsDown(peer)) return;
         if (!_waits.TryGetValue(peer, out var wait)) _waits[peer] = wait = new Wait();
-        wait.AgreeByTicks = state.Now.After(state.Settings.Ring.AloneAfter + state.Settings.ReadyTimeout);
-        wait.DeadlineTicks = Math.Max(wait.DeadlineTicks, state.Now.After(state.Settings.ReadyTimeout));
+        wait.AgreeByTicks = call.Now.After(call.Settings.Ring.AloneAfter + call.Settings.ReadyTimeout);
+        wait.DeadlineTicks = Math.Max(wait.DeadlineTicks, call.Now.After(call.Settings.ReadyTimeout));
         if (wait.Buckets.Contains(bucket)) return;
         wait.Buckets.Add(bucket);
         progress.Left++;
@@ -139,7 +140,7 @@ internal sealed class InitialSync(ReplicaState state)
     }
 
     // Not for ever: what keeps rings apart so long is a split or a fault, and no reason to plan nothing.
-    private bool IsElsewhere(NodeId peer) => _waits.TryGetValue(peer, out var wait) && wait.IsElsewhere && state.Now.Ticks < wait.AgreeByTicks;
+    private bool IsElsewhere(NodeId peer) => _waits.TryGetValue(peer, out var wait) && wait.IsElsewhere && call.Now.Ticks < wait.AgreeByTicks;
 
     private void Settle(NodeId peer, int bucket, bool isAnswered)
     {

@@ -8,7 +8,7 @@ namespace Swim.Core.Replication.Repair;
 /// The side of repair that is asked. It keeps nothing of an exchange but the sets that coded symbols are made of, so that those of one
 /// exchange are of one set though cells change meanwhile; a set that was dropped is made anew.
 /// </summary>
-internal sealed class RepairAnswers(ReplicaState state)
+internal sealed class RepairAnswers(ReplicaCall call, CellStore store)
 {
     /// <summary>Sets kept for coded symbols: a window of buckets for each of a few peers.</summary>
     public const int SketchesMax = 8 * Repairer.Window;
@@ -23,7 +23,7 @@ internal sealed class RepairAnswers(ReplicaState state)
     /// <summary>Answers with the next page of what the asker has not seen, or wants. True when the asker has everything with it.</summary>
     public bool OnAsk(NodeId from, RepairAsk ask)
     {
-        var bucket = state.Store.Find(ask.Bucket);
+        var bucket = store.Find(ask.Bucket);
         var wants = ask.Wants.ToHashSet();
         var page = new List<Cell>();
         var bytes = 0;
@@ -39,9 +39,9 @@ internal sealed class RepairAnswers(ReplicaState state)
         }
 
         if (InjectedBugs.Is(Mutant.RepairSendsNothing)) page.Clear();
-        if (InjectedBugs.Is(Mutant.RepairContextFirst)) state.Send(from, new RepairCells(0, DeltaFrame.Repair(ask.Bucket, [], bucket?.Context.Clone()), 0, true));
+        if (InjectedBugs.Is(Mutant.RepairContextFirst)) call.Send(from, new RepairCells(0, DeltaFrame.Repair(ask.Bucket, [], bucket?.Context.Clone()), 0, true));
         var frame = DeltaFrame.Repair(ask.Bucket, page, bucket?.Context.Clone() ?? new DotContext());
-        state.Send(from, new RepairCells(ask.Request, frame, bucket?.Digest ?? 0, isLast));
+        call.Send(from, new RepairCells(ask.Request, frame, bucket?.Digest ?? 0, isLast));
         return isLast && ask.After is null && wants.Count == 0;
     }
 
@@ -50,9 +50,9 @@ internal sealed class RepairAnswers(ReplicaState state)
     {
         var isKnown = _sketches.TryGetValue((from, ask.Bucket), out var sketch) && sketch.Snapshot == ask.Snapshot;
         if (!isKnown || sketch is null) sketch = Make(from, ask.Bucket);
-        sketch.UsedTicks = state.Now.Ticks;
+        sketch.UsedTicks = call.Now.Ticks;
         var start = isKnown ? ask.From : 0;
-        state.Send(from, new RepairSymbols(ask.Request, ask.Bucket, sketch.Snapshot, start, sketch.Encoder.Take(start, ask.Count)));
+        call.Send(from, new RepairSymbols(ask.Request, ask.Bucket, sketch.Snapshot, start, sketch.Encoder.Take(start, ask.Count)));
     }
 
     /// <summary>Drops the sets of exchanges that are over.</summary>
@@ -61,14 +61,14 @@ internal sealed class RepairAnswers(ReplicaState state)
         if (_sketches.Count == 0) return;
         foreach (var (key, sketch) in _sketches.ToList())
         {
-            if (state.Now.Since(sketch.UsedTicks) >= SketchLife) _sketches.Remove(key);
+            if (call.Now.Since(sketch.UsedTicks) >= SketchLife) _sketches.Remove(key);
         }
     }
 
     private Sketch Make(NodeId peer, int bucket)
     {
         _sketches.Remove((peer, bucket));
-        var held = state.Store.Find(bucket);
+        var held = store.Find(bucket);
         MakeRoomFor(held?.CellCount ?? 0);
         var items = (held?.Cells ?? []).Select(static cell => cell.Digest);
         return _sketches[(peer, bucket)] = new Sketch(++_snapshots, new SymbolEncoder(items));

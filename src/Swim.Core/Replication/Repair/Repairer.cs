@@ -11,7 +11,7 @@ namespace Swim.Core.Replication.Repair;
 /// writes and still differ, coded symbols tell the cells; where those do not, everything is sent. When it ends the opener holds all
 /// that the other held when it answered.
 /// </summary>
-internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSync initialSync, ReplicationAcks acks)
+internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier supplier, InitialSync initialSync, ReplicationAcks acks)
 {
     /// <summary>Buckets exchanged at once with one peer.</summary>
     public const int Window = 32;
@@ -26,7 +26,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
 
     // An answer that is on its way is here by then, mostly.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(50);
-    private readonly SharedBuckets _shared = new(state);
+    private readonly SharedBuckets _shared = new(call, store);
     private readonly StallTimeouts _timeouts = new();
     private readonly SortedDictionary<NodeId, RepairExchange> _open = [];
     private readonly SortedDictionary<(NodeId Peer, int Bucket), BucketRepair> _broken = [];
@@ -34,7 +34,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     private readonly Queue<(NodeId Peer, int Bucket)> _supplied = [];
 
     // An answer to a request of this node's life before is none to those of this one.
-    private long _requests = (long)(state.Prng.NextUInt64() >> 34);
+    private long _requests = (long)(call.Prng.NextUInt64() >> 34);
 
     /// <summary>How often a bucket differed where both had seen the same writes.</summary>
     public long UnexplainedCount { get; private set; }
@@ -56,7 +56,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     public void OpenAnew(NodeId peer)
     {
         if (_open.TryGetValue(peer, out var current)) End(peer, current);
-        var exchange = new RepairExchange(++_requests, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = state.Now.Ticks, Ring = state.Placement.Map.Fingerprint, HeardMs = state.Now.WallMs, Asked = initialSync.AskedOf(peer) };
+        var exchange = new RepairExchange(++_requests, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = call.Now.Ticks, Ring = call.Placement.Map.Fingerprint, HeardMs = call.Now.WallMs, Asked = initialSync.AskedOf(peer) };
         _open[peer] = exchange;
         SendOpen(peer, exchange);
     }
@@ -84,9 +84,9 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     {
         foreach (var (peer, exchange) in _open.ToList())
         {
-            var isDown = state.Placement.IsDown(peer);
+            var isDown = call.Placement.IsDown(peer);
             if (!isDown) AskWaiting(peer, exchange);
-            if (!isDown && state.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
+            if (!isDown && call.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
             if (isDown) _timeouts.OnDown(peer);
             else _timeouts.OnStalled(peer);
             End(peer, exchange);
@@ -101,25 +101,25 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         var offered = _shared.OfferedTo(from, open.Asked);
         var equal = open.Asked is null && open.Root == SharedBuckets.RootOf(offered);
         if (equal) FoundAllEqual(from, offered);
-        state.Send(from, _shared.AnswerTo(from, open, equal, offered));
+        call.Send(from, _shared.AnswerTo(from, open, equal, offered));
         AskAgain(from);
     }
 
     // A member that had not heard of this node could not answer it. Now that it asks, it can: nobody has to wait for the stall to be seen.
     private void AskAgain(NodeId peer)
     {
-        if (!_open.TryGetValue(peer, out var mine) || mine.Started || mine.AskedAgain || state.Now.Since(mine.ProgressTicks) < AnswerTime) return;
+        if (!_open.TryGetValue(peer, out var mine) || mine.Started || mine.AskedAgain || call.Now.Since(mine.ProgressTicks) < AnswerTime) return;
         mine.AskedAgain = true;
         SendOpen(peer, mine);
     }
 
     private void SendOpen(NodeId peer, RepairExchange exchange) =>
-        state.Send(peer, new RepairOpen(exchange.Number, exchange.Root) { Asked = exchange.Asked, Groups = exchange.Groups });
+        call.Send(peer, new RepairOpen(exchange.Number, exchange.Root) { Asked = exchange.Asked, Groups = exchange.Groups });
 
     public void OnGroups(NodeId from, RepairGroups groups)
     {
         if (!_open.TryGetValue(from, out var exchange) || exchange.Number != groups.Exchange || exchange.Started) return;
-        exchange.ProgressTicks = state.Now.Ticks;
+        exchange.ProgressTicks = call.Now.Ticks;
         _shared.Note(exchange, groups.Ring, groups.WallMs, groups.Newest);
         var common = _shared.CommonWith(from).ToList();
         exchange.Groups = BucketGroups.Differing(BucketGroups.DigestsOf(SharedBuckets.DigestsOf(common)), groups.Digests);
@@ -137,7 +137,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) FoundAllEqual(from, common);
         var differing = digests.Equal ? [] : Differing(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
-        initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == state.Placement.Map.Fingerprint);
+        initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == call.Placement.Map.Fingerprint);
         Continue(from, exchange);
     }
 
@@ -151,7 +151,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         var theirs = cells.Last ? cells.Frame.Context : null;
         if (cells.Request != 0 && theirs is not null)
             theirs = Under(from, cells.Frame.Bucket, cells.Request) is { } repair ? repair.LearnedAtEnd(theirs) : null;
-        if (cells.Since is { IsEmpty: false } since && state.Store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) theirs = null;
+        if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) theirs = null;
         return cells.Frame with { Context = theirs };
     }
 
@@ -190,14 +190,14 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     // Contexts that are equal must mean cells that are.
     private bool IsUnexplained(RepairCells cells, DotContext theirs)
     {
-        if (state.Store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(theirs)) return false;
+        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(theirs)) return false;
         UnexplainedCount++;
         return true;
     }
 
     private bool NoteIfEqual(NodeId from, RepairCells cells, DotContext theirs)
     {
-        if (state.Store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(theirs)) return false;
+        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(theirs)) return false;
         acks.OnEqual(from, bucket);
         return true;
     }
@@ -214,10 +214,10 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     private void Finish(NodeId peer, RepairExchange exchange, BucketRepair repair, RepairCells cells, DotContext theirs)
     {
         // One that only hands the bucket over needs nothing of it.
-        if (state.Store.Find(repair.Bucket) is { } bucket && state.Placement.Holds(peer, repair.Bucket))
+        if (store.Find(repair.Bucket) is { } bucket && call.Placement.Holds(peer, repair.Bucket))
         {
             if ((!theirs.Covers(bucket.Context) && !repair.HasToldAll) || repair.Mine.Count > 0) Supply(peer, bucket, theirs, repair.Mine);
-            if (repair is { IsWhole: true, IsNudged: false } && bucket.Digest != cells.Digest) state.Send(peer, new RepairNudge(repair.Bucket, true));
+            if (repair is { IsWhole: true, IsNudged: false } && bucket.Digest != cells.Digest) call.Send(peer, new RepairNudge(repair.Bucket, true));
         }
 
         exchange.Pending.Remove(repair.Bucket);
@@ -234,7 +234,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     {
         if (symbols.From == 0)
         {
-            var mine = (state.Store.Find(symbols.Bucket)?.Cells ?? []).Select(static cell => cell.Digest);
+            var mine = (store.Find(symbols.Bucket)?.Cells ?? []).Select(static cell => cell.Digest);
             if (!repair.TryBegin(mine, symbols.Snapshot)) return false;
         }
 
@@ -256,7 +256,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     private void AskSymbols(NodeId peer, BucketRepair repair, long snapshot, int count)
     {
         repair.Request = ++_requests;
-        state.Send(peer, new RepairSketchAsk(repair.Request, repair.Bucket, snapshot, snapshot == 0 ? 0 : repair.Decoder!.SymbolCount, count));
+        call.Send(peer, new RepairSketchAsk(repair.Request, repair.Bucket, snapshot, snapshot == 0 ? 0 : repair.Decoder!.SymbolCount, count));
     }
 
     private void AskFound(NodeId peer, BucketRepair repair)
@@ -280,15 +280,15 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     private void AskNext(NodeId peer, BucketRepair repair)
     {
         repair.Request = ++_requests;
-        var seen = repair.IsWhole ? null : state.Store.Find(repair.Bucket)?.Context.Clone();
-        state.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), repair.After, repair.Wants));
+        var seen = repair.IsWhole ? null : store.Find(repair.Bucket)?.Context.Clone();
+        call.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), repair.After, repair.Wants));
     }
 
     private void AskWaiting(NodeId peer, RepairExchange exchange)
     {
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
-            exchange.ProgressTicks = state.Now.Ticks;
+            exchange.ProgressTicks = call.Now.Ticks;
             if (StreamCount() >= StreamsMax) return;
             repair.IsWaiting = false;
             AskNext(peer, repair);
@@ -309,11 +309,11 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
 
     private void Continue(NodeId peer, RepairExchange exchange)
     {
-        exchange.ProgressTicks = state.Now.Ticks;
+        exchange.ProgressTicks = call.Now.Ticks;
         while (exchange.Pending.Count < Window && exchange.Queue.Count > 0)
         {
             // Where each asks the other they begin at both ends: what one has dealt with the other need not ask for.
-            var at = state.Self < peer ? 0 : exchange.Queue.Count - 1;
+            var at = call.Self < peer ? 0 : exchange.Queue.Count - 1;
             var (bucket, repair) = (exchange.Queue.GetKeyAtIndex(at), exchange.Queue.GetValueAtIndex(at));
             exchange.Queue.RemoveAt(at);
             exchange.Pending.Add(bucket, repair);
@@ -342,7 +342,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
         var same = new HashSet<int>();
         foreach (var digest in theirs)
         {
-            if (state.Store.Find(digest.Bucket) is { } bucket && bucket.Signature() == digest.Digest)
+            if (store.Find(digest.Bucket) is { } bucket && bucket.Signature() == digest.Digest)
             {
                 same.Add(digest.Bucket);
                 acks.OnEqual(peer, bucket);
@@ -375,7 +375,7 @@ internal sealed class Repairer(ReplicaState state, Supplier supplier, InitialSyn
     {
         repair.Request = 0;
         var exchange = _open[peer];
-        exchange.ProgressTicks = state.Now.Ticks;
+        exchange.ProgressTicks = call.Now.Ticks;
         return exchange;
     }
 }

@@ -5,7 +5,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>Sends another holder what it lacks of a bucket and did not ask for: what repair sends back, and what is handed over.</summary>
-internal sealed class Supplier(ReplicaState state)
+internal sealed class Supplier(ReplicaCall call)
 {
     /// <summary>
     /// Sends the cells whose writes are not in <paramref name="theirs"/>, and those with the digests <paramref name="found"/>. False where they are more than
@@ -17,11 +17,11 @@ internal sealed class Supplier(ReplicaState state)
         var cells = bucket.CellsAndTombstones.Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest))).ToList();
         if (cells.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) > DeltaFrame.CellsBytesMax)
         {
-            state.Send(to, new RepairNudge(bucket.Number, digests.Count > 0));
+            call.Send(to, new RepairNudge(bucket.Number, digests.Count > 0));
             return false;
         }
 
-        state.Send(to, new RepairCells(0, DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone()), bucket.Digest, true) { Since = theirs });
+        call.Send(to, new RepairCells(0, DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone()), bucket.Digest, true) { Since = theirs });
         return true;
     }
 }

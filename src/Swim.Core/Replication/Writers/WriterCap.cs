@@ -13,7 +13,7 @@ public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 /// Keeps contexts small. From <see cref="ReplicaSettings.WritersMany"/> writers on those that were given up go at once. A node that has no entry in a
 /// context which is full takes no new work there. What was accepted goes on, whoever plans it: owners may see a context differently, and must agree on that.
 /// </summary>
-internal sealed class WriterCap(ReplicaState state, WriterRetirement retirement)
+internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirement retirement)
 {
     /// <summary>Writers of a context with which it is full.</summary>
     public const int Full = 64;
@@ -31,22 +31,22 @@ internal sealed class WriterCap(ReplicaState state, WriterRetirement retirement)
     /// <summary>What is said to who asks for new work where <see cref="IsBarred"/>.</summary>
     public Refused Refusal => new(
         RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS",
-        $"The bucket of this workflow has reached {state.Settings.WritersFull} writer IDs, because nodes were restarted very often. Try again; without an idempotency key, the workflow then goes to another bucket.");
+        $"The bucket of this workflow has reached {call.Settings.WritersFull} writer IDs, because nodes were restarted very often. Try again; without an idempotency key, the workflow then goes to another bucket.");
 
     /// <summary>True where new work would make this node begin an entry in a full context.</summary>
     public bool IsBarred(int bucket) =>
-        state.Store.Find(bucket)?.Context is { } context && context.WriterCount >= state.Settings.WritersFull && context.Highest(state.Store.Writer) == 0
+        store.Find(bucket)?.Context is { } context && context.WriterCount >= call.Settings.WritersFull && context.Highest(store.Writer) == 0
         && !InjectedBugs.Is(Mutant.FullContextTakesMore);
 
     /// <summary>Time has passed: looks at all contexts once a second.</summary>
     public void Tend()
     {
-        if (state.Now.Ticks < _lookAt) return;
-        _lookAt = state.Now.After(LookPeriod);
+        if (call.Now.Ticks < _lookAt) return;
+        _lookAt = call.Now.After(LookPeriod);
         Most = 0;
-        foreach (var bucket in state.Store.Buckets)
+        foreach (var bucket in store.Buckets)
         {
-            if (bucket.Context.WriterCount >= state.Settings.WritersMany) Relieve(bucket);
+            if (bucket.Context.WriterCount >= call.Settings.WritersMany) Relieve(bucket);
             else _many.Remove(bucket.Number);
             Most = Math.Max(Most, bucket.Context.WriterCount);
         }
@@ -57,8 +57,8 @@ internal sealed class WriterCap(ReplicaState state, WriterRetirement retirement)
         if (_many.GetValueOrDefault(bucket.Number) == bucket.Context.WriterCount) return;
         retirement.Relieve(bucket);
         var left = bucket.Context.WriterCount;
-        if (left < state.Settings.WritersMany) return;
-        if (!_many.ContainsKey(bucket.Number)) state.Outbox.Notify(new ManyWriters(bucket.Number, left));
+        if (left < call.Settings.WritersMany) return;
+        if (!_many.ContainsKey(bucket.Number)) call.Outbox.Notify(new ManyWriters(bucket.Number, left));
         _many[bucket.Number] = left;
     }
 }

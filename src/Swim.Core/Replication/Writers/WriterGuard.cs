@@ -9,7 +9,7 @@ namespace Swim.Core.Replication.Writers;
 /// does not hold is not learned where its writer id was given up before all that this node has heard, or before there were too many, unless a cell of it is here or comes
 /// with it; and its sender is told that it may go. Not learning is always safe: what is not marked seen is asked for again. Design: docs/design/deletion.md.
 /// </summary>
-internal sealed class WriterGuard(ReplicaState state)
+internal sealed class WriterGuard(ReplicaCall call, CellStore store)
 {
     private readonly SortedDictionary<ulong, ulong> _skipped = [];
 
@@ -33,28 +33,28 @@ internal sealed class WriterGuard(ReplicaState state)
             return frame with { Context = null };
         }
 
-        state.Store.Writers.Note(frame);
+        store.Writers.Note(frame);
         Judge(frame, theirs);
         if (_skipped.Count == 0) return frame;
         SkippedCount += _skipped.Count;
         var writers = _skipped.Keys.Take(WritersRetired.CountMax).ToList();
-        state.Send(from, new WritersRetired(frame.Bucket, writers, [.. writers.Select(state.Store.Writers.NextOf)]));
+        call.Send(from, new WritersRetired(frame.Bucket, writers, [.. writers.Select(store.Writers.NextOf)]));
         return frame with { Context = theirs.Without(_skipped.Keys) };
     }
 
     // Where this node holds nothing of the bucket it may be about to begin: it learns all.
     private void Judge(DeltaFrame frame, DotContext theirs)
     {
-        if (state.Store.Find(frame.Bucket) is not { } bucket) return;
+        if (store.Find(frame.Bucket) is not { } bucket) return;
         HashSet<ulong>? named = null;
         foreach (var writer in theirs.Writers.Distinct())
         {
-            if (bucket.Context.Highest(writer) > 0 || writer == state.Store.Writer || !IsPast(bucket, writer)) continue;
+            if (bucket.Context.Highest(writer) > 0 || writer == store.Writer || !IsPast(bucket, writer)) continue;
             named ??= [.. bucket.NamedWriters(), .. Bucket.NamedWriters(frame.Cells)];
             if (!named.Contains(writer) && !InjectedBugs.Is(Mutant.RetiredLearnedAgain)) _skipped[writer] = theirs.SeenUpTo(writer);
         }
     }
 
     private bool IsPast(Bucket bucket, ulong writer) =>
-        state.Store.Writers.SupersededAt(writer) is { } at && (at < bucket.Forgotten.Floor || at < state.Horizon || at <= bucket.RelievedTo);
+        store.Writers.SupersededAt(writer) is { } at && (at < bucket.Forgotten.Floor || at < store.Writers.Horizon || at <= bucket.RelievedTo);
 }

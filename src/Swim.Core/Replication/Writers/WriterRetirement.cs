@@ -10,7 +10,7 @@ namespace Swim.Core.Replication.Writers;
 /// as that is known here and every home owner was found to hold the same. Whoever still has such an entry and offers it is told, and lets it
 /// go at once: two owners differ for one exchange. Design: docs/design/deletion.md.
 /// </summary>
-internal sealed class WriterRetirement(ReplicaState state, ReplicationAcks acks)
+internal sealed class WriterRetirement(ReplicaCall call, CellStore store, ReplicationAcks acks)
 {
     // An owner that still has a tombstone which this one dropped offers it again, with the entry of its writer. It drops it at its next look.
     private const int LooksBefore = 2;
@@ -24,8 +24,8 @@ internal sealed class WriterRetirement(ReplicaState state, ReplicationAcks acks)
     /// <summary>Looks at a bucket: retires what was ready and everywhere at the last two looks too.</summary>
     public void Tend(Bucket bucket)
     {
-        if (bucket.Context.WriterCount >= state.Settings.WritersMany) Relieve(bucket);
-        if (!state.Placement.Map.IsHomeOwner(bucket.Number, state.Self)) return;
+        if (bucket.Context.WriterCount >= call.Settings.WritersMany) Relieve(bucket);
+        if (!call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
         var ready = Retirable(bucket, bucket.Context.Writers.Where(IsOver));
         if (ready.Count == 0)
         {
@@ -45,9 +45,9 @@ internal sealed class WriterRetirement(ReplicaState state, ReplicationAcks acks)
     /// </summary>
     public void Relieve(Bucket bucket)
     {
-        var ready = Retirable(bucket, bucket.Context.Writers.Where(state.Store.Writers.IsSuperseded));
+        var ready = Retirable(bucket, bucket.Context.Writers.Where(store.Writers.IsSuperseded));
         if (ready.Count == 0) return;
-        var latest = ready.Max(entry => state.Store.Writers.SupersededAt(entry.Writer)!.Value);
+        var latest = ready.Max(entry => store.Writers.SupersededAt(entry.Writer)!.Value);
         if (latest > bucket.RelievedTo) bucket.RelievedTo = latest;
         Retire(bucket, ready);
     }
@@ -55,26 +55,26 @@ internal sealed class WriterRetirement(ReplicaState state, ReplicationAcks acks)
     /// <summary>A holder of the bucket has let these go: all that is known of them is known there, and the next id of each.</summary>
     public void OnRetired(NodeId from, WritersRetired retired)
     {
-        if (!state.Placement.Holds(from, retired.Bucket) || state.Store.Find(retired.Bucket) is not { } bucket) return;
-        foreach (var next in retired.Nexts) state.Store.Writers.Note(next);
-        var ready = Retirable(bucket, retired.Writers.Where(state.Store.Writers.IsSuperseded));
+        if (!call.Placement.Holds(from, retired.Bucket) || store.Find(retired.Bucket) is not { } bucket) return;
+        foreach (var next in retired.Nexts) store.Writers.Note(next);
+        var ready = Retirable(bucket, retired.Writers.Where(store.Writers.IsSuperseded));
         if (ready.Count > 0) Retire(bucket, ready);
     }
 
     private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> ready)
     {
-        state.Store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], []) { Retired = ready });
+        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], []) { Retired = ready });
         RetiredCount += ready.Count;
         _ready.Remove(bucket.Number);
     }
 
     private List<(ulong Writer, ulong Seq)> Retirable(Bucket bucket, IEnumerable<ulong> writers)
     {
-        var over = writers.Where(writer => writer != state.Store.Writer && bucket.Context.Highest(writer) > 0).Distinct().Order().ToList();
+        var over = writers.Where(writer => writer != store.Writer && bucket.Context.Highest(writer) > 0).Distinct().Order().ToList();
         if (over.Count == 0) return [];
         var named = bucket.NamedWriters();
         return [.. over.Where(writer => !named.Contains(writer)).Select(writer => (writer, bucket.Context.Highest(writer)))];
     }
 
-    private bool IsOver(ulong writer) => state.Store.Writers.SupersededAt(writer) is { } at && (at < state.Horizon || InjectedBugs.Is(Mutant.RetiredUnheard));
+    private bool IsOver(ulong writer) => store.Writers.SupersededAt(writer) is { } at && (at < store.Writers.Horizon || InjectedBugs.Is(Mutant.RetiredUnheard));
 }

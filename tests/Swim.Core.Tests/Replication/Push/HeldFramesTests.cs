@@ -23,12 +23,12 @@ public sealed class HeldFramesTests
     private static readonly WorkflowId Workflow = new(5, 6);
     private static readonly int Bucket = Buckets.BucketOf(Workflow.Place);
 
-    private readonly ReplicaState _state = new(new ReplicaSettings(Self, 7), new Prng(1)) { Outbox = new Outbox() };
+    private readonly LoneReplica _state = new(new ReplicaSettings(Self, 7), new Prng(1)) { Outbox = new Outbox() };
     private readonly FrameIntake _intake;
 
     public HeldFramesTests()
     {
-        _intake = new FrameIntake(_state);
+        _intake = new FrameIntake(_state.Call, _state.Store, new ClockMonitor(_state.Call));
         At(0);
     }
 
@@ -46,7 +46,7 @@ public sealed class HeldFramesTests
         Assert.Equal((0UL, 1, 0L), (Seen(), _intake.HeldCount, _intake.RejectedCount));
         At(2_499);
         Assert.False(_intake.TryTakeDue(out _, out _));
-        Assert.True(_state.Clock.Last < HlcTimestamp.From(StartMs + 500, 1));
+        Assert.True(_state.Store.Clock.Last < HlcTimestamp.From(StartMs + 500, 1));
         At(2_500);
         Assert.True(_intake.TryTakeDue(out var from, out var message));
         Assert.Equal(Fast, from);

@@ -17,7 +17,7 @@ public sealed class WriterCapTests
     public WriterCapTests()
     {
         _states.State.Store.UseWriter(IdOf(WriterId.FamilyOf(new NodeId(1)), 0));
-        _cap = new WriterCap(_states.State, _states.Retirement);
+        _cap = new WriterCap(_states.State.Call, _states.State.Store, _states.Retirement);
     }
 
     [Fact]

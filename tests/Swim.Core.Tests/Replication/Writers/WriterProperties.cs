@@ -53,7 +53,7 @@ public sealed class WriterProperties
         {
             // Both families are known everywhere, and everything up to now was heard.
             replica.Take([.. _writers.Select(static writer => (writer, 1UL))]);
-            replica.State.Horizon = At(10_000);
+            replica.State.Store.Writers.Horizon = At(10_000);
         }
 
         Array.Fill(seqs, 1UL);

@@ -21,10 +21,10 @@ public sealed class WriterRetirementTests
     public void The_entry_of_who_was_given_up_before_all_that_was_heard_goes_and_others_stay()
     {
         var states = Filled();
-        states.State.Horizon = At(59_000);
+        states.State.Store.Writers.Horizon = At(59_000);
         states.LookLong();
         Assert.Equal(3, states.Context.WriterCount);
-        states.State.Horizon = At(62_000);
+        states.State.Store.Writers.Horizon = At(62_000);
         states.LookLong();
         Assert.Equal([_new, _last], states.Context.Vector.Keys);
         Assert.Equal(1, states.Retirement.RetiredCount);
@@ -35,7 +35,7 @@ public sealed class WriterRetirementTests
     {
         var states = new WriterStates(members: 2);
         states.Take((_old, 5), (_new, 2));
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.LookLong();
         Assert.Equal(2, states.Context.WriterCount);
         states.Acks.OnEqual(Other, states.Held);
@@ -48,7 +48,7 @@ public sealed class WriterRetirementTests
     {
         var states = new WriterStates();
         states.Take([CellOf(_old, 5)], (_old, 5), (_new, 2));
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.LookLong();
         Assert.Equal(5UL, states.Context.SeenUpTo(_old));
         states.Take([CellOf(_new, 3, stampMs: 70_000)], (_new, 3));
@@ -61,9 +61,9 @@ public sealed class WriterRetirementTests
     {
         var states = Filled();
         states.State.Store.UseWriter(_old);
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.LookLong();
-        states.Retirement.OnRetired(states.State.Self, new WritersRetired(Number, [_old], [_new]));
+        states.Retirement.OnRetired(states.State.Call.Self, new WritersRetired(Number, [_old], [_new]));
         Assert.Equal(5UL, states.Context.SeenUpTo(_old));
     }
 
@@ -73,7 +73,7 @@ public sealed class WriterRetirementTests
         var states = Filled();
         states.State.Store.Merge(new DeltaFrame(Number, _old, 9, 9, [], null));
         Assert.NotEmpty(states.Context.Cloud);
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.LookLong();
         Assert.Empty(states.Context.Cloud);
         Assert.Equal([_new, _last], states.Context.Vector.Keys);
@@ -87,7 +87,7 @@ public sealed class WriterRetirementTests
         states.Take((_old, 5), (_new, 2));
         log.AddRange(states.State.Outbox.Items.OfType<Persist>().Select(static record => record.Record));
         states.TakeSent();
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.LookLong();
         states.State.Store.Commit(states.State.Outbox);
         log.AddRange(states.State.Outbox.Items.OfType<Persist>().Select(static record => record.Record));
@@ -125,7 +125,7 @@ public sealed class WriterRetirementTests
     public void It_goes_two_looks_after_it_could_so_that_others_have_looked_meanwhile()
     {
         var states = Filled();
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.Retirement.Tend(states.Held);
         states.Retirement.Tend(states.Held);
         Assert.Equal(5UL, states.Context.SeenUpTo(_old));
@@ -138,11 +138,12 @@ public sealed class WriterRetirementTests
     {
         var states = new WriterStates();
         states.Take((_new, 2));
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.State.Store.Forget(new Forgetting(Number, At(80_000), [], []));
         var key = new CellKey(CellOf(_old, 5).Key.Workflow, CellKind.Tombstone, default);
         var tombstone = new Cell(key, At(0), Other, new Dot(_old, 5), CellPayloads.Encode(new TombstoneValue(At(-1_000), WorkflowState.Succeeded)));
-        Assert.True(new FrameIntake(states.State).TryMerge(Other, DeltaFrame.Repair(Number, [tombstone], ContextOf((_old, 5)))));
+        var intake = new FrameIntake(states.State.Call, states.State.Store, new(states.State.Call));
+        Assert.True(intake.TryMerge(Other, DeltaFrame.Repair(Number, [tombstone], ContextOf((_old, 5)))));
         Assert.Equal((0, 5UL), (states.Held.Forgotten.TombstoneCount, states.Context.SeenUpTo(_old)));
     }
 
@@ -160,7 +161,7 @@ public sealed class WriterRetirementTests
     {
         var states = new WriterStates();
         states.Take((_new, 2));
-        states.State.Horizon = At(50_000);
+        states.State.Store.Writers.Horizon = At(50_000);
         states.Take((_old, 5), (_last, 1));
         Assert.Equal(3, states.Context.WriterCount);
     }
@@ -170,7 +171,7 @@ public sealed class WriterRetirementTests
     {
         var states = new WriterStates();
         states.Take([CellOf(_last, 1)], (_old, 5), (_last, 1));
-        states.Retirement.OnRetired(states.State.Self, new WritersRetired(Number, [_old, _last], [_new, IdOf(8, 60_000)]));
+        states.Retirement.OnRetired(states.State.Call.Self, new WritersRetired(Number, [_old, _last], [_new, IdOf(8, 60_000)]));
         Assert.Equal([_last], states.Context.Vector.Keys);
     }
 
@@ -223,7 +224,7 @@ public sealed class WriterRetirementTests
     private static WriterStates Retired()
     {
         var states = Filled();
-        states.State.Horizon = At(90_000);
+        states.State.Store.Writers.Horizon = At(90_000);
         states.LookLong();
         states.State.Store.Commit(states.State.Outbox);
         states.TakeSent();

@@ -21,16 +21,16 @@ internal sealed class WriterStates
 
     public WriterStates(ulong node = 1, int members = 1)
     {
-        State = new ReplicaState(new ReplicaSettings(new NodeId(node), 7), new Prng(node)) { Now = new Now(TimeSpan.TicksPerSecond, WallMs), Outbox = new Outbox() };
+        State = new LoneReplica(new ReplicaSettings(new NodeId(node), 7), new Prng(node)) { Now = new Now(TimeSpan.TicksPerSecond, WallMs), Outbox = new Outbox() };
         var records = Enumerable.Range(1, members).ToImmutableSortedDictionary(
             static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16)));
-        State.Placement = Placement.Build(7, 3, State.Self, new MembersSnapshot(1, records, 1), null);
-        Acks = new ReplicationAcks(State);
-        Retirement = new WriterRetirement(State, Acks);
-        Guard = new WriterGuard(State);
+        State.Placement = Placement.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
+        Acks = new ReplicationAcks(State.Call, State.Store);
+        Retirement = new WriterRetirement(State.Call, State.Store, Acks);
+        Guard = new WriterGuard(State.Call, State.Store);
     }
 
-    public ReplicaState State { get; }
+    public LoneReplica State { get; }
     public ReplicationAcks Acks { get; }
     public WriterRetirement Retirement { get; }
     public WriterGuard Guard { get; }

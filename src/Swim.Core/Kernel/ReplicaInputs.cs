@@ -1,0 +1,155 @@
+using Swim.Core.Api.Schedules;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Gossip;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>
+/// Takes the state core through one input: gives it to the part that it is for, plans what has changed, and ends with one record.
+/// </summary>
+internal sealed class ReplicaInputs(ReplicaParts parts)
+{
+    public static readonly NodeTimer Tick = new(1, 0, 0);
+
+    private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(100);
+
+    // Nobody takes the place of a node that is silent for less.
+    private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(2);
+
+    private static readonly Refused NotJoined =
+        new(RefusalReason.Unavailable, "NOT_READY", "This node has not joined the cluster yet. Try again, or use another node.");
+
+    private readonly ReplicaCall _call = parts.Call;
+    private readonly CellStore _store = parts.Store;
+    private readonly Replicator _replicator = parts.Replicator;
+    private readonly List<WorkflowId> _changed = [];
+
+    public static void SetTick(Now now, Outbox outbox) => outbox.SetTimer(Tick, now.After(TickPeriod));
+
+    public void Start(Now now, Outbox outbox)
+    {
+        SetTick(now, outbox);
+        TellOfSystem(outbox);
+    }
+
+    public void OnPlacement(Now now, Placement placement, Outbox outbox)
+    {
+        Begin(now, outbox);
+        var previous = _call.Placement;
+        _call.See(placement.WithOff(_replicator.Clock.Off));
+        FlapNotices.Tell(previous, _call.Placement, outbox);
+        parts.Planner.OnPlacement();
+        _replicator.OnPlacement(previous);
+        parts.OnDutiesChanged();
+        End();
+    }
+
+    public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
+    {
+        if (!ListensTo(from)) return;
+        Begin(now, outbox);
+        _replicator.OnMessage(from, message);
+        parts.Commands.OnMessage(from, message);
+        if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
+        End();
+    }
+
+    public void OnCommand(Now now, long commandId, Command command, Outbox outbox)
+    {
+        if (_call.Placement is null)
+        {
+            outbox.Add(new Answer(commandId, NotJoined));
+            return;
+        }
+
+        Begin(now, outbox);
+        parts.Commands.OnCommand(commandId, command);
+        End();
+    }
+
+    // A timer of the planner only asks for a call.
+    public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
+    {
+        if (timer == Tick) SetTick(now, outbox);
+        if (_call.Placement is null) return;
+        Begin(now, outbox);
+        if (timer == Tick) Tend();
+        else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
+        End();
+    }
+
+    /// <summary>False before this node takes part, and for a node that was removed and has not begun anew.</summary>
+    public bool ListensTo(NodeId node) => _call.Placement is not null && !IsRemoved(node);
+
+    public void Begin(Now now, Outbox outbox)
+    {
+        var away = _call.Placement is null ? TimeSpan.Zero : now.Since(_call.Now.Ticks);
+        _call.Begin(now, outbox);
+        _store.Budget.Renew();
+        if (away >= PauseMin) _replicator.AskAfterPause(away);
+    }
+
+    public void End()
+    {
+        _replicator.Settle();
+        Plan();
+        parts.Displaced.Settle();
+        _replicator.Commit();
+        TellOfSystem(_call.Outbox);
+        parts.Planner.Waiting.Tell();
+    }
+
+    private void Plan()
+    {
+        _changed.Clear();
+        _store.TakeChanged(_changed);
+        foreach (var id in _changed)
+        {
+            if (ScheduleClock.Has(id)) parts.Commands.Schedules.Note(id);
+            else parts.Due.Add(id);
+        }
+
+        parts.Due.Plan();
+        parts.Commands.Schedules.Tend();
+        parts.Planner.PlaceWaiting(parts.Duties.Plans);
+        _store.TakeChanged(_changed);
+        _changed.SortOnce();
+        parts.Commands.Review(_changed);
+        parts.Due.RestIfTight();
+    }
+
+    private void Tend()
+    {
+        _replicator.TendExchanges();
+        if (_replicator.Readiness.IsReady) parts.Due.Add(parts.Planner.Tend(parts.Duties.Plans));
+        parts.Planner.Waiting.Tend();
+        parts.Commands.Tend(false);
+        if (_replicator.Readiness.IsReady) parts.Replaced.Tend();
+        parts.Runs.Tend(_call.Now);
+        _store.Commons.Parsed.Tend(_call.Now);
+        _replicator.TendData(parts.Duties.IsComplete);
+    }
+
+    private bool IsRemoved(NodeId node) => _store.System.Removals.Find(node) is { } removal
+        && _call.Placement.Find(node) is { } member && (member.Epoch <= removal.Epoch || member.State == MemberState.Left);
+
+    private void TellOfSystem(Outbox outbox)
+    {
+        var (level, removals) = (_store.System.Level, _store.System.Removals);
+        if (level.Refresh(_store))
+        {
+            outbox.Add(new LevelRaised(level.Value));
+            // Workflows that came before it may be this node's to plan, where the first owner cannot read them.
+            if (_call.Placement is not null) parts.Due.AddAll();
+        }
+
+        if (!removals.Refresh(_store)) return;
+        outbox.Add(new RemovalsChanged(removals.All));
+        foreach (var removal in removals.All) _store.Writers.NoteRemoved(removal.Node, removal.AtUnixMs);
+    }
+}

@@ -1,0 +1,91 @@
+using Swim.Core.Api.Schedules;
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>Makes the parts of the state core, and tells those who plan and serve what replication has found.</summary>
+internal sealed class ReplicaParts : IReplicationListener
+{
+    public ReplicaParts(ReplicaSettings settings, Prng prng)
+    {
+        Call = new ReplicaCall(settings, prng);
+        Store = new CellStore(new HybridLogicalClock(), new Commons(settings.Level, settings.MemoryBytes));
+        Writes = new RunWriter(Call, Store);
+        Replicator = new Replicator(Call, Store, Writes, this);
+        Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync);
+        Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks);
+        Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner.Claims, Runs));
+        Inbox = new PlannerInbox(Call, Planner, Duties, Due);
+        Displaced = new DisplacedEnds(Call, Store, Writes, MayWrite);
+        Replaced = new ReplacedMembers(Call, Store, Writes);
+        Commands = new CommandParts(this);
+        Store.Commons.Offenders.UnionWith(settings.Offenders);
+        Store.Opened = OnOpened;
+        Store.Merging = Displaced.Foresee;
+    }
+
+    public ReplicaCall Call { get; }
+
+    public CellStore Store { get; }
+
+    public RunWriter Writes { get; }
+
+    public RunTable Runs { get; } = new();
+
+    public Replicator Replicator { get; }
+
+    public Duties Duties { get; }
+
+    public Planner Planner { get; }
+
+    public DuePlans Due { get; }
+
+    public PlannerInbox Inbox { get; }
+
+    public DisplacedEnds Displaced { get; }
+
+    public ReplacedMembers Replaced { get; }
+
+    public CommandParts Commands { get; }
+
+    public void OnAcked(int bucket)
+    {
+        Planner.Majority.OnAcked(bucket);
+        Commands.OnAcked(bucket);
+    }
+
+    public void OnReady() => Commands.OnReady();
+
+    public void OnDropped(int bucket) => Commands.OnDropped(bucket);
+
+    public void OnDutiesChanged()
+    {
+        Due.AddAll();
+        LookAgain();
+    }
+
+    public void OnSynced(IEnumerable<int> buckets)
+    {
+        foreach (var bucket in buckets) Due.AddBucket(bucket);
+        LookAgain();
+    }
+
+    private void LookAgain()
+    {
+        Displaced.LookAgain();
+        Commands.Schedules.LookAgain();
+    }
+
+    private bool MayWrite(WorkflowId workflow) => Duties.Commits(workflow) && !Replicator.Cap.IsBarred(Buckets.BucketOf(workflow.Place));
+
+    private void OnOpened(WorkflowCells cells)
+    {
+        if (ScheduleClock.Has(cells.Id)) Commands.Schedules.Note(cells.Id);
+        else Runs.Add(cells);
+    }
+}

@@ -1,0 +1,131 @@
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning;
+
+/// <summary>Writes what is known of a workflow and its tasks into their cells.</summary>
+internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(call, store)
+{
+    /// <summary>Writes where a task stands, and tells of it.</summary>
+    public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp stamp, TaskStatus status)
+    {
+        // A claim is told by whoever writes it: with how long the task waited.
+        if (status.State != TaskState.Claimed)
+            Call.Outbox.Notify(new TaskMoved(workflow, Store.NameOf(workflow, task), status.Attempt, status.State, status.Detail.Executor, status.Detail.Failure.Code));
+        return Write(stamp, new CellKey(workflow, CellKind.Status, new Subkey((ulong)task)), CellPayloads.Encode(status));
+    }
+
+    /// <summary>Writes what was submitted. Parts come first: who has the definition mostly has them.</summary>
+    public void WriteDefinition(SubmitCommand submit)
+    {
+        var (definition, input) = (WriteParts(submit.Id, submit.Definition), WriteParts(submit.Id, submit.Input));
+        if (submit.Zone is { } zone) Write(new CellKey(submit.Id, CellKind.RunZone, default), CellPayloads.Write(zone.Write));
+        if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0) WritePlan(submit);
+        WritePrincipal(submit.Id, CellKind.Submitter, submit.By);
+        if (submit.Trace.Length > 0) Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));
+        var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input) { Voters = VotersOf(submit) };
+        Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
+    }
+
+    private void WritePlan(SubmitCommand submit) =>
+        Write(new CellKey(submit.Id, CellKind.Plan, default), CellPayloads.Encode(WriteParts(submit.Id, submit.Plan)));
+
+    /// <summary>Notes who did something to a workflow, if that is known.</summary>
+    public void WritePrincipal(WorkflowId workflow, CellKind kind, Principal? by)
+    {
+        if (by is not null) Write(new CellKey(workflow, kind, default), CellPayloads.Write(by.Write));
+    }
+
+    /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
+    public void WriteChild(
+        WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
+    {
+        var value = parent with { Key = "", Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
+        Write(new CellKey(id, CellKind.Lineage, default), lineage);
+        Write(new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(Blob.Of(default)));
+        Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
+    }
+
+    /// <summary>Has the tasks of a workflow end. In generation 0 the cell that every version reads says so.</summary>
+    public void WriteStop(WorkflowCells cells, StopCause cause, WorkflowId by = default)
+    {
+        var entry = new PhaseEntry(cells.Generation, WorkflowPhase.Cancelling, cause, by);
+        if (entry.Generation > 0 || cells.Definition!.HasFlow)
+            Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+        if (entry.Generation == 0) Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
+    }
+
+    /// <summary>Writes what an attempt was decided on, in the record of its claim.</summary>
+    public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
+    {
+        if (given.Count == 0) return;
+        var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
+        Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
+    }
+
+    /// <summary>Notes for the history that an attempt succeeded without ending its task.</summary>
+    public void WritePassed(WorkflowId workflow, int task, TaskStatus attempt, string why)
+    {
+        var key = CellPayloads.AttemptEndKey(task, attempt.Generation, attempt.Attempt, attempt.Detail.Executor);
+        Write(new CellKey(workflow, CellKind.AttemptPassed, key), Note.Encode(why));
+    }
+
+    /// <summary>What a result was decided on holds for a later generation too.</summary>
+    public void CopyInputs(
+        WorkflowCells cells, int task, ResultValue result, int generation, int? attempt = null)
+    {
+        var to = new AttemptId(cells.Id, task, generation, attempt ?? result.Attempt, result.Token);
+        var from = RunPayloads.InputsKey(task, result.Generation, to.Attempt, result.Token, result.Executor);
+        if (cells.Find(CellKind.Inputs, from) is { } cell) WriteInputs(to, result.Executor, RunPayloads.Inputs(cell).Inputs);
+    }
+
+    /// <summary>Writes a result and the status that names it.</summary>
+    public void WriteSuccess(
+        WorkflowId workflow, int task, ResultValue result, ReadOnlyMemory<byte> json, TaskStatusDetail detail,
+        int? attempt = null)
+    {
+        var stamp = Tick();
+        detail = detail with { Executor = result.Executor, Result = WriteResult(workflow, task, stamp, result, json) };
+        WriteStatus(
+            workflow, task, stamp,
+            new TaskStatus(result.Generation, TaskState.Succeeded, attempt ?? result.Attempt, stamp, Call.Self, detail));
+    }
+
+    // Fixed with the submission: whoever owns the bucket later, these vote.
+    private NodeId[] VotersOf(SubmitCommand submit) => CanonicalWorkflow.IsMajority(submit.Definition.Span)
+        ? [.. Call.Placement.Map.HomeOwners(Buckets.BucketOf(submit.Id.Place)).ToArray().Take(DefinitionValue.VotersMax).Order()]
+        : [];
+
+    /// <summary>
+    /// Writes a result, whose parts come before it; gives the dot that names it. The status that does so is written next, with the same stamp, so
+    /// that results order as their statuses do.
+    /// </summary>
+    public Dot WriteResult(
+        WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
+    {
+        WriteParts(workflow, json);
+        var payload = RunPayloads.Encode(result);
+        return Store.Write(
+            Call.Self, stamp, dot => new Cell(new CellKey(workflow, CellKind.Result, CellPayloads.ResultKey(task, dot)), stamp, Call.Self, dot, payload),
+            Buckets.BucketOf(workflow.Place));
+    }
+
+    /// <summary>Writes the chunks of bytes that are too many for one cell.</summary>
+    public Blob WriteParts(WorkflowId workflow, ReadOnlyMemory<byte> bytes)
+    {
+        var blob = Blob.Of(bytes);
+        for (var part = 0; part < blob.ChunkCount; part++)
+        {
+            if (Store.Find(workflow)?.Find(CellKind.Chunk, blob.KeyOf(part)) is not null) continue;
+            Write(new CellKey(workflow, CellKind.Chunk, blob.KeyOf(part)), Blob.ChunkOf(bytes, part).ToArray());
+        }
+
+        return blob;
+    }
+}

@@ -1,0 +1,51 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication;
+
+/// <summary>The input that the state core is handling: when it came, how the cluster looks then, and where its outputs go.</summary>
+internal sealed class ReplicaCall(ReplicaSettings settings, Prng prng)
+{
+    private Func<int, bool>? _isDurable;
+
+    public ReplicaSettings Settings => settings;
+
+    public NodeId Self => settings.Self;
+
+    public Prng Prng => prng;
+
+    public Now Now { get; private set; }
+
+    public Outbox Outbox { get; private set; } = null!;
+
+    /// <summary>Null until the node takes part; nothing is handled before.</summary>
+    public Placement Placement { get; private set; } = null!;
+
+    /// <summary>While it is, nothing may be written.</summary>
+    public bool IsDiskFull { get; private set; }
+
+    public void Begin(Now now, Outbox outbox) => (Now, Outbox) = (now, outbox);
+
+    public void See(Placement placement) => Placement = placement;
+
+    /// <summary><paramref name="isDurable"/> says whether the log has all that is held of a bucket.</summary>
+    public void OnDiskFull(Func<int, bool> isDurable) => (IsDiskFull, _isDurable) = (true, isDurable);
+
+    public void OnDiskFree() => IsDiskFull = false;
+
+    /// <summary>True where what is held of the bucket may be told.</summary>
+    public bool MayTell(int bucket) => !IsDiskFull || _isDurable!(bucket);
+
+    /// <summary>True where this node may plan workflows of the bucket, in a cluster of that language level.</summary>
+    public bool PlansSomeOf(int bucket, int level) => level == 0 ? Placement.Plans(bucket) : Placement.Acts(bucket);
+
+    /// <summary>True where this node plans the workflow: it is the first acting owner that can read it.</summary>
+    public bool Plans(WorkflowCells workflow) => Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
+
+    /// <summary>True for a bucket whose writes spread by gossip.</summary>
+    public bool Gossips(int bucket) => bucket == Buckets.System || settings.Replicas > ReplicaSettings.PushedOwnersMax;
+
+    public void Send(NodeId to, PeerMessage message) => Outbox.Add(new SendToPeer(to, message));
+}

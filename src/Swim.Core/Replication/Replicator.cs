@@ -1,0 +1,339 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+using Swim.Core.Replication.Collection;
+using Swim.Core.Replication.Gossip;
+using Swim.Core.Replication.Handoff;
+using Swim.Core.Replication.Push;
+using Swim.Core.Replication.Repair;
+using Swim.Core.Replication.Writers;
+
+namespace Swim.Core.Replication;
+
+/// <summary>Keeps this node's buckets equal to the other owners': puts the parts of replication together and takes their messages.</summary>
+internal sealed class Replicator
+{
+    private readonly ReplicaCall _call;
+    private readonly CellStore _store;
+    private readonly MemoryRoom _memory;
+    private readonly IReplicationListener _listener;
+    private readonly OwnWriter _writer;
+    private readonly RepairRounds _rounds;
+    private readonly RepairAnswers _answers;
+    private readonly GossipHandler _gossip;
+    private readonly SeenPeers _peers = new();
+
+    public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener)
+    {
+        (_call, _store, _memory, _listener) = (call, store, writes.Memory, listener);
+        Views = new RingViews(call);
+        Acks = new ReplicationAcks(call, store);
+        Clock = new ClockMonitor(call);
+        Intake = new FrameIntake(call, store, Clock);
+        Readiness = new Readiness(call) { Clock = Clock };
+        Retirement = new WriterRetirement(call, store, Acks);
+        Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement);
+        Cap = new WriterCap(call, store, Retirement);
+        Refusals = new Refusals(call, store);
+        InitialSync = new InitialSync(call, store);
+        var supplier = new Supplier(call);
+        Repairer = new Repairer(call, store, supplier, InitialSync, Acks);
+        Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
+        Lost = new UnreplicatedData(call, store);
+        _writer = new OwnWriter(call, store, Clock, Acks);
+        _gossip = new GossipHandler(call, store, Intake, Repairer);
+        _rounds = new RepairRounds(call, Repairer);
+        _answers = new RepairAnswers(call, store);
+    }
+
+    public RingViews Views { get; }
+
+    public ReplicationAcks Acks { get; }
+
+    public ClockMonitor Clock { get; }
+
+    public FrameIntake Intake { get; }
+
+    public Readiness Readiness { get; }
+
+    public WriterRetirement Retirement { get; }
+
+    public GarbageCollector Collector { get; }
+
+    public WriterCap Cap { get; }
+
+    public Refusals Refusals { get; }
+
+    public InitialSync InitialSync { get; }
+
+    public Repairer Repairer { get; }
+
+    public Handoff.Handoff Handoff { get; }
+
+    public UnreplicatedData Lost { get; }
+
+    /// <summary>The members or the ring changed; <paramref name="previous"/> is null where the node begins to take part.</summary>
+    public void OnPlacement(Placement? previous)
+    {
+        var placement = _call.Placement;
+        var (returned, strangers) = _peers.OnPlacement(placement);
+        // Until it has exchanged state with somebody it is as if it had just started, whomever it hears of next.
+        var begins = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
+        var awaited = begins ? placement.LivePeers.ToList() : returned;
+        if (previous is null) Start(isAlone: awaited.Count == 0);
+        Readiness.Await(awaited);
+        var asked = InitialSync.OnPlacement(begins ? null : previous);
+        EndInitialSync();
+        if (previous?.Map != placement.Map) Handoff.OnRing();
+        Acks.OnPlacement(previous);
+        foreach (var peer in asked) Repairer.OpenAnew(peer);
+        foreach (var peer in awaited.Union(strangers)) Repairer.Open(peer);
+        Collector.OnPlacement();
+    }
+
+    /// <summary>The node was suspended. Others may have planned in its place, so first it hears where they are.</summary>
+    public void AskAfterPause(TimeSpan away)
+    {
+        var peers = _call.Placement.LivePeers.ToList();
+        foreach (var peer in peers) Repairer.OpenAnew(peer);
+        Readiness.Await(peers, InjectedBugs.Is(Mutant.SlowMemberNotAwaited) ? default : away);
+    }
+
+    /// <summary>Takes a message of replication, and passes over any other.</summary>
+    public void OnMessage(NodeId from, PeerMessage message)
+    {
+        Views.Note(from, message);
+        if (message is RepairGroups or RepairDigests or RepairCells or RepairSymbols) InitialSync.Heard(from);
+        Take(from, message);
+        _writer.CheckRollback(from);
+        PassOn();
+    }
+
+    /// <summary>Gossip has waited for its round.</summary>
+    public void OnGossipDue() => _gossip.OnTimer();
+
+    /// <summary>Time has passed: for what others wait for, or this node itself. Before planning.</summary>
+    public void TendExchanges()
+    {
+        InitialSync.Expire();
+        EndInitialSync();
+        while (Intake.TryTakeDue(out var from, out var message)) OnMessage(from, message);
+        if (Clock.Tend()) OnClocks();
+        if (Readiness.Expire()) BecomeReady();
+        Repairer.Tend();
+        PassOn();
+        foreach (var peer in InitialSync.Awaited.ToList()) Repairer.Open(peer);
+        _answers.Tend();
+        foreach (var (bucket, peer) in Acks.TakeOverdue()) Repairer.Mend(peer, bucket);
+    }
+
+    /// <summary>Time has passed: for what is deleted, handed over and compared in the background. After planning.</summary>
+    public void TendData(Func<int, bool> isComplete)
+    {
+        Lost.Tend();
+        _memory.Tend();
+        Collector.Tend(isComplete);
+        Cap.Tend();
+        Handoff.Tend();
+        _rounds.Tend();
+    }
+
+    /// <summary>Ends what an input has completed; before planning.</summary>
+    public void Settle()
+    {
+        PassOn();
+        EndInitialSync();
+    }
+
+    /// <summary>Makes one record of all that the call wrote, and spreads it.</summary>
+    public void Commit()
+    {
+        var gossip = Acks.Push(_store.Commit(_call.Outbox));
+        for (var at = 0; at < gossip.Count; at++) _gossip.OnWritten(gossip[at]);
+        _gossip.Settle();
+    }
+
+    private void Take(NodeId from, PeerMessage message)
+    {
+        switch (message)
+        {
+            case PushCells push:
+                OnPush(from, push);
+                break;
+            case PushAck ack:
+                Acks.OnAck(from, ack.Bucket, ack.Writer, ack.SeenUpTo);
+                _listener.OnAcked(ack.Bucket);
+                break;
+            case PeerBatch batch:
+                foreach (var part in batch.Messages) OnMessage(from, part);
+                break;
+            case GossipCells gossip:
+                _gossip.OnGossip(from, gossip);
+                break;
+            case MemoryReport report:
+                _memory.OnReport(from, report);
+                break;
+            case RepairOpen open:
+                if (open is { Asked: not null, Groups: null }) Acks.Doubt(from, open.Asked);
+                Repairer.OnOpen(from, open);
+                break;
+            case RepairGroups groups:
+                Repairer.OnGroups(from, groups);
+                break;
+            case RepairDigests digests:
+                Repairer.OnDigests(from, digests);
+                break;
+            case RepairAsk ask:
+                OnAsk(from, ask);
+                break;
+            case RepairCells cells:
+                OnRepairCells(from, cells);
+                break;
+            case RepairSketchAsk ask:
+                _answers.OnSketchAsk(from, ask);
+                break;
+            case RepairSymbols symbols:
+                Repairer.OnSymbols(from, symbols);
+                break;
+            case RepairNudge nudge:
+                Repairer.OnNudge(from, nudge);
+                break;
+            case HandoffOffer offer:
+                Handoff.OnOffer(from, offer);
+                break;
+            case HandoffAnswer answer:
+                Handoff.OnAnswer(from, answer);
+                break;
+            case WorkflowsRefused refused:
+                Refusals.OnRefused(from, refused);
+                break;
+            case WritersRetired retired:
+                Retirement.OnRetired(from, retired);
+                break;
+            case ContextAsk ask:
+                Lost.OnAsk(from, ask);
+                break;
+            case ContextTell tell:
+                Lost.OnTell(from, tell);
+                break;
+            case ClockAsk ask:
+                Clock.OnAsk(from, ask);
+                break;
+            case ClockTell tell:
+                if (Clock.OnTell(from, tell)) OnClocks();
+                break;
+            case ClockOff off:
+                OnOff(from, off);
+                break;
+            case ClockAhead ahead:
+                Clock.OnAhead(from, ahead);
+                break;
+        }
+    }
+
+    private void Start(bool isAlone)
+    {
+        Clock.Begin();
+        _writer.Begin();
+        if (_call.Placement.OtherHolders.Any(_call.Placement.IsDown)) Readiness.Miss();
+        if (!isAlone) return;
+        Readiness.StartAlone();
+        if (_call.Placement.Map.Members.Length > 1) _writer.Renew();
+        _listener.OnReady();
+    }
+
+    // After a start without an answer from each other member, this node may have lost writes that it once sent, and nobody who was asked
+    // knows.
+    private void BecomeReady()
+    {
+        Clock.EndWait();
+        if ((Readiness.Begin() && !InjectedBugs.Is(Mutant.RollbackUnseen)) || _writer.IsGivenUp) _writer.Renew();
+        _listener.OnReady();
+        _listener.OnDutiesChanged();
+    }
+
+    // Where nobody could tell which writes this node made before it dropped a bucket, they must not be taken for the next ones.
+    private void EndInitialSync()
+    {
+        var done = InitialSync.TakeDone();
+        if (done.Count == 0) return;
+        if (done.Any(one => (!one.IsAnswered || _writer.IsGivenUp) && _store.HasForgottenWrites(one.Bucket))) _writer.Renew();
+        _listener.OnSynced(done.Select(static one => one.Bucket));
+    }
+
+    // What one part has done and others must know of.
+    private void PassOn()
+    {
+        while (Handoff.TryTakeDropped(out var bucket)) OnDropped(bucket);
+        while (Repairer.TryTakeSupplied(out var supplied)) Handoff.OnToldAll(supplied.Peer, supplied.Bucket);
+        while (Repairer.TryTakeEnded(out var ended)) OnExchanged(ended);
+    }
+
+    private void OnDropped(int bucket)
+    {
+        _listener.OnDropped(bucket);
+        Acks.Forget(bucket);
+        Repairer.Forget(bucket);
+    }
+
+    private void OnExchanged(EndedExchange ended)
+    {
+        var (peer, exchange, hasAll) = ended;
+        if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
+        if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
+    }
+
+    // A member with a full disk answers no exchange until it has room again, so it is not waited for as a slow member is.
+    private void OnOff(NodeId from, ClockOff off)
+    {
+        if (off.ByMs == ClockOff.StandsStill)
+        {
+            InitialSync.OnFull(from);
+            Readiness.OnFull(from);
+        }
+
+        if (Clock.OnOff(from, off)) OnClocks();
+    }
+
+    // Whose clock is off acts for nothing: others plan what it planned, or it plans again.
+    private void OnClocks()
+    {
+        _call.See(_call.Placement.WithOff(Clock.Off));
+        if (Readiness.IsReady) _listener.OnReady();
+        _listener.OnDutiesChanged();
+    }
+
+    private void OnPush(NodeId from, PushCells push)
+    {
+        for (var at = 0; at < push.Frames.Count; at++)
+        {
+            var frame = push.Frames[at];
+            if (!Intake.TryMerge(from, frame)) continue;
+            _call.Send(from, new PushAck(frame.Bucket, frame.Writer, _store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
+        }
+
+        _memory.OnPushed(from);
+    }
+
+    private void OnRepairCells(NodeId from, RepairCells cells)
+    {
+        if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells)) return;
+        Repairer.OnCells(from, cells);
+        _writer.CheckRollback(from);
+        PassOn();
+        if (!cells.Last || cells.Frame.Context is not { } theirs || _store.Find(cells.Frame.Bucket) is not { } bucket) return;
+        // What the sender has seen, its disk holds: as good as the ack of a push that was lost.
+        Acks.OnAck(from, bucket.Number, _store.Writer, theirs.SeenUpTo(_store.Writer));
+        foreach (var writer in theirs.Vector.Keys.ToList())
+            _call.Send(from, new PushAck(bucket.Number, writer, Math.Max(bucket.Context.SeenUpTo(writer), Intake.SkippedUpTo(writer))));
+    }
+
+    // Repair that was opened here and hand-off send what a member lacked when it was last heard of: not what it was sent since.
+    private void OnAsk(NodeId from, RepairAsk ask)
+    {
+        if (!_answers.OnAsk(from, ask)) return;
+        Repairer.OnToldAll(from, ask.Bucket);
+        Handoff.OnToldAll(from, ask.Bucket);
+    }
+}

@@ -1,0 +1,37 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Ownership;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Tests.Replication;
+
+/// <summary>What one part of the state core needs to be tested without the others.</summary>
+internal sealed class LoneReplica(ReplicaSettings settings, Prng prng)
+{
+    public ReplicaCall Call { get; } = new(settings, prng);
+
+    public CellStore Store { get; } = new(new HybridLogicalClock());
+
+    public RunWriter Writes => field ??= new RunWriter(Call, Store);
+
+    public Now Now
+    {
+        get => Call.Now;
+        set => Call.Begin(value, Outbox);
+    }
+
+    public Outbox Outbox
+    {
+        get => Call.Outbox;
+        set => Call.Begin(Now, value);
+    }
+
+    public Placement Placement
+    {
+        get => Call.Placement;
+        set => Call.See(value);
+    }
+}
