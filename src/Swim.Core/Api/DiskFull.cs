@@ -1,5 +1,4 @@
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
 namespace Swim.Core.Api;
@@ -18,20 +17,11 @@ internal static class DiskFull
     /// <summary>For who asks of something that changed when the log had no room any more.</summary>
     public static readonly Refused CannotSay = new(RefusalReason.Unavailable, Code, "This node's disk is full; it does not know the latest state of this workflow. Free some space, or use another node.");
 
-    /// <summary>True for a command that changes nothing.</summary>
-    public static bool IsRead(Command command) => command is GetCommand or ListCommand or ExplainCommand or LogsCommand or HistoryCommand;
-
-    /// <summary>Why an owner does not serve the command; null where it does.</summary>
+    /// <summary>Why an owner does not serve the command; null where it does. A list names the buckets that are missing.</summary>
     public static Refused? WhyNot(ReplicaCall call, Command command) => command switch
     {
-        // A list names the buckets that are missing.
-        ListCommand => null,
-        GetCommand get => WhyNot(call, get.Id),
-        ExplainCommand explain => WhyNot(call, explain.Id),
-        LogsCommand logs => WhyNot(call, logs.Id),
-        HistoryCommand history => WhyNot(call, history.Id),
-        _ => AskAnother,
+        { IsRead: false } => AskAnother,
+        BucketCommand read when !call.MayTell(read.Bucket) => CannotSay,
+        _ => null,
     };
-
-    private static Refused? WhyNot(ReplicaCall call, WorkflowId id) => call.MayTell(Buckets.BucketOf(id.Place)) ? null : CannotSay;
 }

@@ -20,7 +20,7 @@ namespace Swim.Core.Api;
 /// Says why tasks do not run, from what this node's planner itself goes by. What it cannot know, since it does not plan the workflow or
 /// is not ready, it says not to know.
 /// </summary>
-internal sealed class Explainer(ReplicaCall call, CellStore store, RunWriter writes, Planner planner, Duties duties)
+internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom memory, Planner planner, Duties duties)
 {
     private const int NamedMax = 16;
 
@@ -119,7 +119,7 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, RunWriter wri
             return Of(task, current, WaitReason.NotReady, $"Ready. The disk of its planner {Name(call.Self)} is full. Free some space there.", since);
         if (!duties.IsComplete(cells.Bucket))
             return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(call.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
-        if (writes.Memory.WhyWait(cells.Bucket) is { } full && !cells.CleansUp(task))
+        if (memory.WhyWait(cells.Bucket) is { } full && !cells.CleansUp(task))
             return Of(task, current, WaitReason.Limit, $"Ready; waits for memory. {full}", since);
         if (planner.Claims.Large.IsFullFor(cells))
             return Of(task, current, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", since);

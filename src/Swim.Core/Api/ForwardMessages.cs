@@ -5,10 +5,7 @@ namespace Swim.Core.Api;
 /// <summary>A command passed on to an owner.</summary>
 public sealed record Forward(long Request, Command Command) : PeerMessage
 {
-    /// <summary>
-    /// Nodes that read <see cref="TaskView.Attempts"/> number their requests from here. An owner gives the number back as it is, so
-    /// one of an earlier version does not mind, and one of this version knows what the asker reads.
-    /// </summary>
+    /// <summary>Requests are numbered from here: owners up to release 0.3 leave past attempts out of their answers to lower ones.</summary>
     public const long FirstThatReadsAttempts = 1L << 62;
 
     /// <summary>Each life of a node has its own numbers: an answer to its last life may still come, and must match no request.</summary>

@@ -5,16 +5,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Api;
 
 /// <summary>One list being gathered: what came, whom is waited for, and what nobody answered yet.</summary>
-internal sealed class Gathering(long commandId, ListCommand list, long begunTicks)
+internal sealed class Gathering(long commandId, PageCommand list, long begunTicks)
 {
     private readonly SortedDictionary<long, Question> _asked = [];
     private readonly int[] _tries = new int[Buckets.Count];
-    private List<WorkflowSummary> _page = [];
+    private List<ListEntry> _page = [];
     private bool _hasMore;
 
     public long CommandId => commandId;
 
-    public ListCommand List => list;
+    public PageCommand List => list;
 
     public long BegunTicks => begunTicks;
 
@@ -51,11 +51,12 @@ internal sealed class Gathering(long commandId, ListCommand list, long begunTick
     public void Asked(long request, NodeId node, BucketSet share, long nowTicks) => _asked[request] = new Question(node, share, nowTicks);
 
     /// <summary>Takes an answer in; false unless it is the answer of the node that was asked.</summary>
-    public bool Take(long request, NodeId from, Listed answer)
+    public bool Take(long request, NodeId from, PageReply answer)
     {
         if (!_asked.TryGetValue(request, out var question) || question.Node != from) return false;
         _asked.Remove(request);
-        var all = _page.Concat(answer.Workflows.Where(summary => summary.Place > list.After)).DistinctBy(static summary => summary.Place).OrderBy(static summary => summary.Place).ToList();
+        var all = _page.Concat(answer.Entries.Where(entry => entry.Place > list.After))
+            .DistinctBy(static entry => entry.Place).OrderBy(static entry => entry.Place).ToList();
         _hasMore |= answer.HasMore || all.Count > list.Limit;
         _page = [.. all.Take(list.Limit)];
         Reopen(question.Share.Members.Where(answer.Missing.Contains));
@@ -76,12 +77,12 @@ internal sealed class Gathering(long commandId, ListCommand list, long begunTick
     }
 
     /// <summary>What was gathered. A bucket whose home owners are all down counts as missing: who stands in need not know what they held.</summary>
-    public Listed Result(Placement placement)
+    public PageReply Result(Placement placement)
     {
         var missing = new BucketSet();
         foreach (var bucket in Open.Members.Concat(_asked.Values.SelectMany(static question => question.Share.Members))) missing.Add(bucket);
         foreach (var bucket in list.Buckets.Members.Where(placement.IsOrphan)) missing.Add(bucket);
-        return new Listed(_page, _hasMore, missing);
+        return list.PageOf(_page, _hasMore, missing);
     }
 
     private void Reopen(IEnumerable<int> buckets)

@@ -1,7 +1,8 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Workflows.Control;
+using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Api;
 
@@ -9,43 +10,40 @@ namespace Swim.Core.Api;
 /// Gathers lists over the cluster: each bucket is asked of one acting owner, of the next one where that does not answer, until
 /// <see cref="ReplicaSettings.ListTimeout"/>; what is missing then is said.
 /// </summary>
-internal sealed class ListHandler(ReplicaCall call, Readiness readiness, WorkflowLister lister)
+internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, ListHandler.Listing list)
 {
     /// <summary>Lists that are gathered at once; more are refused.</summary>
     public const int GatheringsMax = 64;
+
+    private static readonly Refused Busy = new(
+        RefusalReason.ResourceExhausted, "BUSY", "This node is gathering too many lists at once. Try again later, or use another node.");
 
     private readonly SortedDictionary<long, Gathering> _gatherings = [];
     private readonly SortedDictionary<long, Gathering> _byRequest = [];
     private long _requests;
 
+    /// <summary>Makes this node's part of a list, from the buckets that are served here.</summary>
+    public delegate PageReply Listing(PageCommand command, BucketSet served, BucketSet missing);
+
     /// <summary>A list asked for by this node's own API.</summary>
-    public void OnCommand(long commandId, ListCommand list)
+    public void OnCommand(long commandId, PageCommand command)
     {
-        if (_gatherings.Count >= GatheringsMax)
-        {
-            call.Outbox.Add(new Answer(commandId, new Refused(RefusalReason.ResourceExhausted, "BUSY", "This node is gathering too many lists at once. Try again later, or use another node.")));
-            return;
-        }
-
-        if (list.Search is not null && NeededLevel.WhyNot(call, TaskFlow.Level) is { } tooOld)
-        {
-            call.Outbox.Add(new Answer(commandId, tooOld));
-            return;
-        }
-
-        var gathering = new Gathering(commandId, list, call.Now.Ticks);
-        _gatherings[commandId] = gathering;
-        Ask(gathering);
+        var refusal = _gatherings.Count >= GatheringsMax ? Busy : NeededLevel.WhyNot(call, command.OwnerLevel);
+        if (refusal is not null) call.Outbox.Add(new Answer(commandId, refusal));
+        else Ask(_gatherings[commandId] = new Gathering(commandId, command, call.Now.Ticks));
     }
 
     /// <summary>Another node, or this one, asks for the part of a list. A node that may still lack writes lists nothing.</summary>
-    public void OnForward(NodeId from, long request, ListCommand list) =>
-        call.Send(from, new ForwardAnswer(request, readiness.HasState && !readiness.IsStrangerTo(from)
-            ? NeededLevel.ReadableAt(call.Placement.LevelOf(from), lister.List(list))
-            : new Listed([], false, list.Buckets)));
+    public void OnForward(Origin asker, PageCommand command)
+    {
+        var (served, missing) = (new BucketSet(), new BucketSet());
+        var hasState = readiness.HasState && !readiness.IsStrangerTo(asker.Node);
+        foreach (var bucket in command.Buckets.Members) (hasState && Serves(bucket) ? served : missing).Add(bucket);
+        asker.Answer(call, served.IsEmpty ? command.PageOf([], false, missing) : list(command, served, missing));
+    }
 
     /// <summary>A part came.</summary>
-    public void OnAnswer(NodeId from, long request, Listed answer)
+    public void OnAnswer(NodeId from, long request, PageReply answer)
     {
         if (!_byRequest.TryGetValue(request, out var gathering) || !gathering.Take(request, from, answer)) return;
         _byRequest.Remove(request);
@@ -67,6 +65,11 @@ internal sealed class ListHandler(ReplicaCall call, Readiness readiness, Workflo
             Ask(gathering);
         }
     }
+
+    // A bucket with workflows that this node cannot read is listed by an owner that can.
+    private bool Serves(int bucket) => call.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && call.MayTell(bucket)
+        && (store.System.Level.Value <= call.Settings.Level
+            || store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
 
     private void Ask(Gathering gathering)
     {

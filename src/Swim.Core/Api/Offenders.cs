@@ -55,7 +55,7 @@ internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter wri
     {
         var cells = store.Find(id);
         var root = cells?.RootId ?? id;
-        var isOwn = cells?.Submission is not { } submission || submission.Namespace == CommandSubject.NamespaceOf(command);
+        var isOwn = cells?.Submission is not { } submission || submission.Namespace == command.Subject.Namespace;
         return isOwn && Ids.Contains(root) ? root : null;
     }
 

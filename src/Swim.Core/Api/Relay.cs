@@ -3,40 +3,33 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
-/// <summary>A command of this node's own API that is passed to the owners in turn until one answers.</summary>
-internal sealed class Relay(long commandId, Command command, NodeId[] owners, long begunTicks)
+/// <summary>A command on its way from owner to owner.</summary>
+internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> Answer, long BegunTicks)
 {
-    public static Refused Busy =>
-        new(RefusalReason.ResourceExhausted, "BUSY", "Too many requests are waiting on this node. Try again later, or use another node.");
+    public required NodeId[] Owners { get; set; }
 
-    public long CommandId => commandId;
-    public Command Command => command;
-
-    /// <summary>What is asked after it, once it was accepted; null where it was all.</summary>
-    public Command? Then { get; init; }
-    public NodeId[] Owners { get; set; } = owners;
+    /// <summary>The index of the owner to ask next.</summary>
     public int Next { get; set; }
 
-    // How often all owners were asked in vain.
-    public int Rounds { get; set; }
-    public NodeId? Asked { get; set; }
-    public bool IsRefused { get; set; }
-    public long BegunTicks => begunTicks;
-    public long AskedTicks { get; set; }
-    public SortedSet<NodeId> Strangers { get; } = [];
+    public bool HasNext => Next < Owners.Length;
 
-    /// <summary>What a command may take on an owner that is well: a wait that was asked for, or reading a large document.</summary>
-    public static TimeSpan OwnTimeOf(Command asked) => asked switch
-    {
-        GetCommand get => get.Wait,
-        SubmitCommand submit => TimeSpan.FromMilliseconds(1_500 * (submit.Definition.Length >> 20)),
-        _ => TimeSpan.Zero,
-    };
+    /// <summary>How often all owners were asked in vain.</summary>
+    public int Rounds { get; set; }
+
+    public NodeId? Asked { get; set; }
+
+    public long AskedTicks { get; set; }
+
+    /// <summary>True where the last owner has refused.</summary>
+    public bool IsRefused { get; set; }
+
+    /// <summary>The owners that do not know what it is about.</summary>
+    public SortedSet<NodeId> Strangers { get; } = [];
 
     /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
     public Reply Complete(Reply reply)
     {
-        if (reply is not Shown { IsChanges: true, View: var view } || command is not GetCommand { Seen: { } seen }) return reply;
+        if (reply is not Shown { IsChanges: true, View: var view } || Command is not GetCommand { Seen: { } seen }) return reply;
         var changed = new Queue<TaskView>(view.Tasks);
         var tasks = seen.Tasks.Select(task => changed.TryPeek(out var next) && next.Id == task.Id ? changed.Dequeue() : task);
         return new Shown(view with { Tasks = [.. tasks] });

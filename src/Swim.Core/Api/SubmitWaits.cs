@@ -6,9 +6,6 @@ using Swim.Core.Replication.Push;
 
 namespace Swim.Core.Api;
 
-/// <summary>Who asked for something: a node, and the number that it gave the request.</summary>
-internal readonly record struct Origin(NodeId Node, long Request);
-
 /// <summary>A submission that waits until what it wrote is durable enough, at the latest until <paramref name="Deadline"/>.</summary>
 internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline)
 {
@@ -38,11 +35,17 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     /// <summary>Workflows that somebody waits for.</summary>
     public int Count => _waits.Count;
 
-    /// <summary>One more, which is answered at once where its writes have spread already.</summary>
-    public void Add(SubmitWait wait)
+    /// <summary>A wait for all that was written of the workflow so far; at its own level, unless another is named.</summary>
+    public SubmitWait For(Origin asker, WorkflowCells cells, AckLevel? level = null) => new(
+        asker, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,
+        call.Now.After(call.Settings.AckTimeout));
+
+    /// <summary>Answers at once where its writes have spread already, else later. Gives null: there is no reply left to send.</summary>
+    public Reply? Add(SubmitWait wait)
     {
         _waits.Add(wait.Id, wait);
         Review(wait.Id);
+        return null;
     }
 
     /// <summary>The workflow changed, or spread further.</summary>
@@ -80,9 +83,9 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
         if (level < wait.Level && call.Now.Ticks < wait.Deadline) return false;
         var isHere = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
-        Reply(wait, isHere ? wait.AnswerAt(level) : CommandHandler.NotOwner);
+        Reply(wait, isHere ? wait.AnswerAt(level) : OwnerRefusals.NotOwner);
         return true;
     }
 
-    private void Reply(SubmitWait wait, Reply reply) => call.Send(wait.Origin.Node, new ForwardAnswer(wait.Origin.Request, reply));
+    private void Reply(SubmitWait wait, Reply reply) => wait.Origin.Answer(call, reply);
 }

@@ -16,75 +16,53 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
 {
     private readonly List<Wait> _waits = [];
 
-    /// <summary>Removes a member that is Dead or Left; refuses any other.</summary>
-    public void Serve(RemoveMemberCommand command, Action<Reply> reply)
-    {
-        if (WhyNot(command) is { } refusal)
-        {
-            reply(refusal);
-            return;
-        }
+    private static Refused TooManyRevoked => new(RefusalReason.FailedPrecondition, "TOO_MANY_REVOKED",
+        $"A cluster keeps {Revocations.Max} revoked tokens. Change its key instead: that ends all tokens.");
 
+    private static Refused TooManyNamespaces =>
+        new(RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits.");
+
+    private Refused? NotOwner => call.Placement.Acts(Buckets.System) ? null : OwnerRefusals.NotOwner;
+
+    /// <summary>Removes a member that is Dead or Left; refuses any other.</summary>
+    public Reply? Serve(Origin asker, RemoveMemberCommand command)
+    {
+        if ((NotOwner ?? WhyNot(command)) is { } refusal) return refusal;
         var member = call.Placement.Find(command.Node)!;
         var key = SystemCells.KeyOfRemoval(member.Id, member.Epoch);
         var isKnown = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is not null;
         if (!isKnown) Write(key);
-        var answer = new MemberRemoved(member.Id, member.Epoch, isKnown, AckLevel.None, call.Placement.LiveMembers, call.Placement.Map.Members.Length);
-        Await(level => reply(answer with { Acked = level }));
+        var (live, all) = (call.Placement.LiveMembers, call.Placement.Map.Members.Length);
+        return Await(asker, level => new MemberRemoved(member.Id, member.Epoch, isKnown, level, live, all));
     }
 
     /// <summary>Raises the cluster's language level, where every member understands that one.</summary>
-    public void Serve(RaiseLevelCommand command, Action<Reply> reply)
+    public Reply? Serve(Origin asker, RaiseLevelCommand command)
     {
-        if ((call.Placement.Acts(Buckets.System) ? NeededLevel.WhyNot(call, command.Level) : CommandHandler.NotOwner) is { } refusal)
-        {
-            reply(refusal);
-            return;
-        }
-
+        if ((NotOwner ?? NeededLevel.WhyNot(call, command.Level)) is { } refusal) return refusal;
         if (store.System.Level.Value < command.Level) Write(SystemCells.KeyOfLevel(command.Level));
-        Await(level => reply(new LevelAccepted(command.Level, level)));
+        return Await(asker, level => new LevelAccepted(command.Level, level));
     }
 
     /// <summary>Shows the limits of namespaces, or sets those of one.</summary>
-    public void Serve(NamespacesCommand command, Action<Reply> reply)
+    public Reply? Serve(Origin asker, NamespacesCommand command)
     {
-        if (command.Set is not { } limits) reply(new NamespacesShown([.. store.System.Limits.Values]));
-        else if (!call.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
-        else if (store.System.Limits.Count >= NamespaceLimits.CountMax && !store.System.Limits.ContainsKey(limits.Name))
-            reply(new Refused(
-                RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits."));
-        else
-        {
-            writes.WriteSystem(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
-            Await(_ => reply(new NamespacesShown([limits])));
-        }
+        var known = store.System.Limits;
+        if (command.Set is not { } limits) return new NamespacesShown([.. known.Values]);
+        if (NotOwner is { } refusal) return refusal;
+        if (known.Count >= NamespaceLimits.CountMax && !known.ContainsKey(limits.Name)) return TooManyNamespaces;
+        writes.WriteSystem(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
+        return Await(asker, _ => new NamespacesShown([limits]));
     }
 
     /// <summary>Revokes a token, whether or not one has that ID: tokens are not stored.</summary>
-    public void Serve(RevokeTokenCommand command, Action<Reply> reply)
+    public Reply? Serve(Origin asker, RevokeTokenCommand command)
     {
         var revoked = store.System.Revocations;
-        if (!call.Placement.Acts(Buckets.System)) reply(CommandHandler.NotOwner);
-        else if (revoked.Count >= Revocations.Max) reply(TooManyRevoked);
-        else
-        {
-            if (!revoked.Contains(command.Token)) Write(Revocations.KeyOf(command.Token));
-            Await(level => reply(new TokenRevoked(level)));
-        }
-    }
-
-    /// <summary>True for the commands of the system bucket.</summary>
-    public static bool Serves(Command command) =>
-        command is RemoveMemberCommand or RaiseLevelCommand or RevokeTokenCommand or NamespacesCommand;
-
-    private static Refused TooManyRevoked => new(RefusalReason.FailedPrecondition, "TOO_MANY_REVOKED",
-        $"A cluster keeps {Revocations.Max} revoked tokens. Change its key instead: that ends all tokens.");
-
-    private void Await(Action<AckLevel> reply)
-    {
-        _waits.Add(new Wait(reply, call.Now.After(call.Settings.AckTimeout)));
-        Review();
+        if (NotOwner is { } refusal) return refusal;
+        if (revoked.Count >= Revocations.Max) return TooManyRevoked;
+        if (!revoked.Contains(command.Token)) Write(Revocations.KeyOf(command.Token));
+        return Await(asker, static level => new TokenRevoked(level));
     }
 
     /// <summary>Time has passed, or somebody has acknowledged something: answers whoever waited for that.</summary>
@@ -96,9 +74,16 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         _waits.RemoveAll(wait =>
         {
             if (level < AckLevel.K && call.Now.Ticks < wait.Deadline) return false;
-            wait.Reply(level);
+            wait.Asker.Answer(call, wait.Reply(level));
             return true;
         });
+    }
+
+    private Reply? Await(Origin asker, Func<AckLevel, Reply> reply)
+    {
+        _waits.Add(new Wait(asker, reply, call.Now.After(call.Settings.AckTimeout)));
+        Review();
+        return null;
     }
 
     private void Write(CellKey key) => writes.WriteSystem(key, SystemCells.Encode(call.Self, call.Now.WallMs));
@@ -106,7 +91,6 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
     private Refused? WhyNot(RemoveMemberCommand command)
     {
         var placement = call.Placement;
-        if (!placement.Acts(Buckets.System)) return CommandHandler.NotOwner;
         if (placement.Find(command.Node) is not { } member)
             return new Refused(RefusalReason.NotFound, "NO_SUCH_MEMBER", $"There is no member {command.Node}. 'swim members' shows them.");
         if (command.Node == call.Self || member.State is MemberState.Alive or MemberState.Suspect)
@@ -120,5 +104,5 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
             $"Only {live} of {all} members can be reached; the others may still be running. With --force the member is removed anyway, but 'consistency: majority' is not guaranteed until most members are connected again.");
     }
 
-    private sealed record Wait(Action<AckLevel> Reply, long Deadline);
+    private sealed record Wait(Origin Asker, Func<AckLevel, Reply> Reply, long Deadline);
 }

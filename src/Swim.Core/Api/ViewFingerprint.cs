@@ -6,5 +6,5 @@ namespace Swim.Core.Api;
 public static class ViewFingerprint
 {
     /// <summary>Names all that a view shows but past attempts, which nodes of earlier versions do not see: equal on nodes that show the same; never zero.</summary>
-    public static ulong Fingerprint(this WorkflowView view) => ReplyCodec.HashOf(view);
+    public static ulong Fingerprint(this WorkflowView view) => new ViewHasher().Of(view);
 }

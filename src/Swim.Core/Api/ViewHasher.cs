@@ -1,7 +1,9 @@
 using System.Buffers;
 using System.IO.Hashing;
 using MessagePack;
+using Swim.Core.Api.Wire;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
@@ -22,25 +24,25 @@ public sealed class ViewHasher
     {
         if (_tasks.Length != view.Tasks.Count) (_tasks, _written) = (new TaskView?[view.Tasks.Count], new byte[view.Tasks.Count][]);
         var hash = new XxHash64();
-        hash.Append(Write(view, ReplyCodec.WriteHead));
+        hash.Append(Write(view, ViewCodec.WriteHead));
         for (var task = 0; task < _tasks.Length; task++)
         {
             if (ReferenceEquals(_tasks[task], view.Tasks[task])) hash.Append(_written[task]);
             else Append(hash, task, view.Tasks[task]);
         }
 
-        hash.Append(Write(view, static (ref writer, rest) => ReplyCodec.WriteRest(ref writer, rest, withSteals: false)));
+        hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteRest(ref writer, rest, level: 0)));
         return Math.Max(1, hash.GetCurrentHashAsUInt64());
     }
 
     private void Append(XxHash64 hash, int task, TaskView view)
     {
-        var written = Write(view, ReplyCodec.WriteTask);
+        var written = Write(view, TaskViewCodec.WriteForFingerprint);
         hash.Append(written);
         (_tasks[task], _written[task]) = written.Length <= KeptBytesMax ? (view, written.ToArray()) : (null, []);
     }
 
-    private ReadOnlySpan<byte> Write<T>(T value, Writing<T> write)
+    private ReadOnlySpan<byte> Write<T>(T value, Packed.Writing<T> write)
     {
         _buffer.ResetWrittenCount();
         var writer = new MessagePackWriter(_buffer);
@@ -48,6 +50,4 @@ public sealed class ViewHasher
         writer.Flush();
         return _buffer.WrittenSpan;
     }
-
-    private delegate void Writing<in T>(ref MessagePackWriter writer, T value);
 }

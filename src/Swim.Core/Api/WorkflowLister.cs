@@ -1,25 +1,19 @@
-using Swim.Core.Api.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(
-    ReplicaCall call, CellStore store, ReplicationAcks acks, InitialSync initialSync, RunTable runs, ScheduleClock schedules)
+internal sealed class WorkflowLister(ReplicaCall call, ReplicationAcks acks, RunTable runs)
 {
-    /// <summary>The page of the buckets that this node acts for and has complete; the others are missing from it.</summary>
-    public Listed List(ListCommand list)
+    /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
+    public Listed List(ListCommand list, BucketSet served, BucketSet missing)
     {
-        var (served, missing) = (new BucketSet(), new BucketSet());
-        foreach (var bucket in list.Buckets.Members) (Serves(bucket) ? served : missing).Add(bucket);
-        if (list.Search?.IsOfSchedules == true) return Schedules(list, served, missing);
         var page = new List<WorkflowSummary>();
         foreach (var (place, run) in runs.After(list.After))
         {
@@ -31,29 +25,6 @@ internal sealed class WorkflowLister(
 
         return new Listed(page, false, missing);
     }
-
-    private Listed Schedules(ListCommand list, BucketSet served, BucketSet missing)
-    {
-        var found = schedules.All.Where(one => served.Contains(one.Cells.Bucket) && one.Cells.Submission!.Namespace == list.Namespace)
-            .Select(static one => (Place: new ListPlace(one.Cells.Created, one.Cells.Id), Schedule: one))
-            .Where(one => one.Place > list.After).OrderBy(static one => one.Place).Take(list.Limit + 1).ToList();
-        var page = found.Take(list.Limit).Select(one => new WorkflowSummary(one.Place, "", default, 0, 0, 0, 0)
-        {
-            Facts = new RunFacts([], false, null) { Schedule = ViewOf(one.Schedule) },
-        });
-        return new Listed([.. page], found.Count > list.Limit, missing);
-    }
-
-    private ScheduleView ViewOf(ScheduleState schedule)
-    {
-        using var holding = store.InHand.Take(new Subject(schedule.Cells.Id, schedule.Stored.Name));
-        return schedules.ViewOf(schedule);
-    }
-
-    // A bucket with workflows that this node cannot read is listed by an owner that can.
-    private bool Serves(int bucket) => call.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && call.MayTell(bucket)
-        && (store.System.Level.Value <= call.Settings.Level
-            || store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
         run.Namespace == list.Namespace
@@ -90,7 +61,6 @@ internal sealed class WorkflowLister(
     private WorkflowState StateOf(WorkflowCells cells, RunSummary run)
     {
         if (!run.Outcome.IsTerminal() || call.Now.WallMs - run.FinishedMs >= call.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
-        var asked = cells.Submission!.Ack == AckLevel.None ? AckLevel.K : cells.Submission.Ack;
-        return acks.LevelOf(cells) >= asked ? run.Outcome : run.Open;
+        return acks.LevelOf(cells) >= cells.Submission!.Ack.OrDefault() ? run.Outcome : run.Open;
     }
 }

@@ -11,9 +11,6 @@ internal sealed class LimitedNamespaces
 
     public static CellKey KeyOf(string name) => new(SystemCells.Id, CellKind.NamespaceLimits, new Subkey(StableHash.Of(name)));
 
-    /// <summary>The place on the ring whose first active owner keeps the namespace's count.</summary>
-    public static ulong PlaceOf(string name) => StableHash.Of(name);
-
     public IReadOnlyDictionary<string, NamespaceLimits> In(CellStore store)
     {
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return _all;

@@ -6,7 +6,17 @@ namespace Swim.Core.Contract;
 /// <param name="Namespace">Must be the one it was submitted to.</param>
 /// <param name="Id">Which one.</param>
 /// <param name="Task">Only this task, whatever its state; empty for all that are neither ended nor running.</param>
-public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task) : Command;
+public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task) : WorkflowCommand(Namespace, Id)
+{
+    internal override bool IsRead => true;
+
+    internal override int OwnerLevel => 0;
+
+    internal static WireForm<ExplainCommand> Form => CommandForm.Of<ExplainCommand>(
+        1,
+        static (ref to, explain) => to.Write(explain.Task),
+        static (ref from, space, id) => new(space, id, from.ReadText()));
+}
 
 /// <summary>Why tasks do not run, as one owner knows it at one moment.</summary>
 /// <param name="Id">Whose.</param>
@@ -15,10 +25,26 @@ public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task
 /// <param name="Planner">Who plans it, as that owner sees it; none where nobody does.</param>
 /// <param name="Tasks">At most <see cref="TasksMax"/>.</param>
 /// <param name="More">How many more there are.</param>
-public sealed record Explained(WorkflowId Id, WorkflowState State, NodeId AnsweredBy, NodeId Planner, IReadOnlyList<TaskExplanation> Tasks, int More) : Reply
+public sealed record Explained(
+    WorkflowId Id, WorkflowState State, NodeId AnsweredBy, NodeId Planner, IReadOnlyList<TaskExplanation> Tasks, int More) : Reply
 {
     /// <summary>Most of <see cref="Tasks"/>.</summary>
     public const int TasksMax = 1_000;
+
+    internal static WireForm<Explained> Form => new(
+        7,
+        static (ref to, reply) =>
+        {
+            to.WriteIdFields(reply.Id);
+            to.Write((byte)reply.State);
+            to.Write(reply.AnsweredBy.Value);
+            to.Write(reply.Planner.Value);
+            to.WriteList(reply.Tasks, TaskExplanation.Form.Write);
+            to.Write(reply.More);
+        },
+        static (ref from) => new(
+            from.ReadIdFields(), (WorkflowState)from.ReadByte(), from.ReadNode(), from.ReadNode(),
+            from.ReadList(TaskExplanation.Form.Read, TasksMax), from.ReadInt32()));
 }
 
 /// <summary>Why one task does not run.</summary>
@@ -28,7 +54,23 @@ public sealed record Explained(WorkflowId Id, WorkflowState State, NodeId Answer
 /// <param name="Text">The same in words, with what is not known where that matters.</param>
 /// <param name="SinceUnixMs">Since when; 0 where that is not known.</param>
 /// <param name="UntilUnixMs">Until when at least; 0 where that is not known.</param>
-public sealed record TaskExplanation(string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0);
+public sealed record TaskExplanation(
+    string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0)
+{
+    internal static readonly WireForm<TaskExplanation> Form = new(
+        6,
+        static (ref to, task) =>
+        {
+            to.Write(task.Task);
+            to.Write((byte)task.State);
+            to.Write((byte)task.Reason);
+            to.Write(task.Text);
+            to.Write(task.SinceUnixMs);
+            to.Write(task.UntilUnixMs);
+        },
+        static (ref from) => new(
+            from.ReadText(), (TaskState)from.ReadByte(), (WaitReason)from.ReadByte(), from.ReadText(), from.ReadInt64(), from.ReadInt64()));
+}
 
 /// <summary>Kinds of reasons for which a task does not run.</summary>
 public enum WaitReason : byte

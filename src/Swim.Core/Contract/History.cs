@@ -1,21 +1,69 @@
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
 /// <summary>Show what happened to a workflow and its children after a stamp; to tasks of one name, unless that is empty.</summary>
-public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestamp After, int Limit, string Task = "") : Command
+public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestamp After, int Limit, string Task = "")
+    : WorkflowCommand(Namespace, Id)
 {
     /// <summary>The longest page.</summary>
     public const int LimitMax = 2_000;
+
+    internal override bool IsRead => true;
+
+    internal override int OwnerLevel => TaskFlow.Level;
+
+    internal static WireForm<HistoryCommand> Form => CommandForm.Of<HistoryCommand>(
+        3,
+        static (ref to, history) =>
+        {
+            to.Write(history.After.Value);
+            to.Write(history.Limit);
+            to.Write(history.Task);
+        },
+        static (ref from, space, id) => new(space, id, new(from.ReadUInt64()), (int)from.ReadCount(LimitMax), from.ReadText()));
 }
 
 /// <summary>A page, ascending by stamp. Entries with one stamp are on one page, even beyond the limit.</summary>
-public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasMore) : Reply;
+public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasMore) : Reply
+{
+    internal static WireForm<HistoryShown> Form => new(
+        2,
+        static (ref to, reply) =>
+        {
+            to.WriteList(reply.Entries, HistoryEntry.Form.Write);
+            to.Write(reply.HasMore);
+        },
+        static (ref from) => new(from.ReadList(HistoryEntry.Form.Read), from.ReadBoolean()));
+}
 
 /// <summary>One thing that happened.</summary>
 public sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, string Text)
 {
+    internal static readonly WireForm<HistoryEntry> Form = new(
+        8,
+        static (ref to, entry) =>
+        {
+            to.Write(entry.Timestamp.Value);
+            to.Write((byte)entry.Kind);
+            to.Write(entry.Text);
+            to.Write(entry.Task);
+            to.Write(entry.Generation);
+            to.Write(entry.Attempt);
+            to.Write(entry.Executor.Value);
+            to.Write(entry.By);
+        },
+        static (ref from) => new(new HlcTimestamp(from.ReadUInt64()), (HistoryKind)from.ReadByte(), from.ReadText())
+        {
+            Task = from.ReadText(),
+            Generation = from.ReadInt32(),
+            Attempt = from.ReadInt32(),
+            Executor = from.ReadNode(),
+            By = from.ReadText(),
+        });
+
     /// <summary>The path of the task through the children, with slashes; empty for the workflow itself.</summary>
     public string Task { get; init; } = "";
 

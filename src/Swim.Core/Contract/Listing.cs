@@ -1,5 +1,6 @@
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -40,7 +41,8 @@ public readonly record struct ListPlace(HlcTimestamp Created, WorkflowId Id) : I
 /// <param name="IdPrefix">Only those whose id, written, begins so.</param>
 /// <param name="Buckets">Only those of these buckets.</param>
 public sealed record ListCommand(
-    string Namespace, ListPlace After, int Limit, ushort States, string NamePrefix, string IdPrefix, BucketSet Buckets) : Command
+    string Namespace, ListPlace After, int Limit, ushort States, string NamePrefix, string IdPrefix, BucketSet Buckets)
+    : PageCommand(Namespace, After, Limit, Buckets)
 {
     /// <summary>The longest page.</summary>
     public const int LimitMax = 1_000;
@@ -56,13 +58,21 @@ public sealed record ListCommand(
 
     /// <summary>Null for no further conditions.</summary>
     public RunSearch? Search { get; init; }
+
+    internal override int OwnerLevel => Search is null ? 0 : TaskFlow.Level;
+
+    internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
+        new Listed([.. entries.OfType<WorkflowSummary>()], hasMore, missing);
 }
 
 /// <summary>A page of workflows.</summary>
 /// <param name="Workflows">In the order of <see cref="ListPlace"/>.</param>
 /// <param name="HasMore">True when more follow the last of them.</param>
 /// <param name="Missing">The buckets for which nobody answered, or nobody who could know.</param>
-public sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMore, BucketSet Missing) : Reply;
+public sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
+{
+    internal override IReadOnlyList<ListEntry> Entries => Workflows;
+}
 
 /// <summary>A workflow in a list.</summary>
 /// <param name="Place">Where it stands in the list.</param>
@@ -72,7 +82,8 @@ public sealed record Listed(IReadOnlyList<WorkflowSummary> Workflows, bool HasMo
 /// <param name="TasksDone">Of those, how many ended.</param>
 /// <param name="TasksFailed">Of those, how many failed.</param>
 /// <param name="FinishedUnixMs">When it ended; 0 while it has not.</param>
-public sealed record WorkflowSummary(ListPlace Place, string Name, WorkflowState State, int Tasks, int TasksDone, int TasksFailed, long FinishedUnixMs)
+public sealed record WorkflowSummary(
+    ListPlace Place, string Name, WorkflowState State, int Tasks, int TasksDone, int TasksFailed, long FinishedUnixMs) : ListEntry(Place)
 {
     /// <summary>Its merge report, of which at most <see cref="MergeReport.ListedMax"/> tasks and attempts; null unless asked for.</summary>
     public MergeReport? Merges { get; init; }

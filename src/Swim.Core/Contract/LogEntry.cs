@@ -1,6 +1,7 @@
 using System.Text;
 using MessagePack;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Contract;
 
@@ -32,11 +33,8 @@ public sealed record LogEntry(long UnixMs, string Level, string Text)
         writer.Write(entry.Text);
     }
 
-    internal static LogEntry Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(3);
-        return new LogEntry(reader.ReadInt64(), reader.ReadText(LevelBytesMax), reader.ReadText(TextBytesMax));
-    }
+    internal static LogEntry Read(ref MessagePackReader reader) => reader.ReadFields(3, static (ref from) =>
+        new LogEntry(from.ReadInt64(), from.ReadText(LevelBytesMax), from.ReadText(TextBytesMax)));
 }
 
 /// <summary>Show the log of an attempt.</summary>
@@ -45,7 +43,22 @@ public sealed record LogEntry(long UnixMs, string Level, string Text)
 /// <param name="Task">The task's name.</param>
 /// <param name="Attempt">From 1, within the task's generation; 0 for the latest.</param>
 /// <param name="From">The number of the first entry to show, from 0.</param>
-public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, int Attempt, long From) : Command;
+public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, int Attempt, long From) : WorkflowCommand(Namespace, Id)
+{
+    internal override bool IsRead => true;
+
+    internal override int OwnerLevel => WorkerTool.Level;
+
+    internal static WireForm<LogsCommand> Form => CommandForm.Of<LogsCommand>(
+        3,
+        static (ref to, logs) =>
+        {
+            to.Write(logs.Task);
+            to.Write(logs.Attempt);
+            to.Write(logs.From);
+        },
+        static (ref from, space, id) => new(space, id, from.ReadText(), from.ReadIndex(), from.ReadCount(long.MaxValue)));
+}
 
 /// <summary>The log of an attempt.</summary>
 /// <param name="Task">Its task, with the whole output. Of the attempts without a result it has only this one.</param>

@@ -19,12 +19,12 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
 
     internal bool IsAny => Workflows > 0 || Queued > 0 || Rate > 0;
 
-    internal static NamespaceLimits Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(5);
-        return new NamespaceLimits(
-            reader.ReadText(1_024), reader.ReadCount(), reader.ReadCount(), reader.ReadCount(), reader.ReadCount());
-    }
+    /// <summary>The bucket whose first active owner keeps the namespace's count.</summary>
+    internal static int BucketOf(string name) => Buckets.BucketOf(StableHash.Of(name));
+
+    internal static NamespaceLimits Read(ref MessagePackReader reader) => reader.ReadFields(5, static (ref from) =>
+        new NamespaceLimits(
+            from.ReadText(1_024), from.ReadCount(), from.ReadCount(), from.ReadCount(), from.ReadCount()));
 
     internal void Write(ref MessagePackWriter writer)
     {
@@ -38,22 +38,52 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
 }
 
 /// <summary>Show the namespaces that have limits; first set those of one, unless <paramref name="Set"/> is null.</summary>
-public sealed record NamespacesCommand(NamespaceLimits? Set) : Command;
+public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
+{
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => NamespaceLimits.Level;
+
+    internal override int ClusterLevel => Set is null ? 0 : NamespaceLimits.Level;
+
+    internal static WireForm<NamespacesCommand> Form => CommandForm.Of<NamespacesCommand>(
+        1,
+        static (ref to, command) => to.WriteOptional(command.Set, static (ref inner, set) => set.Write(ref inner)),
+        static (ref from, _, _) => new(from.ReadOptional(NamespaceLimits.Read)));
+}
 
 /// <summary>Ascending by name.</summary>
-public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply;
+public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
+{
+    internal static WireForm<NamespacesShown> Form => new(
+        1,
+        static (ref to, reply) => to.WriteList(reply.All, static (ref inner, one) => one.Write(ref inner)),
+        static (ref from) => new(from.ReadList(NamespaceLimits.Read)));
+}
 
 /// <summary>Count a new workflow of so many tasks against its namespace's limits. With a zero ID, only tell what is in use.</summary>
-public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : Command;
+public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
+{
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => NamespaceLimits.Level;
+
+    internal override int Bucket => NamespaceLimits.BucketOf(Namespace);
+
+    internal static WireForm<AdmitCommand> Form => CommandForm.Of<AdmitCommand>(
+        1,
+        static (ref to, admit) => to.Write(admit.Tasks),
+        static (ref from, space, id) => new(space, id, from.ReadIndex()),
+        static admit => (admit.Namespace, admit.Id));
+}
 
 /// <summary>What a namespace has: workflows that have not ended, and tasks that have not started.</summary>
 public sealed record NamespaceUse(long Workflows, long Queued) : Reply
 {
-    internal static NamespaceUse Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(2);
-        return new NamespaceUse(reader.ReadCount(), reader.ReadCount());
-    }
+    internal static WireForm<NamespaceUse> Form => new(1, static (ref to, use) => use.Write(ref to), Read);
+
+    internal static NamespaceUse Read(ref MessagePackReader reader) => reader.ReadFields(2, static (ref from) =>
+        new NamespaceUse(from.ReadCount(), from.ReadCount()));
 
     internal void Write(ref MessagePackWriter writer)
     {
@@ -66,13 +96,13 @@ public sealed record NamespaceUse(long Workflows, long Queued) : Reply
 /// <summary>What the sender plans of a namespace, and the workflows that are new in that count, or have ended already.</summary>
 public sealed record UsageReport(string Namespace, NamespaceUse Use, IReadOnlyList<WorkflowId> Counted) : PeerMessage
 {
-    internal static UsageReport Read(ref MessagePackReader reader) =>
-        new(reader.ReadText(), NamespaceUse.Read(ref reader), reader.ReadList(Packed.ReadId));
-
-    internal void Write(ref MessagePackWriter writer)
-    {
-        writer.Write(Namespace);
-        Use.Write(ref writer);
-        writer.WriteList(Counted, Packed.WriteId);
-    }
+    internal static WireForm<UsageReport> Form => new(
+        3,
+        static (ref to, report) =>
+        {
+            to.Write(report.Namespace);
+            report.Use.Write(ref to);
+            to.WriteList(report.Counted, Packed.WriteId);
+        },
+        static (ref from) => new(from.ReadText(), NamespaceUse.Read(ref from), from.ReadList(Packed.ReadId)));
 }

@@ -1,11 +1,12 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
 /// <summary>
 /// Something that is done to a workflow by hand. Answered with <see cref="Operated"/>, at the workflow's acknowledgement level.
 /// </summary>
-public abstract record OperateCommand(string Namespace, WorkflowId Id) : Command
+public abstract record OperateCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
     /// <summary>Bytes of <see cref="Reason"/>.</summary>
     public const int ReasonBytesMax = 1_024;
@@ -15,6 +16,10 @@ public abstract record OperateCommand(string Namespace, WorkflowId Id) : Command
 
     /// <summary>For the history.</summary>
     public string Reason { get; init; } = "";
+
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => TaskFlow.Level;
 }
 
 /// <summary>Run tasks again: all that failed or were cancelled, unless <paramref name="Task"/> names one.</summary>
@@ -28,10 +33,15 @@ public sealed record RetryCommand(string Namespace, WorkflowId Id, string Task =
 
     /// <summary>Only say which tasks it would be.</summary>
     public bool IsDryRun { get; init; }
+
+    internal override int ClusterLevel => IsDryRun ? 0 : TaskFlow.Level;
 }
 
 /// <summary>Start nothing more in a workflow's tree, or go on.</summary>
-public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id);
+public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id)
+{
+    internal override int ClusterLevel => TaskFlow.Level;
+}
 
 /// <summary>Delete a workflow that has ended, with its children.</summary>
 public sealed record DeleteCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
@@ -41,4 +51,14 @@ public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int C
 {
     /// <summary>Most of <see cref="Tasks"/>.</summary>
     public const int NamedMax = 1_000;
+
+    internal static WireForm<Operated> Form => new(
+        3,
+        static (ref to, reply) =>
+        {
+            to.Write((byte)reply.Acked);
+            to.WriteTexts(reply.Tasks);
+            to.Write(reply.Count);
+        },
+        static (ref from) => new((AckLevel)from.ReadByte(), from.ReadTexts(), from.ReadIndex()));
 }

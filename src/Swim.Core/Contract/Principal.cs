@@ -21,15 +21,28 @@ public sealed record Principal(string Name, string GrantsText)
 
     internal void Write(ref MessagePackWriter writer) => writer.WriteTexts([Name, GrantsText]);
 
-    internal static Principal Read(ref MessagePackReader reader)
-    {
-        Malformed.Unless(reader.ReadArrayHeader() >= 2, "a principal has a name and grants");
-        return new Principal(reader.ReadText(TextBytesMax), reader.ReadText(TextBytesMax));
-    }
+    internal static Principal Read(ref MessagePackReader reader) =>
+        reader.ReadFields(2, static (ref from) => new Principal(from.ReadText(TextBytesMax), from.ReadText(TextBytesMax)));
 }
 
 /// <summary>Refuse the token with that ID from now on, on every member.</summary>
-public sealed record RevokeTokenCommand(ulong Token) : Command;
+public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
+{
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => 0;
+
+    internal static WireForm<RevokeTokenCommand> Form => CommandForm.Of<RevokeTokenCommand>(
+        1,
+        static (ref to, revoke) => to.Write(revoke.Token),
+        static (ref from, _, _) => new(from.ReadUInt64()));
+}
 
 /// <summary>A token is revoked; <paramref name="Acked"/> says how durable that is.</summary>
-public sealed record TokenRevoked(AckLevel Acked) : Reply;
+public sealed record TokenRevoked(AckLevel Acked) : Reply
+{
+    internal static WireForm<TokenRevoked> Form => new(
+        1,
+        static (ref to, reply) => to.Write((byte)reply.Acked),
+        static (ref from) => new((AckLevel)from.ReadByte()));
+}

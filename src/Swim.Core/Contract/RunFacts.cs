@@ -12,19 +12,18 @@ public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, Workf
     /// <summary>Why a workflow that succeeded has no output although its document defines one; else empty.</summary>
     public string OutputError { get; init; } = "";
 
-    /// <summary>In a list of schedules, the schedule; else null.</summary>
+    /// <summary>Only on the wire, where a list of schedules has the bytes of a list of workflows.</summary>
     public ScheduleView? Schedule { get; init; }
 
-    internal static RunFacts Read(ref MessagePackReader reader)
+    internal static RunFacts Read(ref MessagePackReader reader) => reader.ReadFields(4, static (ref from) =>
     {
-        reader.ExpectFields(4);
-        var labels = reader.ReadTexts().ToLookup(static label => label.StartsWith(ErrorLabel, StringComparison.Ordinal));
-        return new RunFacts([.. labels[false]], reader.ReadBoolean(), reader.ReadId() is var parent && parent == default ? null : parent)
+        var labels = from.ReadTexts().ToLookup(static label => label.StartsWith(ErrorLabel, StringComparison.Ordinal));
+        return new RunFacts([.. labels[false]], from.ReadBoolean(), from.ReadId().OrNull())
         {
-            Schedule = reader.ReadOptional(ScheduleView.Read),
+            Schedule = from.ReadOptional(ScheduleView.Read),
             OutputError = labels[true].FirstOrDefault(ErrorLabel)[ErrorLabel.Length..],
         };
-    }
+    });
 
     internal void Write(ref MessagePackWriter writer)
     {
@@ -47,18 +46,15 @@ public sealed record RunSearch(
     IReadOnlyList<string> Labels, string Error = "", long SinceUnixMs = 0, long UntilUnixMs = 0, bool WithChildren = false,
     bool OnlyPaused = false)
 {
-    /// <summary>True: schedules are listed in the place of workflows.</summary>
+    /// <summary>Only on the wire, where a <see cref="ListSchedulesCommand"/> has the bytes of a search.</summary>
     public bool IsOfSchedules { get; init; }
 
-    internal static RunSearch Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(7);
-        return new(
-            reader.ReadTexts(), reader.ReadText(), reader.ReadInt64(), reader.ReadInt64(), reader.ReadBoolean(), reader.ReadBoolean())
+    internal static RunSearch Read(ref MessagePackReader reader) => reader.ReadFields(7, static (ref from) =>
+        new RunSearch(
+            from.ReadTexts(), from.ReadText(), from.ReadInt64(), from.ReadInt64(), from.ReadBoolean(), from.ReadBoolean())
         {
-            IsOfSchedules = reader.ReadBoolean(),
-        };
-    }
+            IsOfSchedules = from.ReadBoolean(),
+        });
 
     internal void Write(ref MessagePackWriter writer)
     {

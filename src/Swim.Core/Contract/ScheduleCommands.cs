@@ -1,9 +1,10 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
 /// <summary>Do something with a schedule. Answered with <see cref="ScheduleShown"/>; a trigger with <see cref="Submitted"/>.</summary>
-public sealed record ScheduleCommand(string Namespace, string Name, ScheduleAction Action) : Command
+public sealed record ScheduleCommand(string Namespace, string Name, ScheduleAction Action) : BucketCommand
 {
     /// <summary>Bytes of definition and input together. Each version that was saved stays on the disk.</summary>
     public const int DocumentBytesMax = 1024 * 1024;
@@ -34,6 +35,43 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     /// <summary>Of a trigger: until its run has ended, ticks treat it as they treat the last run.</summary>
     public bool CountsForOverlap { get; init; }
+
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => CountsForOverlap ? CountingLevel : TaskFlow.Level;
+
+    internal override int ClusterLevel => CountsForOverlap || Action is ScheduleAction.Create or ScheduleAction.Replace ? OwnerLevel : 0;
+
+    internal override int Bucket => Buckets.BucketOf(Id.Place);
+
+    internal override (string Namespace, WorkflowId Id) Subject => (Namespace, Id);
+
+    internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
+        7,
+        static (ref to, command) =>
+        {
+            to.Write(command.Name);
+            to.Write((byte)command.Action);
+            command.Timing.Write(ref to);
+            to.Write(command.Definition.Span);
+            to.Write(command.Input.Span);
+            command.Range.Write(ref to);
+            to.Write(command.RequestId);
+        },
+        static (ref from, space, _) => new(space, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.Backfill))
+        {
+            Timing = ScheduleTiming.Read(ref from),
+            Definition = from.ReadBinary(DocumentBytesMax),
+            Input = from.ReadBinary(DocumentBytesMax),
+            Range = TickRange.Read(ref from),
+            RequestId = from.ReadText(1_024),
+        },
+        static command => (command.Namespace, default))
+        .Then(
+            0,
+            static command => command.CountsForOverlap,
+            static (ref to, command) => to.Write(command.CountsForOverlap),
+            static (ref from, command) => command with { CountsForOverlap = from.ReadBoolean() });
 }
 
 /// <summary>What a <see cref="ScheduleCommand"/> does.</summary>
@@ -65,4 +103,33 @@ public enum ScheduleAction : byte
 }
 
 /// <summary>A schedule, null once it is deleted, and how durable that is.</summary>
-public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply;
+public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
+{
+    internal static WireForm<ScheduleShown> Form => new(
+        2,
+        static (ref to, reply) =>
+        {
+            to.WriteOptional(reply.View, static (ref inner, view) => view.Write(ref inner));
+            to.Write((byte)reply.Acked);
+        },
+        static (ref from) => new(from.ReadOptional(ScheduleView.Read), (AckLevel)from.ReadByte()));
+}
+
+/// <summary>Show the first schedules after a place.</summary>
+public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets)
+    : PageCommand(Namespace, After, Limit, Buckets)
+{
+    internal override int OwnerLevel => TaskFlow.Level;
+
+    internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
+        new SchedulesListed([.. entries.OfType<ListedSchedule>()], hasMore, missing);
+}
+
+/// <summary>A page of schedules.</summary>
+public sealed record SchedulesListed(IReadOnlyList<ListedSchedule> Schedules, bool HasMore, BucketSet Missing) : PageReply(HasMore, Missing)
+{
+    internal override IReadOnlyList<ListEntry> Entries => Schedules;
+}
+
+/// <summary>A schedule in a list.</summary>
+public sealed record ListedSchedule(ListPlace Place, ScheduleView View) : ListEntry(Place);

@@ -14,13 +14,10 @@ public sealed record ScheduleTiming(
     string Cron, string Zone = "UTC", long JitterMs = 0, OverlapPolicy Overlap = default, CatchUpPolicy CatchUp = default,
     long WindowMs = 0)
 {
-    internal static ScheduleTiming Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(6);
-        return new ScheduleTiming(
-            reader.ReadText(1_024), reader.ReadText(1_024), reader.ReadCount(), (OverlapPolicy)reader.ReadByte(),
-            (CatchUpPolicy)reader.ReadByte(), reader.ReadCount());
-    }
+    internal static ScheduleTiming Read(ref MessagePackReader reader) => reader.ReadFields(6, static (ref from) =>
+        new ScheduleTiming(
+            from.ReadText(1_024), from.ReadText(1_024), from.ReadCount(), (OverlapPolicy)from.ReadByte(),
+            (CatchUpPolicy)from.ReadByte(), from.ReadCount()));
 
     internal void Write(ref MessagePackWriter writer)
     {
@@ -66,11 +63,8 @@ public enum CatchUpPolicy : byte
 /// <summary>The ticks after one time, up to and with another.</summary>
 public readonly record struct TickRange(long AfterMs, long ToMs)
 {
-    internal static TickRange Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(2);
-        return new TickRange(reader.ReadCount(), reader.ReadCount());
-    }
+    internal static TickRange Read(ref MessagePackReader reader) => reader.ReadFields(2, static (ref from) =>
+        new TickRange(from.ReadCount(), from.ReadCount()));
 
     internal void Write(ref MessagePackWriter writer)
     {
@@ -90,12 +84,9 @@ public readonly record struct TickRange(long AfterMs, long ToMs)
 public readonly record struct ScheduleProgress(
     long TickMs, WorkflowId Run, long Skipped, bool IsQueueing, ulong Backfill, long BackfilledMs)
 {
-    internal static ScheduleProgress Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(6);
-        return new ScheduleProgress(
-            reader.ReadCount(), reader.ReadId(), reader.ReadCount(), reader.ReadBoolean(), reader.ReadUInt64(), reader.ReadCount());
-    }
+    internal static ScheduleProgress Read(ref MessagePackReader reader) => reader.ReadFields(6, static (ref from) =>
+        new ScheduleProgress(
+            from.ReadCount(), from.ReadId(), from.ReadCount(), from.ReadBoolean(), from.ReadUInt64(), from.ReadCount()));
 
     internal void Write(ref MessagePackWriter writer)
     {
@@ -116,13 +107,10 @@ public sealed record ScheduleView(
     string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy,
     string Problem)
 {
-    internal static ScheduleView Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(8);
-        return new ScheduleView(
-            reader.ReadText(), reader.ReadText(), ScheduleTiming.Read(ref reader), reader.ReadBoolean(),
-            ScheduleProgress.Read(ref reader), TickRange.Read(ref reader), reader.ReadText(), reader.ReadText());
-    }
+    internal static ScheduleView Read(ref MessagePackReader reader) => reader.ReadFields(8, static (ref from) =>
+        new ScheduleView(
+            from.ReadText(), from.ReadText(), ScheduleTiming.Read(ref from), from.ReadBoolean(),
+            ScheduleProgress.Read(ref from), TickRange.Read(ref from), from.ReadText(), from.ReadText()));
 
     internal void Write(ref MessagePackWriter writer)
     {

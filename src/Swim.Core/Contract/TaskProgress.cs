@@ -27,10 +27,7 @@ public sealed record TaskProgress(int Millionths, string Message)
         writer.Write(progress.Message);
     }
 
-    internal static TaskProgress? Read(ref MessagePackReader reader)
-    {
-        if (reader.TryReadNil()) return null;
-        reader.ExpectFields(2);
-        return new TaskProgress((int)reader.ReadCount(Whole), reader.ReadText(MessageBytesMax));
-    }
+    internal static TaskProgress? Read(ref MessagePackReader reader) => reader.TryReadNil()
+        ? null
+        : reader.ReadFields(2, static (ref from) => new TaskProgress((int)from.ReadCount(Whole), from.ReadText(MessageBytesMax)));
 }

@@ -1,68 +1,145 @@
 using Swim.Core.Api;
-using Swim.Core.Api.Schedules;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Schedules;
 
 namespace Swim.Core.Kernel;
 
-/// <summary>Makes the parts that take commands, and gives each its inputs.</summary>
+/// <summary>Makes the parts that pass commands on and those that serve them, and gives each its inputs.</summary>
 internal sealed class CommandParts
 {
-    private readonly CommandHandler _commands;
-    private readonly SystemHandler _system;
+    private readonly ReplicaCall _call;
+    private readonly CommandRelay _relay;
+    private readonly CommandServer _server;
+    private readonly SubmitWaits _writesAwaited;
+    private readonly WorkflowLister _lister;
     private readonly ListHandler _lists;
 
     public CommandParts(ReplicaParts parts)
     {
         var (call, store, writes, replicator) = (parts.Call, parts.Store, parts.Writes, parts.Replicator);
-        _system = new SystemHandler(call, store, writes, replicator.Acks);
-        _commands = new CommandHandler(call, store, writes, replicator.Acks, replicator.Readiness, replicator.InitialSync)
+        _call = call;
+        _relay = new CommandRelay(call, store);
+        _writesAwaited = new SubmitWaits(call, store, replicator.Acks);
+        Offenders = new Offenders(call, store, writes);
+        Finder = new WorkflowFinder(call, store);
+        Gets = new GetWaits(call, store, replicator.Acks, Finder);
+        Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties);
+        Changes = new WorkflowChanges(call, store, writes, Finder, _writesAwaited, parts.Due);
+        Accounts = new NamespaceAccounts(call, store);
+        System = new SystemHandler(call, store, writes, replicator.Acks);
+        Schedules = new ScheduleClock(call, store, writes, parts.Duties, _relay.AskForPart);
+        ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
+        Submissions = new Submissions(call, store, writes, Finder, _writesAwaited, _relay)
         {
             Cap = replicator.Cap,
-            System = _system,
-            Explainer = new Explainer(call, store, writes, parts.Planner, parts.Duties),
-            Planner = parts.Planner,
+            Backlog = parts.Planner.Waiting.Backlog,
             Duties = parts.Duties,
+            Plans = parts.Due,
         };
-        var lister = new WorkflowLister(call, store, replicator.Acks, replicator.InitialSync, parts.Runs, Schedules);
-        _lists = new ListHandler(call, replicator.Readiness, lister);
+        _lister = new WorkflowLister(call, replicator.Acks, parts.Runs);
+        _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
+        _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, Serve);
     }
 
-    public ScheduleClock Schedules => _commands.Schedules;
+    public Offenders Offenders { get; }
 
-    public Offenders Offenders => _commands.Offenders;
+    public WorkflowFinder Finder { get; }
 
+    public Submissions Submissions { get; }
+
+    public GetWaits Gets { get; }
+
+    public Explainer Explainer { get; }
+
+    public WorkflowChanges Changes { get; }
+
+    public NamespaceAccounts Accounts { get; }
+
+    public SystemHandler System { get; }
+
+    public ScheduleClock Schedules { get; }
+
+    public ScheduleServer ScheduleServer { get; }
+
+    /// <summary>A command from this node's own API.</summary>
     public void OnCommand(long commandId, Command command)
     {
-        if (command is ListCommand list) _lists.OnCommand(commandId, list);
-        else _commands.OnCommand(commandId, command);
+        if (command is PageCommand page) _lists.OnCommand(commandId, page);
+        else _relay.Ask((BucketCommand)command, reply => _call.Outbox.Add(new Answer(commandId, reply)));
     }
 
+    /// <summary>Takes a message about commands, and passes over any other.</summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
-        if (message is Forward { Command: ListCommand list } asked) _lists.OnForward(from, asked.Request, list);
-        else if (message is ForwardAnswer { Reply: Listed listed } part) _lists.OnAnswer(from, part.Request, listed);
-        else if (message is Forward forward) _commands.OnForward(from, forward);
-        else if (message is ForwardAnswer answer) _commands.OnAnswer(from, answer);
-        else if (message is UsageReport report) _commands.Accounts.OnReport(from, report);
+        switch (message)
+        {
+            case Forward { Command: BucketCommand command } forward:
+                _server.OnForward(new Origin(from, forward.Request), command);
+                break;
+            case Forward { Command: PageCommand command } forward:
+                _lists.OnForward(new Origin(from, forward.Request), command);
+                break;
+            case ForwardAnswer { Reply: PageReply page } answer:
+                _lists.OnAnswer(from, answer.Request, page);
+                break;
+            case ForwardAnswer answer:
+                _relay.OnAnswer(from, answer);
+                break;
+            case UsageReport report:
+                Accounts.OnReport(from, report);
+                break;
+        }
     }
 
-    public void OnReady() => _commands.OnReady();
+    public void OnReady() => _server.OnReady();
 
-    public void OnDropped(int bucket) => _commands.OnDrop(bucket);
-
-    public void Review(IEnumerable<WorkflowId> changed) => _commands.Review(changed);
+    /// <summary>Workflows changed, or spread further: answers whoever waited for that.</summary>
+    public void Review(IEnumerable<WorkflowId> changed)
+    {
+        if (Gets.Count == 0 && _writesAwaited.Count == 0) return;
+        foreach (var workflow in changed)
+        {
+            Gets.Review(workflow);
+            _writesAwaited.Review(workflow);
+        }
+    }
 
     public void OnAcked(int bucket)
     {
-        _commands.OnAcked(bucket);
-        _system.Review();
+        if (Gets.Count > 0 || _writesAwaited.Count > 0)
+        {
+            var awaited = Gets.InBucket(bucket);
+            awaited.AddRange(_writesAwaited.InBucket(bucket));
+            awaited.SortOnce();
+            Review(awaited);
+        }
+
+        System.Review();
     }
 
-    public void Tend(bool isDiskFull)
+    public void OnDropped(int bucket)
     {
-        _commands.Tend();
-        if (!isDiskFull) _system.Review();
+        Gets.OnDrop(bucket);
+        _writesAwaited.OnDrop(bucket);
+    }
+
+    /// <summary>Time has passed. While the disk is full, no write is confirmed.</summary>
+    public void Tend()
+    {
+        if (!_call.IsDiskFull) _writesAwaited.Tend();
+        Gets.Tend();
+        Accounts.Tend();
+        Offenders.Tend();
+        _relay.Tend();
+        if (!_call.IsDiskFull) System.Review();
         _lists.Tend();
     }
+
+    private Reply? Serve(Origin asker, BucketCommand command) => Calls.Serve(this, asker, command);
+
+    private PageReply List(PageCommand command, BucketSet served, BucketSet missing) => command is ListSchedulesCommand schedules
+        ? ScheduleServer.List(schedules, served, missing)
+        : _lister.List((ListCommand)command, served, missing);
 }

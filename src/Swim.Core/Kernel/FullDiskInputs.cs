@@ -46,7 +46,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
         if (!usual.ListensTo(from)) return;
         usual.Begin(now, outbox);
         if (message is Forward asked && DiskFull.WhyNot(_call, asked.Command) is { } refusal)
-            _call.Send(from, new ForwardAnswer(asked.Request, refusal));
+            new Origin(from, asked.Request).Answer(_call, refusal);
         else if (message is Forward or ForwardAnswer) parts.Commands.OnMessage(from, message);
         else if (message is ClockAsk ask) _replicator.Clock.OnAsk(from, ask);
     }
@@ -54,7 +54,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
     public void OnCommand(Now now, long commandId, Command command, Outbox outbox)
     {
         usual.Begin(now, outbox);
-        if (!DiskFull.IsRead(command)) outbox.Add(new Answer(commandId, DiskFull.TakesNothing));
+        if (!command.IsRead) outbox.Add(new Answer(commandId, DiskFull.TakesNothing));
         else if (_call.Placement is null) usual.OnCommand(now, commandId, command, outbox);
         else parts.Commands.OnCommand(commandId, command);
     }
@@ -81,7 +81,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
             _replicator.Clock.Say();
         }
 
-        parts.Commands.Tend(true);
+        parts.Commands.Tend();
     }
 
     // Others acted for this node and told it what it did not take in: it compares its state with theirs before it plans anything.

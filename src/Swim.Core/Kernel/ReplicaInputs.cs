@@ -1,4 +1,3 @@
-using Swim.Core.Api.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
@@ -6,6 +5,7 @@ using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Gossip;
+using Swim.Core.Schedules;
 
 namespace Swim.Core.Kernel;
 
@@ -128,7 +128,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _replicator.TendExchanges();
         if (_replicator.Readiness.IsReady) parts.Due.Add(parts.Planner.Tend(parts.Duties.Plans));
         parts.Planner.Waiting.Tend();
-        parts.Commands.Tend(false);
+        parts.Commands.Tend();
         if (_replicator.Readiness.IsReady) parts.Replaced.Tend();
         parts.Runs.Tend(_call.Now);
         _store.Commons.Parsed.Tend(_call.Now);

@@ -1,10 +1,10 @@
-using Swim.Core.Api.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Schedules;
 
 namespace Swim.Core.Kernel;
 

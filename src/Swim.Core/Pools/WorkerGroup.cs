@@ -59,16 +59,13 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
         writer.WriteTexts(group.Schemas);
     }
 
-    internal static WorkerGroup Read(ref MessagePackReader reader)
-    {
-        reader.ExpectFields(9);
-        return new WorkerGroup(
-            reader.ReadCount(), reader.ReadText(), [.. reader.ReadTexts()], [.. reader.ReadTexts()], reader.ReadBoolean())
+    internal static WorkerGroup Read(ref MessagePackReader reader) => reader.ReadFields(9, static (ref from) =>
+        new WorkerGroup(
+            from.ReadCount(), from.ReadText(), [.. from.ReadTexts()], [.. from.ReadTexts()], from.ReadBoolean())
         {
-            Workers = (int)reader.ReadCount(int.MaxValue),
-            Slots = (int)reader.ReadCount(int.MaxValue),
-            WorkerIds = reader.ReadTexts(),
-            Schemas = reader.ReadTexts(),
-        };
-    }
+            Workers = (int)from.ReadCount(int.MaxValue),
+            Slots = (int)from.ReadCount(int.MaxValue),
+            WorkerIds = from.ReadTexts(),
+            Schemas = from.ReadTexts(),
+        });
 }

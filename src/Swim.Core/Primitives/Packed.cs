@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Text;
 using MessagePack;
 
 namespace Swim.Core.Primitives;
@@ -16,11 +18,39 @@ internal static class Packed
         foreach (var item in items) write(ref writer, item);
     }
 
-    public static List<T> ReadList<T>(this ref MessagePackReader reader, Reading<T> read)
+    public static List<T> ReadList<T>(this ref MessagePackReader reader, Reading<T> read, int most = int.MaxValue)
     {
         var items = new List<T>();
-        for (var left = reader.ReadArrayHeader(); left > 0; left--) items.Add(read(ref reader));
+        var left = reader.ReadArrayHeader();
+        Malformed.Unless(left <= most, "a list is within its limit");
+        for (; left > 0; left--) items.Add(read(ref reader));
         return items;
+    }
+
+    /// <summary>Writes items of two fields each as one flat list.</summary>
+    public static void WritePairs<T>(this ref MessagePackWriter writer, IReadOnlyList<T> items, Writing<T> write)
+    {
+        writer.WriteArrayHeader(2 * items.Count);
+        foreach (var item in items) write(ref writer, item);
+    }
+
+    public static List<T> ReadPairs<T>(this ref MessagePackReader reader, Reading<T> read)
+    {
+        var items = new List<T>();
+        var left = reader.ReadArrayHeader();
+        Malformed.Unless(left % 2 == 0, "a list has pairs");
+        for (; left > 0; left -= 2) items.Add(read(ref reader));
+        return items;
+    }
+
+    /// <summary>Reads a structure of so many fields, and passes over those that a later version has added.</summary>
+    public static T ReadFields<T>(this ref MessagePackReader reader, int fields, Reading<T> read)
+    {
+        var later = reader.ReadArrayHeader() - fields;
+        Malformed.Unless(later >= 0, "a list has its fields");
+        var value = read(ref reader);
+        for (; later > 0; later--) Malformed.Skip(ref reader);
+        return value;
     }
 
     public static void WriteTexts(this ref MessagePackWriter writer, IReadOnlyList<string> texts) =>
@@ -31,7 +61,8 @@ internal static class Packed
     public static string ReadText(this ref MessagePackReader reader, int bytesMax = int.MaxValue)
     {
         var text = reader.ReadString();
-        Malformed.Unless(text is not null && System.Text.Encoding.UTF8.GetByteCount(text) <= bytesMax, "a text is within its limit");
+        Malformed.Unless(text is not null, "a text is there");
+        Malformed.Unless(bytesMax == int.MaxValue || Encoding.UTF8.GetByteCount(text) <= bytesMax, "a text is within its limit");
         return text;
     }
 
@@ -66,6 +97,12 @@ internal static class Packed
     public static void WriteId(this ref MessagePackWriter writer, WorkflowId id)
     {
         writer.WriteArrayHeader(2);
+        writer.WriteIdFields(id);
+    }
+
+    /// <summary>An ID as two fields of the list around it.</summary>
+    public static void WriteIdFields(this ref MessagePackWriter writer, WorkflowId id)
+    {
         writer.Write(id.Place);
         writer.Write(id.Content);
     }
@@ -73,7 +110,30 @@ internal static class Packed
     public static WorkflowId ReadId(this ref MessagePackReader reader)
     {
         reader.ExpectFields(2);
-        return new WorkflowId(reader.ReadUInt64(), reader.ReadUInt64());
+        return reader.ReadIdFields();
+    }
+
+    public static WorkflowId ReadIdFields(this ref MessagePackReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
+
+    /// <summary>For a field in which a zero ID stands for none.</summary>
+    public static WorkflowId? OrNull(this WorkflowId id) => id == default ? null : id;
+
+    public static NodeId ReadNode(this ref MessagePackReader reader) => new(reader.ReadUInt64());
+
+    /// <summary>One of the values of an enumeration of bytes that this version knows.</summary>
+    public static T ReadOneOf<T>(this ref MessagePackReader reader, T least, T most)
+        where T : struct, Enum
+    {
+        var value = Unsafe.BitCast<byte, T>(reader.ReadByte());
+        var order = Comparer<T>.Default;
+        Malformed.Unless(order.Compare(value, least) >= 0 && order.Compare(value, most) <= 0, "a value is known");
+        return value;
+    }
+
+    public static BucketSet ReadBuckets(this ref MessagePackReader reader)
+    {
+        Malformed.Unless(BucketSet.TryRead(reader.ReadBinary(BucketSet.Size), out var set), "a set of buckets is whole");
+        return set;
     }
 
     public static int ReadIndex(this ref MessagePackReader reader) => (int)reader.ReadCount(int.MaxValue);
@@ -88,13 +148,7 @@ internal static class Packed
     public static T? ReadOptional<T>(this ref MessagePackReader reader, Reading<T> read)
         where T : class => reader.TryReadNil() ? null : read(ref reader);
 
+    /// <summary>For a list that can never grow.</summary>
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
         Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
-
-    /// <summary>Looks at the type of the message that follows: an envelope that could hold itself would nest without end.</summary>
-    public static void ExpectOtherThan(this ref MessagePackReader reader, byte type)
-    {
-        var ahead = reader.CreatePeekReader();
-        Malformed.Unless(ahead.ReadArrayHeader() > 0 && ahead.ReadByte() != type, "an envelope does not hold its like");
-    }
 }

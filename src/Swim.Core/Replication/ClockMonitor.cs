@@ -89,7 +89,7 @@ internal sealed class ClockMonitor(ReplicaCall call)
     /// <summary>A peer says that its clock is off, or is right again; true when that is news.</summary>
     public bool OnOff(NodeId from, ClockOff off)
     {
-        if (off.ByMs == 0) return _othersOff.Remove(from);
+        if (off is { ByMs: 0, IsDiskFull: false }) return _othersOff.Remove(from);
         var isNews = !_othersOff.ContainsKey(from);
         _othersOff[from] = call.Now.After(OffWordLife);
         return isNews;
@@ -164,8 +164,8 @@ internal sealed class ClockMonitor(ReplicaCall call)
     /// <summary>Tells the others whether this node originates nothing, so that they act for it.</summary>
     public void Say()
     {
-        var byMs = OffByMs == 0 && call.IsDiskFull ? ClockOff.StandsStill : OffByMs;
-        foreach (var peer in call.Placement.LivePeers) call.Send(peer, new ClockOff(byMs));
+        var off = new ClockOff(OffByMs) { IsDiskFull = OffByMs == 0 && call.IsDiskFull };
+        foreach (var peer in call.Placement.LivePeers) call.Send(peer, off);
     }
 
     // What was asked before the step is as good: offsets are against the clock that did not follow.
@@ -214,13 +214,16 @@ public sealed record ClockAsk(long AskedTicks) : PeerMessage;
 public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage;
 
 /// <summary>
-/// The sender's clock is off by so many milliseconds and it originates nothing; 0: it is right again. Said every second while it is off, and, as
-/// <see cref="StandsStill"/>, while the sender's disk is full.
+/// Whether the sender originates nothing, and why: its clock is off by so many milliseconds, or its disk is full. Said every second
+/// meanwhile, and once more when it is over.
 /// </summary>
 public sealed record ClockOff(long ByMs) : PeerMessage
 {
-    /// <summary>What a node says whose clock is right and which originates nothing all the same.</summary>
+    /// <summary>What stands on the wire for <see cref="IsDiskFull"/>.</summary>
     public const long StandsStill = 1;
+
+    /// <summary>True where the sender's clock is right, and its disk is full.</summary>
+    public bool IsDiskFull { get; init; }
 }
 
 /// <summary>The receiver's stamps are so many milliseconds ahead of the sender's clock, which refused them.</summary>

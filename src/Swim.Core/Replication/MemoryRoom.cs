@@ -1,4 +1,3 @@
-using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -13,15 +12,6 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
     public const int Level = 3;
 
     internal MemoryShares Shares => new(Bytes);
-
-    internal static MemoryReport Read(ref MessagePackReader reader) =>
-        new(reader.ReadCount(MemoryShares.Unbounded), reader.ReadCount(MemoryShares.Unbounded));
-
-    internal void Write(ref MessagePackWriter writer)
-    {
-        writer.Write(Bytes);
-        writer.Write(HeldBytes);
-    }
 }
 
 /// <summary>This node's workflows take so much memory that it refuses new work, or no longer.</summary>

@@ -287,7 +287,7 @@ internal sealed class Replicator
     // A member with a full disk answers no exchange until it has room again, so it is not waited for as a slow member is.
     private void OnOff(NodeId from, ClockOff off)
     {
-        if (off.ByMs == ClockOff.StandsStill)
+        if (off.IsDiskFull)
         {
             InitialSync.OnFull(from);
             Readiness.OnFull(from);

@@ -71,7 +71,7 @@ internal static class ListMapping
     };
 
     /// <summary>The token of the next page; empty after the last.</summary>
-    public static string NextOf(Listed listed) => listed is { HasMore: true, Workflows: [.., var last] } ? TokenOf(last.Place) : "";
+    public static string NextOf(PageReply page) => page.Next is { } place ? TokenOf(place) : "";
 
     private static string TokenOf(ListPlace place) => ProtoMapping.Hex(place.Created.Value) + place.Id;
 

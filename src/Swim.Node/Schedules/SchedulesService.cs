@@ -45,11 +45,11 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
     {
         var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
         var command = ListMapping.FromProto(page, WorkflowsService.NamespaceOf(request.Namespace, context));
-        var listed = await _workflows.AskAsync<Listed>(command with { Search = new([]) { IsOfSchedules = true } }, context)
-            .ConfigureAwait(false);
+        var list = new ListSchedulesCommand(command.Namespace, command.After, command.Limit, command.Buckets);
+        var listed = await _workflows.AskAsync<SchedulesListed>(list, context).ConfigureAwait(false);
         return new ListSchedulesResponse
         {
-            Schedules = { listed.Workflows.Select(static one => ScheduleMapping.ToProto(one.Facts!.Schedule!, NowMs)) },
+            Schedules = { listed.Schedules.Select(static one => ScheduleMapping.ToProto(one.View, NowMs)) },
             NextPageToken = ListMapping.NextOf(listed),
             Incomplete = !listed.Missing.IsEmpty,
         };

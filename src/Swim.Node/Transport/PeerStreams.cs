@@ -46,7 +46,7 @@ internal sealed class PeerStreams(
             return;
         }
 
-        var frame = PeerCodec.Encode(message);
+        var frame = PeerCodec.Encode(message, member.Meta.Level);
         if (frame.Length > PeerCodec.FrameBytesMax)
         {
             counters.Add("peer_frames_too_large");

@@ -1,6 +1,6 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Api;
+using Swim.Core.Api.Wire;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -75,7 +75,7 @@ internal sealed class MergesAreToldChecker(Workload work) : IChecker, IObserver
     {
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
-        MergeReportCodec.Write(ref writer, report, withSteals: true);
+        MergeReportCodec.Write(ref writer, report, LanguageLevel.Spoken);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }

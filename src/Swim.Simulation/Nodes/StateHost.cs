@@ -240,6 +240,7 @@ internal sealed class StateHost
         var to = _world.IndexOf(send.To);
         if (to < 0) return;
         foreach (var part in PeerBatch.PartsOf(send.Message)) _world.Observers.OnSent(_setup.Index, to, part);
-        _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, PeerCodec.Encode(send.Message));
+        var frame = PeerCodec.Encode(send.Message, Replica.Placement?.LevelOf(send.To) ?? 0);
+        _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, frame);
     }
 }

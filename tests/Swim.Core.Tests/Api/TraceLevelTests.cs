@@ -1,5 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
+using Swim.Core.Kernel;
 using Xunit;
 
 namespace Swim.Core.Tests.Api;
@@ -13,6 +14,7 @@ public sealed class TraceLevelTests
     public void An_owner_of_the_first_release_is_sent_a_submission_without_its_trace(int level, string trace)
     {
         var submit = new SubmitCommand(default, "default", "", default, default, AckLevel.K) { Trace = "parent state" };
-        Assert.Equal(trace, Assert.IsType<SubmitCommand>(NeededLevel.ReadableAt(level, submit)).Trace);
+        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(new Forward(1, submit), level), out var read));
+        Assert.Equal(trace, Assert.IsType<SubmitCommand>(Assert.IsType<Forward>(read).Command).Trace);
     }
 }

@@ -44,7 +44,7 @@ public sealed class FirstReleaseTests
 
     private static IEnumerable<(string Kind, byte[] Bytes)> Now() =>
     [
-        .. PeerSamples.All().Select(static message => (message.GetType().Name, PeerCodec.Encode(message))),
+        .. PeerSamples.All().Select(static message => (message.GetType().Name, PeerCodec.Encode(message, level: 0))),
         .. CellSamples.All().Select(static cell => (cell.Key.Kind.ToString(), PeerCodec.Encode(PushOf(cell)))),
         .. PacketSamples.All().Select(static packet => ("Packet", packet)),
     ];

@@ -22,6 +22,15 @@ public sealed class PeerCodecTests
         typeof(PeerMessage).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(PeerMessage))).Select(static type => type.Name).Order(),
         PeerSamples.All().Select(static sample => sample.GetType().Name).Distinct().Order());
 
+    [Fact]
+    public void There_is_a_sample_of_every_command_and_reply()
+    {
+        var carried = PeerSamples.All().Select(static sample => (object?)(sample as Forward)?.Command ?? (sample as ForwardAnswer)?.Reply);
+        var all = typeof(Command).Assembly.GetTypes()
+            .Where(static type => !type.IsAbstract && (type.IsSubclassOf(typeof(Command)) || type.IsSubclassOf(typeof(Reply))));
+        Assert.Equal([], all.Except(carried.Select(static one => one?.GetType())));
+    }
+
     [Theory]
     [MemberData(nameof(Kinds))]
     public void A_message_comes_back_with_the_same_bytes(string kind)
@@ -59,9 +68,10 @@ public sealed class PeerCodecTests
     public void Past_attempts_go_to_nodes_that_read_them_and_do_not_change_the_fingerprint()
     {
         var (plain, full) = (PeerSamples.View(), PeerSamples.ViewWithAttempts());
-        Assert.Equal(PeerCodec.Encode(new ForwardAnswer(9, new Shown(plain))), PeerCodec.Encode(new ForwardAnswer(9, new Shown(full))));
+        Assert.Equal(
+            PeerCodec.Encode(new ForwardAnswer(9, new Shown(plain))), PeerCodec.Encode(new ForwardAnswer(9, new Shown(full)), level: 0));
         Assert.Equal(plain.Fingerprint(), full.Fingerprint());
-        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(new ForwardAnswer(Forward.FirstThatReadsAttempts, new Shown(full))), out var read));
+        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(new ForwardAnswer(9, new Shown(full)), level: 1), out var read));
         var attempt = Assert.Single(((Shown)((ForwardAnswer)read!).Reply).View.Tasks[0].Attempts);
         Assert.Equal((3, 2, "CODE"), (attempt.Generation, attempt.Attempt, attempt.Failure.Code));
         Assert.Equal(full.Tasks[0].Attempts[0].Written.Encode(), attempt.Written.Encode());
@@ -151,5 +161,6 @@ public sealed class PeerCodecTests
         return changed;
     }
 
-    private static IEnumerable<byte[]> BytesOf(string kind) => PeerSamples.All().Where(sample => sample.GetType().Name == kind).Select(PeerCodec.Encode);
+    private static IEnumerable<byte[]> BytesOf(string kind) => PeerSamples.All().Where(sample => sample.GetType().Name == kind)
+        .Select(static sample => PeerCodec.Encode(sample));
 }

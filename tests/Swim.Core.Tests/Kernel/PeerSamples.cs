@@ -27,7 +27,7 @@ internal static class PeerSamples
     private static readonly AttemptId Attempt = new(Workflow, 3, 0, 2, 0xABCDEF);
 
     /// <summary>At least one of every message.</summary>
-    public static IEnumerable<PeerMessage> All() => OfLevelZero().Concat(OfWorkers());
+    public static IEnumerable<PeerMessage> All() => OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree());
 
     private static IEnumerable<PeerMessage> OfLevelZero()
     {
@@ -41,6 +41,7 @@ internal static class PeerSamples
         yield return new ClockAsk(long.MaxValue);
         yield return new ClockTell(-5, 1_700_000_000_000, true);
         yield return new ClockOff(-3_600_000);
+        yield return new ClockOff(0) { IsDiskFull = true };
         yield return new ClockAhead(20_000);
         yield return new RepairOpen(1, ulong.MaxValue);
         yield return new RepairOpen(2, 5) { Asked = BucketSet.All() };
@@ -124,11 +125,9 @@ internal static class PeerSamples
         yield return new ForwardAnswer(1, new Operated(AckLevel.K, ["a"], 1));
         yield return new UsageReport("default", new NamespaceUse(1, 2), [Attempt.Workflow]);
         yield return new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Timing = new("@every 1s") });
-        yield return new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true });
         yield return new Forward(
             1, new SubmitCommand(Attempt.Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K) { Zone = new("HST", -600) });
         yield return new Forward(1, new NamespacesCommand(new NamespaceLimits("a", 1, 2, 3, 4)));
-        yield return new MemoryReport(1L << 36, 1L << 35);
         yield return new Preempt(1, 7, Priority.High);
         yield return new PermitAsks(
             5, [new PermitAsk(permit, PermitStep.Hold, 4, OnLimit.CancelNew, precedence, 8, "a", TimeSpan.FromSeconds(2))]);
@@ -140,7 +139,6 @@ internal static class PeerSamples
             Attempt, 1, 2, 3, "a:b", json, default)
         { ForWorker = new WorkerTerms(7, "gpu", "default", "trace", json) };
         yield return new AttemptsHeld(2, [new HeldAttempt(Attempt, null), new HeldAttempt(Attempt, progress)]);
-        yield return new AttemptHasKey(Attempt);
         yield return notes;
         yield return new Forward(1, new GetCommand("default", Workflow, default) { Page = (5, 2) });
         yield return new ForwardAnswer(1, new Shown(View()) { Page = (5, 9) });
@@ -156,6 +154,51 @@ internal static class PeerSamples
         yield return new Forward(1, new LogsCommand("default", Workflow, "t", 1, 5));
         yield return new Forward(1, new SubmitCommand(Workflow, "default", "", json, json, AckLevel.K) { Trace = "trace" });
         yield return new ForwardAnswer(1, new LogsShown(View().Tasks[0] with { Progress = progress }, 1, notes.Entries, 4));
+    }
+
+    /// <summary>What only nodes of language level 3 are sent.</summary>
+    public static IEnumerable<PeerMessage> OfLevelThree() =>
+    [
+        new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true }),
+        new MemoryReport(1L << 36, 1L << 35),
+        new AttemptHasKey(Attempt),
+    ];
+
+    private static IEnumerable<PeerMessage> OfOperations()
+    {
+        var place = new ListPlace(new HlcTimestamp(77), Workflow);
+        var facts = new RunFacts(["a=b"], true, Workflow) { OutputError = "CODE: why" };
+        var schedule = new ScheduleView("a", "name", new("@daily"), true, new(1, Workflow, 2, true, 3, 4), new(5, 6), "ada", "waits");
+        var task = ViewWithAttempts().Tasks[0] with { Progress = new TaskProgress(5, "half"), Child = Workflow };
+        var stolen = new TaskRun(1, new NodeId(7), new NodeId(8), new HlcTimestamp(5), true, 77, "") { StolenFrom = new NodeId(9) };
+        var merges = Report() with { Tasks = [Report().Tasks[0] with { Runs = [stolen] }] };
+        Command[] commands =
+        [
+            new GetCommand("default", Workflow, default, 7) { TakesChanges = true },
+            new PauseCommand("default", Workflow, true),
+            new PauseCommand("default", Workflow, false),
+            new DeleteCommand("default", Workflow) { Reason = "why" },
+            new AdmitCommand("default", Workflow, 3),
+            new NamespacesCommand(null),
+            new ListSchedulesCommand("default", place, 10, SomeBuckets()),
+            new ListCommand("default", place, 10, 6, "name", "00ab", SomeBuckets()) { Search = new(["a=b"], "CODE", 1, 2, true, true) },
+        ];
+        Reply[] replies =
+        [
+            new Shown(View() with { Tasks = [task], Merges = merges, Facts = facts, SubmittedBy = "ada" }) { Page = (0, 2) },
+            new Shown(View()) { IsChanges = true },
+            new Listed([new WorkflowSummary(place, "name", WorkflowState.Running, 3, 2, 1, 0) { Facts = facts }], false, SomeBuckets()),
+            new SchedulesListed([new ListedSchedule(place, schedule)], true, SomeBuckets()),
+            new ScheduleShown(schedule, AckLevel.K),
+            new NamespacesShown([new NamespaceLimits("a", 1, 2, 3, 4)]),
+            new NamespaceUse(1, 2),
+        ];
+        return
+        [
+            .. commands.Select(static one => new Forward(1, one)),
+            .. replies.Select(static one => new ForwardAnswer(Forward.FirstThatReadsAttempts, one)),
+            new Dispatch(Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), new(9)) { Call = new CallTerms(7, "", "default") },
+        ];
     }
 
     private static Cell CellOf(CellKind kind, Subkey subkey, ulong seq) =>

@@ -1,4 +1,4 @@
-using Swim.Core.Api.Schedules;
+using Swim.Core.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Tests.Kernel;

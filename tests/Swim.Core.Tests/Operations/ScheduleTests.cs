@@ -112,7 +112,9 @@ public sealed partial class ScheduleTests
         Assert.Equal("SCHEDULE_NOT_FOUND", Assert.IsType<Refused>(Do(ScheduleAction.Get)).Code);
         Save(new("@every 20s"));
         Until(45);
-        Assert.Equal(("40", "s"), (Runs, Assert.Single(List(new([]) { IsOfSchedules = true })).Facts!.Schedule!.Name));
+        var list = new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All());
+        var listed = Assert.IsType<SchedulesListed>(_cluster.Ask(_door, list));
+        Assert.Equal(("40", "s"), (Runs, Assert.Single(listed.Schedules).View.Name));
     }
 
     [Fact]

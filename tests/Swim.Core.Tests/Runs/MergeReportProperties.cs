@@ -1,6 +1,6 @@
 using System.Buffers;
 using MessagePack;
-using Swim.Core.Api;
+using Swim.Core.Api.Wire;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
@@ -99,7 +99,7 @@ public sealed class MergeReportProperties
         var states = string.Join(' ', run.Definition.Tasks.Select(task => $"{run[task.Index]} {held.WinnerOf(task.Index)?.Dot}"));
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
-        MergeReportCodec.Write(ref writer, held.Merges, withSteals: true);
+        MergeReportCodec.Write(ref writer, held.Merges, level: 1);
         writer.Flush();
         var reader = new MessagePackReader(buffer.WrittenMemory);
         Assert.NotNull(MergeReportCodec.Read(ref reader));

@@ -48,7 +48,7 @@ public sealed class WinnerFlipTests
     {
         var split = Healed("accept");
 
-        Assert.Single(Enumerable.Range(1, 4).Select(node => ReplyCodec.HashOf(split.View(node) with { Durable = AckLevel.None })).Distinct());
+        Assert.Single(Enumerable.Range(1, 4).Select(node => (split.View(node) with { Durable = AckLevel.None }).Fingerprint()).Distinct());
         var bucket = Buckets.BucketOf(split.Id.Place);
         Assert.Single(split.Holders.Select(node => split.Cluster.Replicas[new NodeId((ulong)node)].DigestOf(bucket)).Distinct());
     }

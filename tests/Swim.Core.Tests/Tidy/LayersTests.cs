@@ -12,8 +12,8 @@ public sealed class LayersTests
 
     private static readonly string[] Order =
     [
-        "Primitives", "Clocks", "Crdt", "Contract", "Workflows", "Storage", "Ring", "Membership",
-        "Ownership", "Pools", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Kernel",
+        "Primitives", "Clocks", "Crdt", "Workflows", "Contract", "Storage", "Ring", "Membership",
+        "Ownership", "Pools", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Schedules", "Kernel",
     ];
 
     [Fact]

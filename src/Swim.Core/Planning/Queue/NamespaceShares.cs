@@ -36,7 +36,7 @@ internal sealed class NamespaceShares(ReplicaCall call, CellStore store)
     private void Report(string name, Share share)
     {
         var report = new UsageReport(name, new NamespaceUse(share.Workflows, share.Queued), [.. share.Counted]);
-        var owners = call.Placement.ActingOwners(Buckets.BucketOf(LimitedNamespaces.PlaceOf(name)));
+        var owners = call.Placement.ActingOwners(NamespaceLimits.BucketOf(name));
         foreach (var owner in owners.Where(owner => call.Placement.LevelOf(owner) >= NamespaceLimits.Level).Take(3))
             call.Send(owner, report);
     }

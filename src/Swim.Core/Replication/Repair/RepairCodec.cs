@@ -1,153 +1,243 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using MessagePack;
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Writers;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>The fields of the messages of repair, after their type. Reading throws <see cref="MessagePackSerializationException"/> on anything else.</summary>
+/// <summary>The bytes of the messages by which owners compare their buckets, and hand them over.</summary>
 internal static class RepairCodec
 {
     private const int KeyFields = 6;
 
-    public static void Write(ref MessagePackWriter writer, RepairOpen open)
+    public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
-        writer.Write(open.Exchange);
-        writer.Write(open.Root);
-        var fields = FieldsOf(open);
-        if (fields > 2 && open.Asked is null) writer.WriteNil();
-        else if (fields > 2) writer.Write(open.Asked!.Bytes);
-        if (open.Groups is null) return;
-        writer.WriteArrayHeader(open.Groups.Count);
-        foreach (var group in open.Groups) writer.Write(group);
+        AddExchanges(table);
+        AddBuckets(table);
+        AddHandoff(table);
     }
 
-    /// <summary>Number and root, what is asked for, groups.</summary>
-    public static int FieldsOf(RepairOpen open) => open.Groups is not null ? 4 : open.Asked is not null ? 3 : 2;
-
-    public static RepairOpen ReadOpen(ref MessagePackReader reader, int fields)
+    private static void AddExchanges(WireTable<MessageType, PeerMessage> table)
     {
-        var open = new RepairOpen(reader.ReadInt64(), reader.ReadUInt64());
-        if (fields == 3 || (fields == 4 && !reader.TryReadNil()))
-        {
-            Expect(BucketSet.TryRead(ReadBytes(ref reader, BucketSet.Size), out var asked));
-            open = open with { Asked = asked };
-        }
+        table.Add(MessageType.RepairOpen, new WireForm<RepairOpen>(
+            2,
+            static (ref to, open) =>
+            {
+                to.Write(open.Exchange);
+                to.Write(open.Root);
+            },
+            static (ref from) => new(from.ReadInt64(), from.ReadUInt64()))
+            .Then(
+                0,
+                static open => open.Asked is not null,
+                static (ref to, open) => to.WriteOptional(open.Asked, static (ref inner, asked) => inner.Write(asked.Bytes)),
+                static (ref from, open) => open with { Asked = from.ReadOptional(Packed.ReadBuckets) })
+            .Then(
+                0,
+                static open => open.Groups is not null,
+                static (ref to, open) => to.WriteOptional(open.Groups, WriteGroupNumbers),
+                static (ref from, open) => open with { Groups = from.ReadOptional(ReadGroupNumbers) }));
 
-        return fields == 4 ? open with { Groups = ReadGroupNumbers(ref reader) } : open;
+        table.Add(MessageType.RepairGroups, new WireForm<RepairGroups>(
+            4,
+            static (ref to, groups) =>
+            {
+                to.Write(groups.Exchange);
+                WriteDigests(ref to, groups.Digests);
+                to.Write(groups.Ring);
+                to.Write(groups.WallMs);
+            },
+            static (ref from) => new(from.ReadInt64(), ReadGroupDigests(ref from), from.ReadUInt64(), from.ReadInt64()))
+            .Then(
+                0,
+                static groups => groups.Newest != 0,
+                static (ref to, groups) => to.Write(groups.Newest),
+                static (ref from, groups) => groups with { Newest = from.ReadUInt64() }));
+
+        table.Add(MessageType.RepairDigests, new WireForm<RepairDigests>(
+            5,
+            static (ref to, digests) =>
+            {
+                to.Write(digests.Exchange);
+                to.Write(digests.Equal);
+                to.WritePairs(digests.Buckets, WriteBucket);
+                to.Write(digests.Ring);
+                to.Write(digests.WallMs);
+            },
+            static (ref from) => new(from.ReadInt64(), from.ReadBoolean(), from.ReadPairs(ReadBucket), from.ReadUInt64(), from.ReadInt64()))
+            .Then(
+                0,
+                static digests => digests.Newest != 0,
+                static (ref to, digests) => to.Write(digests.Newest),
+                static (ref from, digests) => digests with { Newest = from.ReadUInt64() }));
+
+        table.Add(MessageType.RepairNudge, new WireForm<RepairNudge>(
+            2,
+            static (ref to, nudge) =>
+            {
+                to.Write(nudge.Bucket);
+                to.Write(nudge.Whole);
+            },
+            static (ref from) => new(Buckets.Read(ref from), from.ReadBoolean())));
     }
 
-    public static void Write(ref MessagePackWriter writer, RepairGroups groups)
+    private static void AddBuckets(WireTable<MessageType, PeerMessage> table)
     {
-        writer.Write(groups.Exchange);
-        WriteDigests(ref writer, groups.Digests);
-        writer.Write(groups.Ring);
-        writer.Write(groups.WallMs);
-        if (groups.Newest != 0) writer.Write(groups.Newest);
+        table.Add(MessageType.RepairAsk, new WireForm<RepairAsk>(
+            5,
+            static (ref to, ask) =>
+            {
+                to.Write(ask.Request);
+                to.Write(ask.Bucket);
+                ask.Context.Write(ref to);
+                WriteKey(ref to, ask.After);
+                WriteDigests(ref to, ask.Wants);
+            },
+            static (ref from) =>
+                new(from.ReadInt64(), Buckets.Read(ref from), DotContext.Read(ref from), ReadKey(ref from), ReadDigests(ref from))));
+
+        table.Add(MessageType.RepairCells, new WireForm<RepairCells>(
+            5,
+            static (ref to, cells) =>
+            {
+                to.Write(cells.Request);
+                DeltaFrameCodec.Write(ref to, cells.Frame);
+                WriteDigest(ref to, cells.Digest);
+                to.Write(cells.Last);
+                to.WriteOptional(cells.Since, static (ref inner, since) => since.Write(ref inner));
+            },
+            static (ref from) => new(from.ReadInt64(), DeltaFrameCodec.Read(ref from), ReadDigest(ref from), from.ReadBoolean())
+            {
+                Since = from.ReadOptional(DotContext.Read),
+            }));
+
+        table.Add(MessageType.RepairSketchAsk, new WireForm<RepairSketchAsk>(
+            5,
+            static (ref to, ask) =>
+            {
+                to.Write(ask.Request);
+                to.Write(ask.Bucket);
+                to.Write(ask.Snapshot);
+                to.Write(ask.From);
+                to.Write(ask.Count);
+            },
+            ReadSketchAsk));
+
+        table.Add(MessageType.RepairSymbols, new WireForm<RepairSymbols>(
+            5,
+            static (ref to, symbols) =>
+            {
+                to.Write(symbols.Request);
+                to.Write(symbols.Bucket);
+                to.Write(symbols.Snapshot);
+                to.Write(symbols.From);
+                to.Write(SymbolCodec.Write(symbols.Symbols));
+            },
+            ReadSymbols));
+
+        table.Add(MessageType.WorkflowsRefused, new WireForm<WorkflowsRefused>(
+            2,
+            static (ref to, refused) =>
+            {
+                to.Write(refused.Bucket);
+                to.WritePairs(refused.Workflows, Packed.WriteIdFields);
+            },
+            static (ref from) => new(Buckets.Read(ref from), from.ReadPairs(Packed.ReadIdFields))));
+
+        table.Add(MessageType.WritersRetired, new WireForm<WritersRetired>(
+            3,
+            static (ref to, retired) =>
+            {
+                to.Write(retired.Bucket);
+                WriteDigests(ref to, retired.Writers);
+                WriteDigests(ref to, retired.Nexts);
+            },
+            ReadRetired));
     }
 
-    public static RepairGroups ReadGroups(ref MessagePackReader reader)
+    private static void AddHandoff(WireTable<MessageType, PeerMessage> table)
     {
-        var groups = new RepairGroups(reader.ReadInt64(), ReadDigests(ref reader), reader.ReadUInt64(), reader.ReadInt64());
-        Expect(groups.Digests.Count == BucketGroups.Count);
-        return groups;
+        table.Add(MessageType.HandoffOffer, new WireForm<HandoffOffer>(
+            2,
+            static (ref to, offer) =>
+            {
+                to.Write(offer.Request);
+                to.Write(offer.Bucket);
+            },
+            static (ref from) => new(from.ReadInt64(), Buckets.Read(ref from))));
+
+        table.Add(MessageType.HandoffAnswer, new WireForm<HandoffAnswer>(
+            5,
+            static (ref to, answer) =>
+            {
+                to.Write(answer.Request);
+                to.Write(answer.Bucket);
+                to.Write(answer.IsHome);
+                WriteDigest(ref to, answer.Digest);
+                answer.Context.Write(ref to);
+            },
+            static (ref from) =>
+                new(from.ReadInt64(), Buckets.Read(ref from), from.ReadBoolean(), ReadDigest(ref from), DotContext.Read(ref from))));
+
+        table.Add(MessageType.ContextAsk, new WireForm<ContextAsk>(
+            1,
+            static (ref to, ask) => to.Write(ask.Bucket),
+            static (ref from) => new(Buckets.Read(ref from))));
+
+        table.Add(MessageType.ContextTell, new WireForm<ContextTell>(
+            2,
+            static (ref to, tell) =>
+            {
+                to.Write(tell.Bucket);
+                tell.Context.Write(ref to);
+            },
+            static (ref from) => new(Buckets.Read(ref from), DotContext.Read(ref from))));
     }
 
-    public static void Write(ref MessagePackWriter writer, WritersRetired retired)
-    {
-        writer.Write(retired.Bucket);
-        WriteDigests(ref writer, retired.Writers);
-        WriteDigests(ref writer, retired.Nexts);
-    }
-
-    public static WritersRetired ReadRetired(ref MessagePackReader reader)
+    private static WritersRetired ReadRetired(ref MessagePackReader reader)
     {
         var retired = new WritersRetired(Buckets.Read(ref reader), ReadDigests(ref reader), ReadDigests(ref reader));
-        Expect(retired.Writers.Count == retired.Nexts.Count && retired.Writers.Count <= WritersRetired.CountMax);
+        var count = retired.Writers.Count;
+        Malformed.Unless(count == retired.Nexts.Count && count <= WritersRetired.CountMax, "each of a few writers has a next one");
         return retired;
     }
 
-    public static void Write(ref MessagePackWriter writer, HandoffAnswer answer)
+    private static RepairSketchAsk ReadSketchAsk(ref MessagePackReader reader)
     {
-        writer.Write(answer.Request);
-        writer.Write(answer.Bucket);
-        writer.Write(answer.IsHome);
-        WriteDigest(ref writer, answer.Digest);
-        answer.Context.Write(ref writer);
-    }
-
-    public static HandoffAnswer ReadHandoff(ref MessagePackReader reader) => new(
-        reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadBoolean(), ReadDigest(ref reader), DotContext.Read(ref reader));
-
-    public static void Write(ref MessagePackWriter writer, RepairAsk ask)
-    {
-        writer.Write(ask.Request);
-        writer.Write(ask.Bucket);
-        ask.Context.Write(ref writer);
-        WriteKey(ref writer, ask.After);
-        WriteDigests(ref writer, ask.Wants);
-    }
-
-    public static RepairAsk ReadAsk(ref MessagePackReader reader) => new(
-        reader.ReadInt64(), Buckets.Read(ref reader), DotContext.Read(ref reader), ReadKey(ref reader), ReadDigests(ref reader));
-
-    public static void Write(ref MessagePackWriter writer, RepairCells cells)
-    {
-        writer.Write(cells.Request);
-        DeltaFrameCodec.Write(ref writer, cells.Frame);
-        WriteDigest(ref writer, cells.Digest);
-        writer.Write(cells.Last);
-        if (cells.Since is null) writer.WriteNil();
-        else cells.Since.Write(ref writer);
-    }
-
-    public static RepairCells ReadCells(ref MessagePackReader reader)
-    {
-        var request = reader.ReadInt64();
-        return new RepairCells(request, DeltaFrameCodec.Read(ref reader), ReadDigest(ref reader), reader.ReadBoolean())
-        {
-            Since = reader.TryReadNil() ? null : DotContext.Read(ref reader),
-        };
-    }
-
-    public static void Write(ref MessagePackWriter writer, RepairSketchAsk ask)
-    {
-        writer.Write(ask.Request);
-        writer.Write(ask.Bucket);
-        writer.Write(ask.Snapshot);
-        writer.Write(ask.From);
-        writer.Write(ask.Count);
-    }
-
-    public static RepairSketchAsk ReadSketchAsk(ref MessagePackReader reader)
-    {
-        var ask = new RepairSketchAsk(reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt32());
-        Expect(ask is { From: >= 0 and <= RepairSymbols.CountMax, Count: > 0 and <= RepairSymbols.CountMax });
-        Expect(ask.From + ask.Count <= RepairSymbols.CountMax);
+        var ask = new RepairSketchAsk(
+            reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64(), reader.ReadIndex(), reader.ReadIndex());
+        Malformed.Unless(ask.Count > 0 && ask.Count <= RepairSymbols.CountMax - ask.From, "symbols are within their limit");
         return ask;
     }
 
-    public static void Write(ref MessagePackWriter writer, RepairSymbols symbols)
+    private static RepairSymbols ReadSymbols(ref MessagePackReader reader)
     {
-        writer.Write(symbols.Request);
-        writer.Write(symbols.Bucket);
-        writer.Write(symbols.Snapshot);
-        writer.Write(symbols.From);
-        writer.Write(SymbolCodec.Write(symbols.Symbols));
-    }
-
-    public static RepairSymbols ReadSymbols(ref MessagePackReader reader)
-    {
-        var (request, bucket, snapshot, from) = (reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64(), reader.ReadInt32());
-        Expect(from is >= 0 and <= RepairSymbols.CountMax);
-        var bytes = ReadBytes(ref reader, RepairSymbols.CountMax * SymbolCodec.SymbolBytesMax);
-        Expect(SymbolCodec.TryRead(bytes, RepairSymbols.CountMax - from, out var symbols));
+        var (request, bucket, snapshot) = (reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64());
+        var from = (int)reader.ReadCount(RepairSymbols.CountMax);
+        var bytes = reader.ReadBinary(RepairSymbols.CountMax * SymbolCodec.SymbolBytesMax);
+        Malformed.Unless(SymbolCodec.TryRead(bytes, RepairSymbols.CountMax - from, out var symbols), "symbols are whole");
         return new RepairSymbols(request, bucket, snapshot, from, symbols);
     }
+
+    private static void WriteBucket(ref MessagePackWriter writer, BucketDigest bucket)
+    {
+        writer.Write(bucket.Bucket);
+        writer.Write(bucket.Digest);
+    }
+
+    private static BucketDigest ReadBucket(ref MessagePackReader reader) => new(Buckets.Read(ref reader), reader.ReadUInt64());
+
+    private static ulong[] ReadGroupDigests(ref MessagePackReader reader) => ReadDigests(ref reader) is { Length: BucketGroups.Count } all
+        ? all
+        : throw new MessagePackSerializationException("Each group has a digest.");
+
+    private static void WriteGroupNumbers(ref MessagePackWriter writer, IReadOnlyCollection<int> groups) =>
+        writer.WriteList<int>([.. groups], static (ref to, group) => to.Write(group));
 
     private static void WriteDigest(ref MessagePackWriter writer, UInt128 digest)
     {
@@ -158,21 +248,15 @@ internal static class RepairCodec
 
     private static UInt128 ReadDigest(ref MessagePackReader reader)
     {
-        var digest = ReadBytes(ref reader, 16);
-        Expect(digest.Length == 16);
+        var digest = reader.ReadBinary(16);
+        Malformed.Unless(digest.Length == 16, "a digest has 16 bytes");
         return BinaryPrimitives.ReadUInt128BigEndian(digest);
     }
 
     private static List<int> ReadGroupNumbers(ref MessagePackReader reader)
     {
-        var groups = new List<int>();
-        for (var left = reader.ReadArrayHeader(); left > 0; left--)
-        {
-            var group = reader.ReadInt32();
-            Expect(group is >= 0 and < BucketGroups.Count && (groups.Count == 0 || group > groups[^1]));
-            groups.Add(group);
-        }
-
+        var groups = reader.ReadList(static (ref from) => (int)from.ReadCount(BucketGroups.Count - 1), BucketGroups.Count);
+        Malformed.Unless(groups.SequenceEqual(groups.Distinct().Order()), "groups ascend");
         return groups;
     }
 
@@ -185,8 +269,7 @@ internal static class RepairCodec
         }
 
         writer.WriteArrayHeader(KeyFields);
-        writer.Write(its.Workflow.Place);
-        writer.Write(its.Workflow.Content);
+        writer.WriteIdFields(its.Workflow);
         writer.Write((byte)its.Kind);
         writer.Write(its.Subkey.A);
         writer.Write(its.Subkey.B);
@@ -196,9 +279,9 @@ internal static class RepairCodec
     private static CellKey? ReadKey(ref MessagePackReader reader)
     {
         if (reader.TryReadNil()) return null;
-        Expect(reader.ReadArrayHeader() == KeyFields);
-        var workflow = new WorkflowId(reader.ReadUInt64(), reader.ReadUInt64());
-        return new CellKey(workflow, (CellKind)reader.ReadByte(), new Subkey(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64()));
+        reader.ExpectFields(KeyFields);
+        return new CellKey(
+            reader.ReadIdFields(), (CellKind)reader.ReadByte(), new Subkey(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64()));
     }
 
     private static void WriteDigests(ref MessagePackWriter writer, IReadOnlyList<ulong> digests)
@@ -210,22 +293,10 @@ internal static class RepairCodec
 
     private static ulong[] ReadDigests(ref MessagePackReader reader)
     {
-        var bytes = ReadBytes(ref reader, RepairAsk.WantsMax * 8);
-        Expect(bytes.Length % 8 == 0);
+        var bytes = reader.ReadBinary(RepairAsk.WantsMax * 8);
+        Malformed.Unless(bytes.Length % 8 == 0, "digests have 8 bytes each");
         var digests = new ulong[bytes.Length / 8];
         for (var i = 0; i < digests.Length; i++) digests[i] = BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(i * 8));
         return digests;
-    }
-
-    private static byte[] ReadBytes(ref MessagePackReader reader, int max)
-    {
-        var bytes = reader.ReadBytes();
-        Expect(bytes is not null && bytes.Value.Length <= max);
-        return bytes!.Value.ToArray();
-    }
-
-    private static void Expect(bool condition)
-    {
-        if (!condition) throw new MessagePackSerializationException("This is not a repair message.");
     }
 }

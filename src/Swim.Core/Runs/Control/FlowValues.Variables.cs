@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;

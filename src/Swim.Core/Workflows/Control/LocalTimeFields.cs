@@ -1,4 +1,3 @@
-using Swim.Core.Contract;
 using Swim.Core.Workflows.Expressions.Syntax;
 
 namespace Swim.Core.Workflows.Control;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Swim.Core.Contract;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Expressions;

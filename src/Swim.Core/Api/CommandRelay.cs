@@ -1,0 +1,139 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Passes each command of this node to the owners of its bucket in turn, which may include this node, until one answers. Every command is
+/// answered exactly once, at the latest with a refusal when its time is up.
+/// </summary>
+internal sealed class CommandRelay(ReplicaCall call, CellStore store)
+{
+    /// <summary>Commands that may wait here at once; more are refused.</summary>
+    public const int PendingMax = 50_000;
+
+    private static readonly Refused Busy =
+        new(RefusalReason.ResourceExhausted, "BUSY", "Too many requests are waiting on this node. Try again later, or use another node.");
+
+    private static readonly Refused Unreachable = new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE",
+        "No node that stores this workflow answered in time. 'swim members' shows which nodes are down; if none is, try again later.");
+
+    private readonly SortedDictionary<long, Relay> _relays = [];
+    private long _requests;
+
+    /// <summary>Where the command needs a language level that the cluster does not use yet, that is raised first.</summary>
+    public void Ask(BucketCommand command, Action<Reply> answer)
+    {
+        var level = NeededLevel.Of(command, command.LeastLevel);
+        if (WhyNot(command, level) is { } refusal) answer(refusal);
+        else if (level <= store.System.Level.Value) Begin(command, answer);
+        else Begin(new RaiseLevelCommand(level), reply => AfterRaise(reply, command, answer));
+    }
+
+    /// <summary>For a part of this core, which goes on with the answer as it would with an input.</summary>
+    public void AskForPart(BucketCommand command, Action<Reply> then)
+    {
+        var subject = store.InHand.Subject;
+        Ask(command, reply =>
+        {
+            using var holding = store.InHand.Take(subject);
+            // While the disk is full, nothing that an answer leads to can be written.
+            then(call.IsDiskFull ? DiskFull.CannotSay : reply);
+        });
+    }
+
+    /// <summary>An owner answered.</summary>
+    public void OnAnswer(NodeId from, ForwardAnswer answer)
+    {
+        if (!_relays.TryGetValue(answer.Request, out var relay)) return;
+        if (answer.Reply is Refused { Reason: RefusalReason.NotFound }) relay.Strangers.Add(from);
+        if (IsFinal(answer.Reply) || IsLastResort(relay, from) || IsUnknownToMost(relay)) Finish(relay, relay.Complete(answer.Reply));
+        else if (relay.Asked == from && relay.HasNext) AskNext(relay);
+        else if (relay.Asked == from) relay.IsRefused = true;
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        foreach (var relay in _relays.Values.ToList())
+        {
+            if (call.Now.Since(relay.BegunTicks) >= call.Settings.CommandTimeout + relay.Command.OwnTime) Finish(relay, Unreachable);
+            else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay)) AskNext(relay);
+        }
+    }
+
+    private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected }
+        or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
+
+    private Refused? WhyNot(BucketCommand command, int level)
+    {
+        if (_relays.Count >= PendingMax) return Busy;
+        if (command.OwnerLevel > 0 && OwnersOf(command) is [] && NeededLevel.WhyNot(call, command.OwnerLevel) is { } old) return old;
+        return level <= store.System.Level.Value ? null : NeededLevel.WhyNot(call, level);
+    }
+
+    private void AfterRaise(Reply reply, BucketCommand command, Action<Reply> answer)
+    {
+        if (reply is LevelAccepted) Begin(command, answer);
+        else answer(reply);
+    }
+
+    private void Begin(BucketCommand command, Action<Reply> answer)
+    {
+        // This node has the tasks that an owner may then leave out.
+        if (command is GetCommand { Seen: not null, Page: null } get) command = get with { TakesChanges = true };
+        var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
+        AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks) { Owners = OwnersOf(command) });
+    }
+
+    private void Finish(Relay relay, Reply reply)
+    {
+        _relays.Remove(relay.Request);
+        relay.Answer(reply);
+    }
+
+    private TimeSpan AnswerWithin(Relay relay)
+    {
+        var settings = call.Settings;
+        if (relay.IsRefused) return settings.ForwardTimeout;
+        // Where no owner answered, all have much to do, and being asked again and again would add to that.
+        var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
+        if (relay.Command is GetCommand get) return timeout + get.Wait;
+        // An owner that is up may be waiting for acknowledgements.
+        var isUp = relay.Asked is { } owner && !call.Placement.IsDown(owner);
+        return isUp ? timeout + settings.AckTimeout + relay.Command.OwnTime : timeout;
+    }
+
+    private void AskNext(Relay relay)
+    {
+        if (!relay.HasNext)
+        {
+            (relay.Owners, relay.Next) = (OwnersOf(relay.Command), 0);
+            if (!relay.IsRefused) relay.Rounds++;
+            if (!relay.HasNext) return;
+        }
+
+        relay.IsRefused = false;
+        relay.Asked = relay.Owners[relay.Next++];
+        relay.AskedTicks = call.Now.Ticks;
+        call.Send(relay.Asked.Value, new Forward(relay.Request, relay.Command));
+    }
+
+    // While its disk is full others act for this node, and it is the last that is asked.
+    private NodeId[] OwnersOf(BucketCommand command)
+    {
+        var owners = call.Placement.ActingOwners(command.Bucket);
+        if (command.OwnerLevel is > 0 and var least) owners = Array.FindAll(owners, one => call.Placement.LevelOf(one) >= least);
+        return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : owners;
+    }
+
+    private bool IsLastResort(Relay relay, NodeId from) => call.IsDiskFull && from == call.Self && !relay.HasNext;
+
+    private bool IsUnknownToMost(Relay relay)
+    {
+        var homes = call.Placement.Map.HomeOwners(relay.Command.Bucket).ToArray();
+        return homes.Count(relay.Strangers.Contains) > homes.Length / 2;
+    }
+}

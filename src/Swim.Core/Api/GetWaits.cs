@@ -1,0 +1,100 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Api;
+
+/// <summary>Answers each get: at once, when the workflow has changed or ended, or when the time of the wait is up.</summary>
+internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAcks acks, WorkflowFinder finder)
+{
+    private readonly WaitsByWorkflow<Wait> _waits = new();
+    private readonly SortedDictionary<WorkflowId, long> _endedAt = [];
+    private readonly FollowerLooks _looks = new(call, store);
+
+    /// <summary>Workflows that somebody waits for.</summary>
+    public int Count => _waits.Count;
+
+    public Reply? Serve(Origin asker, GetCommand get)
+    {
+        if (finder.Find(get) is null) return finder.WhyUnknown(get);
+        _waits.Add(get.Id, new Wait(asker, call.Now.After(get.Wait), get));
+        Review(get.Id);
+        return null;
+    }
+
+    /// <summary>The workflows of a bucket that somebody waits for.</summary>
+    public List<WorkflowId> InBucket(int bucket) => _waits.InBucket(bucket);
+
+    /// <summary>The workflow changed, or spread further.</summary>
+    public void Review(WorkflowId workflow)
+    {
+        if (_waits.Of(workflow) is not { } waits || !call.MayTell(Buckets.BucketOf(workflow.Place))) return;
+        if (store.Find(workflow) is { Run: { } run } cells) AnswerDue(cells, run, waits);
+        // Deleted while somebody waited for its end to be durable enough.
+        else Refuse(workflow, finder.WhyUnknown(waits[0].Get));
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        foreach (var workflow in _waits.All()) Review(workflow);
+        _looks.Tend();
+    }
+
+    /// <summary>The bucket is dropped: who waits for a change of it has to ask one of its owners.</summary>
+    public void OnDrop(int bucket)
+    {
+        foreach (var workflow in _waits.InBucket(bucket)) Refuse(workflow, OwnerRefusals.NotOwner);
+    }
+
+    private void Refuse(WorkflowId workflow, Refused refusal)
+    {
+        foreach (var wait in _waits.Of(workflow)!) wait.Asker.Answer(call, refusal);
+        _waits.Remove(workflow);
+        _endedAt.Remove(workflow);
+    }
+
+    private void AnswerDue(WorkflowCells cells, RunState run, List<Wait> waits)
+    {
+        using var holding = cells.TakeInHand();
+        var (level, hasEnded) = (acks.LevelOf(cells), run.Outcome.IsTerminal());
+        // An end that is not durable enough is told to nobody yet.
+        if (hasEnded ? !IsDurableEnough(cells, level) : !_looks.TryLook(cells.Id, run, waits.Exists(IsLate))) return;
+        var isFollowed = waits.Exists(static wait => wait.Get.Known != 0);
+        WorkflowView? view = null;
+        ulong? fingerprint = null;
+        waits.RemoveAll(TryAnswer);
+        if (waits.Count == 0) _waits.Remove(cells.Id);
+
+        WorkflowView Whole() => view ??= isFollowed ? WorkflowViews.OfFollowed(cells, run, level) : WorkflowViews.Of(cells, run, level);
+
+        bool HasNews(GetCommand get) => get.Known != 0 && get.Known != (fingerprint ??= _looks.FingerprintOf(Whole()));
+
+        bool TryAnswer(Wait wait)
+        {
+            if (!hasEnded && !IsLate(wait) && !HasNews(wait.Get)) return false;
+            wait.Asker.Answer(call, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
+            return true;
+        }
+    }
+
+    private bool IsLate(Wait wait) => call.Now.Ticks >= wait.Deadline;
+
+    // A new end is shown once it is as durable as the submission asked, or a second later with what was reached.
+    private bool IsDurableEnough(WorkflowCells cells, AckLevel level)
+    {
+        if (level < cells.Submission!.Ack.OrDefault())
+        {
+            _endedAt.TryAdd(cells.Id, call.Now.Ticks);
+            if (call.Now.Since(_endedAt[cells.Id]) < call.Settings.AckTimeout) return false;
+        }
+
+        _endedAt.Remove(cells.Id);
+        return true;
+    }
+
+    private sealed record Wait(Origin Asker, long Deadline, GetCommand Get);
+}

@@ -1,0 +1,13 @@
+using Swim.Core.Contract;
+
+namespace Swim.Core.Api;
+
+/// <summary>What an owner says that cannot serve a command now. The node that asked tries the next one.</summary>
+internal static class OwnerRefusals
+{
+    public static readonly Refused NotOwner =
+        new(RefusalReason.Unavailable, "NOT_OWNER", "The owners of this data have just changed. Try again.");
+
+    public static readonly Refused NotYet =
+        new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
+}

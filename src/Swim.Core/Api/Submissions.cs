@@ -1,0 +1,64 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Writers;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Api;
+
+/// <summary>Stores workflows that are submitted, within the limits of this node and of their namespace.</summary>
+internal sealed class Submissions(
+    ReplicaCall call, CellStore store, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, CommandRelay relay)
+{
+    /// <summary>Where this node takes no new work.</summary>
+    public required WriterCap Cap { get; init; }
+
+    public required Backlog Backlog { get; init; }
+
+    public required Duties Duties { get; init; }
+
+    public required DuePlans Plans { get; init; }
+
+    public Reply? Serve(Origin asker, SubmitCommand submit, bool isAdmitted = false)
+    {
+        if (WhyNot(submit) is { } refusal) return refusal;
+        if (finder.FindTombstone(submit.Id) is not null) return new Submitted(submit.Id, AckLevel.K, submit.Key.Length > 0);
+        var isKnown = store.Find(submit.Id)?.IsComplete == true;
+        if (!isKnown && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
+        {
+            var admit = new AdmitCommand(submit.Namespace, submit.Id, store.Read(submit.Definition)?.Tasks.Count ?? 0);
+            relay.AskForPart(admit, reply => asker.Answer(call, reply as Refused ?? ServeAdmitted(asker, submit)));
+            return null;
+        }
+
+        if (!isKnown)
+        {
+            writes.WriteDefinition(submit);
+            Plans.PlanNow(submit.Id);
+        }
+
+        return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && submit.Key.Length > 0 });
+    }
+
+    private Reply? ServeAdmitted(Origin asker, SubmitCommand submit) =>
+        Duties.IsComplete(submit.Bucket) ? Serve(asker, submit, isAdmitted: true) : OwnerRefusals.NotYet;
+
+    private Refused? WhyNot(SubmitCommand submit)
+    {
+        if (!call.Placement.Acts(submit.Bucket)) return OwnerRefusals.NotOwner;
+        if (submit.Key.Length > 0 && HolderOf(submit) is { } holder && holder != submit.Id)
+            return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN",
+                $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
+        if (store.Find(submit.Id)?.IsComplete == true) return null;
+        if (Cap.IsBarred(submit.Bucket)) return Cap.Refusal;
+        if (NeededLevel.WhyNotStore(call, store, submit) is { } refusal) return refusal;
+        if (finder.FindTombstone(submit.Id) is not null) return null;
+        return Backlog.Refusal ?? writes.Memory.WhyNotTake(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
+    }
+
+    private WorkflowId? HolderOf(SubmitCommand submit) =>
+        store.Find(submit.Bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
+}

@@ -1,0 +1,99 @@
+using MessagePack;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of lists. A list of schedules travels as a search for workflows, since that is what release 0.3 reads.</summary>
+internal static class ListCodec
+{
+    private static readonly WireForm<WorkflowSummary> SummaryForm = new WireForm<WorkflowSummary>(
+        10,
+        static (ref to, summary, level) =>
+        {
+            to.WriteIdFields(summary.Place.Id);
+            to.Write(summary.Place.Created.Value);
+            to.Write(summary.Name);
+            to.Write((byte)summary.State);
+            to.Write(summary.Tasks);
+            to.Write(summary.TasksDone);
+            to.Write(summary.TasksFailed);
+            to.Write(summary.FinishedUnixMs);
+            MergeReportCodec.Write(ref to, summary.Merges, level);
+        },
+        static (ref from) => new(
+            new ListPlace(Id: from.ReadIdFields(), Created: new HlcTimestamp(from.ReadUInt64())), from.ReadText(),
+            (WorkflowState)from.ReadByte(), from.ReadInt32(), from.ReadInt32(), from.ReadInt32(), from.ReadInt64())
+        {
+            Merges = MergeReportCodec.Read(ref from),
+        })
+        .Then(
+            TaskFlow.Level,
+            static summary => summary.Facts is not null,
+            static (ref to, summary) => to.WriteOptional(summary.Facts, static (ref inner, facts) => facts.Write(ref inner)),
+            static (ref from, summary) => summary with { Facts = from.ReadOptional(RunFacts.Read) });
+
+    public static WireForm<ListCommand> List => CommandForm.Of<ListCommand>(7, Write, Read, static list => (list.Namespace, list.After.Id))
+        .Then(
+            0,
+            static list => list.Search is not null,
+            static (ref to, list) => to.WriteOptional(list.Search, static (ref inner, search) => search.Write(ref inner)),
+            static (ref from, list) => list with { Search = from.ReadOptional(RunSearch.Read) });
+
+    public static WireForm<Listed> Page => new(
+        3,
+        static (ref to, page, level) =>
+        {
+            to.WriteArrayHeader(page.Workflows.Count);
+            foreach (var summary in page.Workflows) SummaryForm.Write(ref to, null, summary, level);
+            to.Write(page.HasMore);
+            to.Write(page.Missing.Bytes);
+        },
+        static (ref from) => new(from.ReadList(SummaryForm.Read, ListCommand.LimitMax), from.ReadBoolean(), from.ReadBuckets()));
+
+    public static Command AsSent(Command command) => command is ListSchedulesCommand list
+        ? new ListCommand(list.Namespace, list.After, list.Limit, 0, "", "", list.Buckets) { Search = new([]) { IsOfSchedules = true } }
+        : command;
+
+    public static Command AsMeant(Command command) => command is ListCommand { Search.IsOfSchedules: true } list
+        ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets)
+        : command;
+
+    public static Reply AsSent(Reply reply) =>
+        reply is SchedulesListed page ? new Listed([.. page.Schedules.Select(AsSent)], page.HasMore, page.Missing) : reply;
+
+    /// <summary>An empty page is the same for both kinds.</summary>
+    public static Reply AsMeant(Reply reply) =>
+        reply is Listed { Workflows: [_, ..] all } page && all.All(static one => one.Facts?.Schedule is not null)
+            ? new SchedulesListed([.. all.Select(one => new ListedSchedule(one.Place, one.Facts!.Schedule!))], page.HasMore, page.Missing)
+            : reply;
+
+    private static WorkflowSummary AsSent(ListedSchedule schedule) =>
+        new(schedule.Place, "", default, 0, 0, 0, 0) { Facts = new RunFacts([], false, null) { Schedule = schedule.View } };
+
+    private static void Write(ref MessagePackWriter writer, ListCommand list)
+    {
+        writer.Write(list.After.Created.Value);
+        writer.Write(list.Limit);
+        writer.Write(list.States);
+        writer.Write(list.NamePrefix);
+        writer.Write(list.IdPrefix);
+        writer.Write(list.Buckets.Bytes);
+        writer.Write(list.MergedSinceUnixMs);
+    }
+
+    private static ListCommand Read(ref MessagePackReader reader, string @namespace, WorkflowId after)
+    {
+        var place = new ListPlace(new HlcTimestamp(reader.ReadUInt64()), after);
+        var list = new ListCommand(
+            @namespace, place, reader.ReadInt32(), reader.ReadUInt16(), reader.ReadText(), reader.ReadText(), reader.ReadBuckets())
+        {
+            MergedSinceUnixMs = reader.ReadInt64(),
+        };
+        var most = list.MergedSinceUnixMs < 0 ? ListCommand.LimitMax : ListCommand.MergedLimitMax;
+        Malformed.Unless(list.Limit >= 1 && list.Limit <= most, "a page is within its limits");
+        return list;
+    }
+}

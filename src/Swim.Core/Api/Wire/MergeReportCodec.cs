@@ -1,0 +1,88 @@
+using MessagePack;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of a merge report in an answer; nil where there is none.</summary>
+internal static class MergeReportCodec
+{
+    private static readonly WireForm<TaskRun> RunForm = new WireForm<TaskRun>(
+        7,
+        static (ref to, run) =>
+        {
+            to.Write(run.Attempt);
+            to.Write(run.Executor.Value);
+            to.Write(run.CommittedBy.Value);
+            to.Write(run.Timestamp.Value);
+            to.Write(run.IsSuccess);
+            to.Write(run.ResultHash);
+            to.Write(run.ErrorCode);
+        },
+        static (ref from) => new(
+            from.ReadInt32(), from.ReadNode(), from.ReadNode(), new HlcTimestamp(from.ReadUInt64()), from.ReadBoolean(), from.ReadUInt64(),
+            from.ReadText()))
+        .Then(
+            Scheduling.Level,
+            static run => run.StolenFrom != NodeId.None,
+            static (ref to, run) => to.Write(run.StolenFrom.Value),
+            static (ref from, run) => run with { StolenFrom = from.ReadNode() });
+
+    private static readonly WireForm<TaskMerge> TaskForm = new(
+        5,
+        static (ref to, task) =>
+        {
+            to.Write(task.Task);
+            to.Write(task.Generation);
+            to.Write((byte)task.Why);
+            to.Write(task.IsSameResult);
+            to.WriteList(task.Runs, RunForm.Write);
+        },
+        static (ref from) => new(
+            from.ReadText(), from.ReadInt32(), from.ReadOneOf(WinReason.Rank, WinReason.Attempt), from.ReadBoolean(),
+            from.ReadList(RunForm.Read, MergeReport.NamedMax)));
+
+    private static readonly WireForm<FedConsumer> ConsumerForm = new(
+        6,
+        static (ref to, consumer) =>
+        {
+            to.Write(consumer.Task);
+            to.Write(consumer.Generation);
+            to.Write(consumer.Attempt);
+            to.Write(consumer.Executor.Value);
+            to.WriteTexts(consumer.Inputs);
+            to.Write((byte)consumer.Answer);
+        },
+        static (ref from) => new(
+            from.ReadText(), from.ReadInt32(), from.ReadInt32(), from.ReadNode(),
+            from.ReadList(static (ref inner) => inner.ReadText(), MergeReport.NamedMax),
+            from.ReadOneOf(FlipAnswer.Accepted, FlipAnswer.Open)));
+
+    private static readonly WireForm<MergeReport> Form = new(
+        7,
+        static (ref to, report) =>
+        {
+            to.WriteList(report.Tasks, TaskForm.Write);
+            to.WriteList(report.Consumers, ConsumerForm.Write);
+            to.WriteIdFields(report.SupersededBy ?? default);
+            to.Write(report.LatestUnixMs);
+            to.Write(report.TaskCount);
+            to.Write(report.ConsumerCount);
+        },
+        static (ref from) => new(
+            from.ReadList(TaskForm.Read, MergeReport.ShownMax), from.ReadList(ConsumerForm.Read, MergeReport.ShownMax),
+            from.ReadIdFields().OrNull(), from.ReadInt64(), from.ReadInt32(), from.ReadInt32()));
+
+    /// <summary>Nodes of the first release are not told from where a task was stolen.</summary>
+    public static void Write(ref MessagePackWriter writer, MergeReport? report, int level) =>
+        writer.WriteOptional(level < Scheduling.Level && report is not null ? WithoutSteals(report) : report, Form.Write);
+
+    public static MergeReport? Read(ref MessagePackReader reader) => reader.ReadOptional(Form.Read);
+
+    private static MergeReport WithoutSteals(MergeReport report) => report with { Tasks = [.. report.Tasks.Select(WithoutSteals)] };
+
+    private static TaskMerge WithoutSteals(TaskMerge task) =>
+        task with { Runs = [.. task.Runs.Select(static run => run with { StolenFrom = NodeId.None })] };
+}

@@ -1,0 +1,54 @@
+using MessagePack;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of what is done to a workflow by hand. All operations have the fields of a retry.</summary>
+internal static class OperationCodec
+{
+    private enum Operation : byte
+    {
+        Retry = 1,
+        Pause = 2,
+        Resume = 3,
+        Delete = 4,
+    }
+
+    public static WireForm<OperateCommand> Form => CommandForm.Of<OperateCommand>(7, Write, Read);
+
+    private static void Write(ref MessagePackWriter writer, OperateCommand command)
+    {
+        var retry = command as RetryCommand ?? new RetryCommand("", default);
+        writer.Write((byte)(command switch
+        {
+            RetryCommand => Operation.Retry,
+            PauseCommand pause => pause.IsPaused ? Operation.Pause : Operation.Resume,
+            _ => Operation.Delete,
+        }));
+        writer.Write(retry.Task);
+        writer.Write(retry.WithDependents);
+        writer.Write(retry.NewKey);
+        writer.Write(retry.IsDryRun);
+        writer.Write(command.RequestId);
+        writer.Write(command.Reason);
+    }
+
+    private static OperateCommand Read(ref MessagePackReader reader, string @namespace, WorkflowId id)
+    {
+        var operation = reader.ReadOneOf(Operation.Retry, Operation.Delete);
+        var retry = new RetryCommand(@namespace, id, reader.ReadText())
+        {
+            WithDependents = reader.ReadBoolean(),
+            NewKey = reader.ReadBoolean(),
+            IsDryRun = reader.ReadBoolean(),
+        };
+        OperateCommand command = operation switch
+        {
+            Operation.Retry => retry,
+            Operation.Delete => new DeleteCommand(@namespace, id),
+            _ => new PauseCommand(@namespace, id, operation == Operation.Pause),
+        };
+        return command with { RequestId = reader.ReadText(), Reason = reader.ReadText(OperateCommand.ReasonBytesMax) };
+    }
+}

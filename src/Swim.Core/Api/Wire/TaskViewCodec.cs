@@ -1,0 +1,98 @@
+using MessagePack;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of a task in an answer, and of its log.</summary>
+internal static class TaskViewCodec
+{
+    private static readonly WireForm<AttemptView> AttemptForm = new(
+        7,
+        static (ref to, attempt) =>
+        {
+            to.Write(attempt.Generation);
+            to.Write(attempt.Attempt);
+            to.Write(attempt.Executor.Value);
+            to.Write(attempt.Failure.Code);
+            to.Write(attempt.Failure.Message);
+            to.Write(attempt.EndedUnixMs);
+            to.Write(attempt.Written.Encode());
+        },
+        static (ref from) => new(
+            from.ReadInt32(), from.ReadInt32(), from.ReadNode(), new TaskFailure(from.ReadText(), from.ReadText(), false), from.ReadInt64(),
+            OutputTail.Decode(from.ReadBinary()) ?? throw new MessagePackSerializationException("The end of an output is malformed.")));
+
+    private static readonly WireForm<TaskView> Form = new WireForm<TaskView>(15, WriteFields, ReadFields)
+        .Then(
+            WorkerTool.Level,
+            static task => task.Attempts.Count > 0,
+            static (ref to, task) => to.WriteList(task.Attempts, AttemptForm.Write),
+            static (ref from, task) => task with { Attempts = from.ReadList(AttemptForm.Read) })
+        .Then(
+            WorkerTool.Level,
+            static task => task.Progress is not null,
+            static (ref to, task) => TaskProgress.Write(ref to, task.Progress),
+            static (ref from, task) => task with { Progress = TaskProgress.Read(ref from) })
+        .Then(
+            TaskFlow.Level,
+            static task => task.Child is not null,
+            static (ref to, task) => to.WriteId(task.Child ?? default),
+            static (ref from, task) => task with { Child = from.ReadId().OrNull() });
+
+    public static WireForm<LogsShown> Logs => new(
+        4,
+        static (ref to, logs, level) =>
+        {
+            Write(ref to, logs.Task, level);
+            to.Write(logs.Attempt);
+            to.WriteList(logs.Entries, LogEntry.Write);
+            to.Write(logs.Next);
+        },
+        static (ref from) => new(Read(ref from), from.ReadInt32(), from.ReadList(LogEntry.Read), from.ReadInt64()));
+
+    public static void Write(ref MessagePackWriter writer, TaskView task, int level) => Form.Write(ref writer, null, task, level);
+
+    public static TaskView Read(ref MessagePackReader reader) => Form.Read(ref reader);
+
+    /// <summary>A task as a fingerprint has it. Nodes of all releases compare those, so it never gets another field.</summary>
+    public static void WriteForFingerprint(ref MessagePackWriter writer, TaskView task) =>
+        Write(ref writer, task.Attempts.Count == 0 ? task : task with { Attempts = [] }, TaskFlow.Level);
+
+    private static void WriteFields(ref MessagePackWriter writer, TaskView task)
+    {
+        // Without a code no message is told, as in the first release: views of one task have the same bytes.
+        var told = task.Failure is { Code.Length: > 0 } ? task.Failure : null;
+        writer.Write(task.Id);
+        writer.Write(task.Tool);
+        writer.WriteTexts(task.DependsOn);
+        writer.Write((byte)task.State);
+        writer.Write(task.Attempt);
+        writer.Write(task.Executor.Value);
+        writer.Write(task.Output.Span);
+        writer.Write(task.OutputBytes);
+        writer.Write(told?.Code);
+        writer.Write(told?.Message);
+        writer.Write(task.Failure?.Retryable ?? false);
+        writer.Write(task.StartedUnixMs);
+        writer.Write(task.FinishedUnixMs);
+        writer.Write(task.Generation);
+        writer.WriteTexts(task.StaleInputs);
+    }
+
+    private static TaskView ReadFields(ref MessagePackReader reader) => new(
+        reader.ReadText(), reader.ReadText(), reader.ReadTexts(), (TaskState)reader.ReadByte(), reader.ReadInt32(), reader.ReadNode(),
+        reader.ReadBinary(), reader.ReadInt32(), ReadFailure(ref reader), reader.ReadInt64(), reader.ReadInt64())
+    {
+        Generation = reader.ReadInt32(),
+        StaleInputs = reader.ReadTexts(),
+    };
+
+    private static TaskFailure? ReadFailure(ref MessagePackReader reader)
+    {
+        var (code, message, isRetryable) = (reader.ReadString(), reader.ReadString(), reader.ReadBoolean());
+        return code is null && !isRetryable ? null : new TaskFailure(code ?? "", message ?? "", isRetryable);
+    }
+}

@@ -1,0 +1,119 @@
+using MessagePack;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of a get and of its answer. What language level 2 added to a view stands in envelopes around it.</summary>
+internal static class ViewCodec
+{
+    public static WireForm<GetCommand> Get => GetForm(takesChanges: false);
+
+    public static WireForm<GetCommand> GetChanges => GetForm(takesChanges: true).OnlyIf(WorkerTool.Level, static get => get.TakesChanges);
+
+    public static WireForm<Shown> Whole => ShownForm(isChanges: false);
+
+    public static WireForm<Shown> Changes => ShownForm(isChanges: true).OnlyIf(0, static shown => shown.IsChanges);
+
+    /// <summary>The envelope that says who submitted and who cancelled.</summary>
+    public static WireForm<Shown> WithNames(WireForm<Reply>.Writing writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
+        3,
+        (ref to, shown, level) =>
+        {
+            to.Write(shown.View.SubmittedBy);
+            to.Write(shown.View.CancelledBy);
+            writeInner(ref to, Named("", "", shown), level);
+        },
+        (ref from) => Named(from.ReadText(), from.ReadText(), readInner(ref from)))
+        .OnlyIf(Principal.Level, static shown => shown.View is not { SubmittedBy: "", CancelledBy: "" });
+
+    /// <summary>The envelope that has labels, pause and parent.</summary>
+    public static WireForm<Shown> WithFacts(WireForm<Reply>.Writing writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
+        2,
+        (ref to, shown, level) =>
+        {
+            shown.View.Facts!.Write(ref to);
+            writeInner(ref to, With(null, shown), level);
+        },
+        (ref from) => With(RunFacts.Read(ref from), readInner(ref from)))
+        .OnlyIf(TaskFlow.Level, static shown => shown.View.Facts is not null);
+
+    /// <summary>What stands before the tasks of a view.</summary>
+    public static void WriteHead(ref MessagePackWriter writer, WorkflowView view)
+    {
+        writer.WriteIdFields(view.Id);
+        writer.Write(view.Namespace);
+        writer.Write(view.Name);
+        writer.Write((byte)view.State);
+        writer.WriteArrayHeader(view.Tasks.Count);
+    }
+
+    /// <summary>What stands behind them.</summary>
+    public static void WriteRest(ref MessagePackWriter writer, WorkflowView view, int level)
+    {
+        writer.Write(view.Output.Span);
+        writer.Write(view.Layers);
+        writer.Write(view.CreatedUnixMs);
+        writer.Write(view.FinishedUnixMs);
+        writer.Write((byte)view.Durable);
+        writer.WriteIdFields(view.SupersededBy ?? default);
+        MergeReportCodec.Write(ref writer, view.Merges, level);
+    }
+
+    private static WireForm<GetCommand> GetForm(bool takesChanges) => CommandForm.Of<GetCommand>(
+        3,
+        static (ref to, get) =>
+        {
+            to.Write(get.Wait.Ticks);
+            to.Write(get.Known);
+            to.Write(get.Task);
+        },
+        (ref from, space, id) => new(space, id, new TimeSpan(from.ReadCount(TimeSpan.TicksPerHour)), from.ReadUInt64())
+        {
+            Task = from.ReadText(),
+            TakesChanges = takesChanges,
+        })
+        .Then(
+            WorkerTool.Level,
+            static get => get.Page is not null,
+            static (ref to, get) => to.WritePage(get.Page),
+            static (ref from, get) => get with { Page = from.ReadPage() });
+
+    private static WireForm<Shown> ShownForm(bool isChanges) => new WireForm<Shown>(
+        14,
+        static (ref to, shown, level) =>
+        {
+            WriteHead(ref to, shown.View);
+            foreach (var task in shown.View.Tasks) TaskViewCodec.Write(ref to, task, level);
+            WriteRest(ref to, shown.View, level);
+        },
+        (ref from) => new(ReadView(ref from)) { IsChanges = isChanges })
+        .Then(
+            0,
+            static shown => shown.Page is not null,
+            static (ref to, shown) => to.WritePage(shown.Page),
+            static (ref from, shown) => shown with { Page = from.ReadPage() });
+
+    private static WorkflowView ReadView(ref MessagePackReader reader) => new(
+        reader.ReadIdFields(), reader.ReadText(), reader.ReadText(), (WorkflowState)reader.ReadByte(), reader.ReadList(TaskViewCodec.Read),
+        reader.ReadBinary(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64(), (AckLevel)reader.ReadByte(),
+        reader.ReadIdFields().OrNull())
+    {
+        Merges = MergeReportCodec.Read(ref reader),
+    };
+
+    private static void WritePage(this ref MessagePackWriter writer, (int, int)? page)
+    {
+        if (page is { } pair) writer.WritePair(pair);
+        else writer.WriteNil();
+    }
+
+    private static (int, int)? ReadPage(this ref MessagePackReader reader) => reader.TryReadNil() ? null : reader.ReadPair();
+
+    private static Shown Named(string submitter, string canceller, Shown shown) =>
+        shown with { View = shown.View with { SubmittedBy = submitter, CancelledBy = canceller } };
+
+    private static Shown With(RunFacts? facts, Shown shown) => shown with { View = shown.View with { Facts = facts } };
+}

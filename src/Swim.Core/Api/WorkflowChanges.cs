@@ -1,0 +1,58 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Api;
+
+/// <summary>Serves the commands that change a workflow which is there. A null reply follows once the change is durable.</summary>
+internal sealed class WorkflowChanges(
+    ReplicaCall call, CellStore store, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans)
+{
+    public Reply Cancel(CancelCommand cancel)
+    {
+        if (finder.Find(cancel) is not { } cells) return finder.WhyUnknown(cancel);
+        if (cells.IsOpen && cells.Phase < WorkflowPhase.Cancelling)
+        {
+            writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
+            writes.WriteStop(cells, StopCause.Cancelled);
+            plans.PlanNow(cancel.Id);
+        }
+
+        return new CancelAccepted(cells.Run!.Outcome);
+    }
+
+    public Reply? Signal(Origin asker, SignalCommand signal)
+    {
+        if (finder.Find(signal) is not { } cells) return finder.WhyUnknown(signal);
+        if (WhyNotChange(cells) is { } refusal) return refusal;
+        var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
+        var isKnown = Signals.IsKnown(cells.Root!, sent);
+        if (!isKnown && Signals.TryStore(writes, cells.Root!, sent) is { } unstored) return unstored;
+        return waits.Add(waits.For(asker, cells.Root!) with { Existing = isKnown });
+    }
+
+    public Reply? Operate(Origin asker, OperateCommand command)
+    {
+        if (command is DeleteCommand && finder.FindTombstone(command.Id) is not null) return AwaitDeletion(asker, command);
+        if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
+        var reply = WhyNotChange(cells) ?? new Operations(call, writes, cells).Carry(command);
+        if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
+        return command is DeleteCommand ? AwaitDeletion(asker, command) : waits.Add(waits.For(asker, cells.Root!) with { Done = reply });
+    }
+
+    private Refused? WhyNotChange(WorkflowCells cells)
+    {
+        if (!call.Placement.Acts(cells.Bucket)) return OwnerRefusals.NotOwner;
+        return cells.Root is null ? OwnerRefusals.NotYet : null;
+    }
+
+    private Reply? AwaitDeletion(Origin asker, OperateCommand delete)
+    {
+        var tombstone = finder.FindTombstone(delete.Id)!;
+        var write = new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, store.Find(delete.Bucket)!.Version);
+        var wait = new SubmitWait(asker, delete.Id, [write], AckLevel.K, false, call.Now.After(call.Settings.AckTimeout));
+        return waits.Add(wait with { Done = Operations.Done, IsDeletion = true });
+    }
+}

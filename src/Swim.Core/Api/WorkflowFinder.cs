@@ -1,0 +1,37 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Api;
+
+/// <summary>Finds the workflow that a command is about, or says why it is not here.</summary>
+internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
+{
+    /// <summary>The code of the refusal for a workflow that was deleted.</summary>
+    public const string Collected = "COLLECTED";
+
+    public WorkflowCells? Find(WorkflowCommand command) =>
+        store.Find(command.Id) is { Definition: not null } cells && cells.Submission!.Namespace == command.Namespace ? cells : null;
+
+    public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
+
+    /// <summary>Serves a read that needs nothing but the workflow's cells.</summary>
+    public Reply Show<T>(T command, Func<WorkflowCells, T, Reply> show)
+        where T : WorkflowCommand => Find(command) is { } cells ? show(cells, command) : WhyUnknown(command);
+
+    // An owner that is one no longer has given away what it knew. Of a workflow on its way here nobody may be told that it does not exist.
+    public Refused WhyUnknown(WorkflowCommand command)
+    {
+        var (id, acts) = (command.Id, call.Placement.Acts(command.Bucket));
+        if (!acts && !call.IsDiskFull) return OwnerRefusals.NotOwner;
+        if (FindTombstone(id) is { } tombstone && EnumName.Of(CellPayloads.Tombstone(tombstone).Outcome) is var outcome)
+            return new(RefusalReason.NotFound, Collected, $"Workflow {id} ({outcome}) was deleted after its retention period, or by hand.");
+        // While its disk is full it is asked about buckets of others too.
+        if (!acts) return DiskFull.CannotSay;
+        if (store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
+        return store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == command.Namespace
+            ? new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole workflow yet. Try again.")
+            : new(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {id} in this namespace. Check the ID and the namespace.");
+    }
+}

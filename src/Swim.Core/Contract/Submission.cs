@@ -1,0 +1,82 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Contract;
+
+/// <summary>Store a workflow. The receiving node fixed the id and validated the definition.</summary>
+/// <param name="Id">The id; its bucket says who owns it.</param>
+/// <param name="Namespace">Never empty.</param>
+/// <param name="Key">The idempotency key; empty when there is none.</param>
+/// <param name="Definition">Canonical bytes, at most <c>WorkflowLimits.DefinitionBytesMax</c>.</param>
+/// <param name="Input">A JSON value in UTF-8; empty when there is none.</param>
+/// <param name="Ack">Answer when this level is reached, or with what was reached after a second.</param>
+public sealed record SubmitCommand(
+    WorkflowId Id, string Namespace, string Key, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Input, AckLevel Ack)
+    : WorkflowCommand(Namespace, Id)
+{
+    /// <summary>
+    /// What the definition was compiled to, in canonical bytes; empty where that is itself. Only above language level 0.
+    /// </summary>
+    public ReadOnlyMemory<byte> Plan { get; init; }
+
+    /// <summary>
+    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>; or empty. Not sent to nodes of level 0.
+    /// </summary>
+    public string Trace { get; init; } = "";
+
+    /// <summary>Of the schedule that submits it; else null. Only to nodes of <see cref="RunZone.Level"/>.</summary>
+    public RunZone? Zone { get; init; }
+
+    /// <summary>Bytes of <see cref="Trace"/>.</summary>
+    public const int TraceBytesMax = 1_024;
+
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => 0;
+
+    internal override int ClusterLevel => CanonicalWorkflow.LevelOf(Definition.Span);
+
+    internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
+
+    internal static WireForm<SubmitCommand> Form => CommandForm.Of<SubmitCommand>(
+        4,
+        static (ref to, submit) =>
+        {
+            to.Write(submit.Key);
+            to.Write(submit.Definition.Span);
+            to.Write(submit.Input.Span);
+            to.Write((byte)submit.Ack);
+        },
+        static (ref from, space, id) =>
+            new(id, space, from.ReadText(), from.ReadBinary(), from.ReadBinary(), from.ReadOneOf(AckLevel.None, AckLevel.All)))
+        .Then(
+            0,
+            static submit => !submit.Plan.IsEmpty,
+            static (ref to, submit) => to.Write(submit.Plan.Span),
+            static (ref from, submit) => submit with { Plan = from.ReadBinary() })
+        .Then(
+            WorkerTool.Level,
+            static submit => submit.Trace.Length > 0,
+            static (ref to, submit) => to.Write(submit.Trace),
+            static (ref from, submit) => submit with { Trace = from.ReadText(TraceBytesMax) })
+        .Then(
+            RunZone.Level,
+            static submit => submit.Zone is not null,
+            static (ref to, submit) => to.WriteOptional(submit.Zone, static (ref inner, zone) => zone.Write(ref inner)),
+            static (ref from, submit) => submit with { Zone = from.ReadOptional(RunZone.Read) });
+}
+
+/// <summary>A submission was stored, or was known.</summary>
+public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply
+{
+    internal static WireForm<Submitted> Form => new(
+        4,
+        static (ref to, reply) =>
+        {
+            to.WriteIdFields(reply.Id);
+            to.Write((byte)reply.Acked);
+            to.Write(reply.Existing);
+        },
+        static (ref from) => new(from.ReadIdFields(), (AckLevel)from.ReadByte(), from.ReadBoolean()));
+}

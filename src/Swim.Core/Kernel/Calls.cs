@@ -1,0 +1,120 @@
+using Swim.Core.Api;
+using Swim.Core.Api.Wire;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.History;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>The number with which each command begins. A number is never used again for another one.</summary>
+internal enum CommandType : byte
+{
+    Submit = 1,
+    Get = 2,
+    Cancel = 3,
+    List = 4,
+    RemoveMember = 5,
+    Explain = 6,
+    RaiseLevel = 7,
+    Logs = 8,
+    GetChanges = 9,
+    Signal = 10,
+    Operate = 11,
+    History = 12,
+    Schedule = 13,
+    Namespaces = 14,
+    Admit = 15,
+    WithPrincipal = 16,
+    RevokeToken = 17,
+}
+
+/// <summary>The same for replies.</summary>
+internal enum ReplyType : byte
+{
+    Submitted = 1,
+    View = 2,
+    CancelAccepted = 3,
+    Refused = 4,
+    Listed = 5,
+    MemberRemoved = 6,
+    Explained = 7,
+    LevelAccepted = 8,
+    Logs = 9,
+    ViewChanges = 10,
+    ViewWithFacts = 11,
+    Operated = 12,
+    History = 13,
+    Schedule = 14,
+    Namespaces = 15,
+    ViewWithNames = 16,
+    TokenRevoked = 17,
+    NamespaceUse = 24,
+}
+
+/// <summary>The table of commands and replies: the type and the bytes of each, and which part of an owner serves a command.</summary>
+internal static class Calls
+{
+    private static readonly List<(Type Class, Serving<BucketCommand> Serve)> Servers = [];
+
+    static Calls()
+    {
+        Commands.Add(CommandType.WithPrincipal, ForwardCodec.WithPrincipal);
+        Commands.Add(CommandType.GetChanges, ViewCodec.GetChanges);
+        Commands.Add(CommandType.List, ListCodec.List);
+        Add(CommandType.Submit, SubmitCommand.Form, static (api, asker, command) => api.Submissions.Serve(asker, command));
+        Add(CommandType.Get, ViewCodec.Get, static (api, asker, command) => api.Gets.Serve(asker, command));
+        Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.Show(command, LogViews.Of));
+        Add(CommandType.History, HistoryCommand.Form, static (api, _, command) => api.Finder.Show(command, HistoryPages.Of));
+        Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Answer(command));
+        Add(CommandType.Cancel, CancelCommand.Form, static (api, _, command) => api.Changes.Cancel(command));
+        Add(CommandType.Signal, SignalCommand.Form, static (api, asker, command) => api.Changes.Signal(asker, command));
+        Add(CommandType.Operate, OperationCodec.Form, static (api, asker, command) => api.Changes.Operate(asker, command));
+        Add(CommandType.Schedule, ScheduleCommand.Form, static (api, asker, command) => api.ScheduleServer.Serve(asker, command));
+        Add(CommandType.Admit, AdmitCommand.Form, static (api, _, command) => api.Accounts.Admit(command));
+        Add(CommandType.Namespaces, NamespacesCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
+        Add(CommandType.RemoveMember, RemoveMemberCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
+        Add(CommandType.RaiseLevel, RaiseLevelCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
+        Add(CommandType.RevokeToken, RevokeTokenCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
+
+        Replies.Add(ReplyType.Submitted, Submitted.Form);
+        Replies.Add(ReplyType.ViewWithNames, ForwardCodec.ViewWithNames);
+        Replies.Add(ReplyType.ViewWithFacts, ForwardCodec.ViewWithFacts);
+        Replies.Add(ReplyType.ViewChanges, ViewCodec.Changes);
+        Replies.Add(ReplyType.View, ViewCodec.Whole);
+        Replies.Add(ReplyType.Refused, RefusalCodec.Form);
+        Replies.Add(ReplyType.Listed, ListCodec.Page);
+        Replies.Add(ReplyType.Logs, TaskViewCodec.Logs);
+        Replies.Add(ReplyType.History, HistoryShown.Form);
+        Replies.Add(ReplyType.Explained, Explained.Form);
+        Replies.Add(ReplyType.CancelAccepted, CancelAccepted.Form);
+        Replies.Add(ReplyType.Operated, Operated.Form);
+        Replies.Add(ReplyType.Schedule, ScheduleShown.Form);
+        Replies.Add(ReplyType.NamespaceUse, NamespaceUse.Form);
+        Replies.Add(ReplyType.Namespaces, NamespacesShown.Form);
+        Replies.Add(ReplyType.MemberRemoved, MemberRemoved.Form);
+        Replies.Add(ReplyType.LevelAccepted, LevelAccepted.Form);
+        Replies.Add(ReplyType.TokenRevoked, TokenRevoked.Form);
+    }
+
+    private delegate Reply? Serving<in T>(CommandParts api, Origin asker, T command);
+
+    public static WireTable<CommandType, Command> Commands { get; } = new();
+
+    public static WireTable<ReplyType, Reply> Replies { get; } = new();
+
+    /// <summary>Gives the reply; null where the part sends it later.</summary>
+    public static Reply? Serve(CommandParts api, Origin asker, BucketCommand command)
+    {
+        var serve = Servers.Find(server => server.Class.IsInstanceOfType(command)).Serve;
+        Invariant.Holds(serve is not null, "every command is served");
+        return serve(api, asker, command);
+    }
+
+    private static void Add<T>(CommandType type, WireForm<T> form, Serving<T> serve)
+        where T : BucketCommand
+    {
+        Commands.Add(type, form);
+        Servers.Add((typeof(T), (api, asker, command) => serve(api, asker, (T)command)));
+    }
+}

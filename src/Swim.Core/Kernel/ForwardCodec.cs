@@ -1,0 +1,58 @@
+using Swim.Core.Api;
+using Swim.Core.Api.Wire;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>The bytes of a command that is passed on, and of its answer. What is in them, <see cref="Calls"/> says.</summary>
+internal static class ForwardCodec
+{
+    /// <summary>The envelope that says who gave a command.</summary>
+    public static WireForm<Command> WithPrincipal => new WireForm<Command>(
+        5,
+        static (ref to, command, level) =>
+        {
+            to.Write("");
+            to.WriteIdFields(default);
+            command.By!.Write(ref to);
+            Calls.Commands.Write(ref to, command with { By = null }, level);
+        },
+        static (ref from) =>
+        {
+            var (_, _, by) = (from.ReadText(), from.ReadIdFields(), Principal.Read(ref from));
+            return Calls.Commands.Read(ref from, static type => type != CommandType.WithPrincipal) with { By = by };
+        })
+        .OnlyIf(Principal.Level, static command => command.By is not null);
+
+    public static WireForm<Shown> ViewWithNames => ViewCodec.WithNames(
+        Calls.Replies.Write, static (ref from) => (Shown)Calls.Replies.Read(ref from, MayHaveNames));
+
+    public static WireForm<Shown> ViewWithFacts => ViewCodec.WithFacts(
+        Calls.Replies.Write, static (ref from) => (Shown)Calls.Replies.Read(ref from, IsPlainView));
+
+    public static void AddTo(WireTable<MessageType, PeerMessage> table)
+    {
+        table.Add(MessageType.Forward, new WireForm<Forward>(
+            2,
+            static (ref to, forward, level) =>
+            {
+                to.Write(forward.Request);
+                Calls.Commands.Write(ref to, ListCodec.AsSent(forward.Command), level);
+            },
+            static (ref from) => new(from.ReadInt64(), ListCodec.AsMeant(Calls.Commands.Read(ref from)))));
+
+        table.Add(MessageType.ForwardAnswer, new WireForm<ForwardAnswer>(
+            2,
+            static (ref to, answer, level) =>
+            {
+                to.Write(answer.Request);
+                Calls.Replies.Write(ref to, ListCodec.AsSent(answer.Reply), level);
+            },
+            static (ref from) => new(from.ReadInt64(), ListCodec.AsMeant(Calls.Replies.Read(ref from)))));
+    }
+
+    private static bool IsPlainView(ReplyType type) => type is ReplyType.View or ReplyType.ViewChanges;
+
+    private static bool MayHaveNames(ReplyType type) => IsPlainView(type) || type == ReplyType.ViewWithFacts;
+}

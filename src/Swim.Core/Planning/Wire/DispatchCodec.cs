@@ -1,0 +1,100 @@
+using MessagePack;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Wire;
+
+/// <summary>
+/// The bytes of a dispatch. Releases up to 0.3 read no field that they do not know, so what those added stands in envelopes around one
+/// of two plain forms. A new field goes at the end of these two.
+/// </summary>
+internal static class DispatchCodec
+{
+    public static void AddTo(WireTable<MessageType, PeerMessage> table)
+    {
+        table.Add(MessageType.DispatchWithPrivateHttp, new WireForm<Dispatch>(
+            1,
+            (ref to, dispatch, level) => table.Write(ref to, dispatch with { HasPrivateHttp = false }, level),
+            (ref from) => (Dispatch)table.Read(ref from, MayHaveGrant) with { HasPrivateHttp = true })
+            .OnlyIf(0, static dispatch => dispatch.HasPrivateHttp));
+
+        table.Add(MessageType.DispatchWithTerms, new WireForm<Dispatch>(
+            5,
+            (ref to, dispatch, level) =>
+            {
+                dispatch.Call!.Write(ref to);
+                SchedulingCodec.WritePriority(ref to, dispatch.Preemptible);
+                table.Write(ref to, dispatch with { Call = null, Preemptible = null }, level);
+            },
+            (ref from) => Unwrap(CallTerms.Read(ref from), SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsPlain)))
+            .OnlyIf(0, static dispatch => dispatch.Call is not null));
+
+        table.Add(MessageType.PreemptibleDispatch, new WireForm<Dispatch>(
+            2,
+            (ref to, dispatch, level) =>
+            {
+                SchedulingCodec.WritePriority(ref to, dispatch.Preemptible);
+                table.Write(ref to, dispatch with { Preemptible = null }, level);
+            },
+            (ref from) => Unwrap(null, SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsPlain)))
+            .OnlyIf(0, static dispatch => dispatch.Preemptible is not null));
+
+        table.Add(MessageType.DispatchForWorker, new WireForm<Dispatch>(
+            14,
+            static (ref to, dispatch) =>
+            {
+                var terms = dispatch.ForWorker!;
+                Write(ref to, dispatch);
+                to.Write(dispatch.LeaseUntilUnixMs);
+                to.Write(terms.Group);
+                to.Write(terms.Capabilities);
+                to.Write(terms.Namespace);
+                to.Write(terms.Trace);
+                to.Write(terms.Checkpoint.Span);
+            },
+            static (ref from) => Read(ref from, leastTicks: 0) with
+            {
+                LeaseUntilUnixMs = from.ReadCount(),
+                ForWorker = new WorkerTerms(from.ReadCount(), from.ReadText(), from.ReadText(), from.ReadText(), from.ReadBinary()),
+            })
+            .OnlyIf(0, static dispatch => dispatch.ForWorker is not null));
+
+        table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, leastTicks: 1))
+            .Then(
+                0,
+                static dispatch => dispatch.LeaseUntilUnixMs != 0,
+                static (ref to, dispatch) => to.Write(dispatch.LeaseUntilUnixMs),
+                static (ref from, dispatch) => dispatch with { LeaseUntilUnixMs = from.ReadCount(long.MaxValue) }));
+    }
+
+    private static bool IsPlain(MessageType type) => type is MessageType.Dispatch or MessageType.DispatchForWorker;
+
+    private static bool MayHaveGrant(MessageType type) =>
+        IsPlain(type) || type is MessageType.DispatchWithTerms or MessageType.PreemptibleDispatch;
+
+    private static Dispatch Unwrap(CallTerms? call, Priority? preemptible, PeerMessage inner) =>
+        (Dispatch)inner with { Call = call, Preemptible = preemptible };
+
+    private static void Write(ref MessagePackWriter writer, Dispatch dispatch)
+    {
+        dispatch.Attempt.Write(ref writer);
+        writer.Write(dispatch.PlannerEpoch);
+        writer.Write(dispatch.ExecutorEpoch);
+        writer.Write(dispatch.CreditsUsed);
+        writer.Write(dispatch.Tool);
+        writer.Write(dispatch.Arguments.Span);
+        writer.Write(dispatch.Timeout.Ticks);
+        writer.Write(dispatch.TaskName);
+    }
+
+    // Only a worker's handler has a timeout of its own.
+    private static Dispatch Read(ref MessagePackReader reader, long leastTicks)
+    {
+        var dispatch = new Dispatch(
+            AttemptId.Read(ref reader), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadCount(), reader.ReadText(),
+            reader.ReadBinary(), new TimeSpan(reader.ReadCount(366 * TimeSpan.TicksPerDay)));
+        Malformed.Unless(dispatch.Timeout.Ticks >= leastTicks, "a tool of the node has a timeout");
+        return dispatch with { TaskName = reader.ReadText() };
+    }
+}

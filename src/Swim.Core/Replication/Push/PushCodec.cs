@@ -1,0 +1,49 @@
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication.Gossip;
+
+namespace Swim.Core.Replication.Push;
+
+/// <summary>The bytes of the messages that spread new writes.</summary>
+internal static class PushCodec
+{
+    public static void AddTo(WireTable<MessageType, PeerMessage> table)
+    {
+        table.Add(MessageType.PushCells, new WireForm<PushCells>(
+            1,
+            static (ref to, push) => to.WriteList(push.Frames, DeltaFrameCodec.Write),
+            static (ref from) => new(from.ReadList(DeltaFrameCodec.Read))));
+
+        table.Add(MessageType.PushAck, new WireForm<PushAck>(
+            3,
+            static (ref to, ack) =>
+            {
+                to.Write(ack.Bucket);
+                to.Write(ack.Writer);
+                to.Write(ack.SeenUpTo);
+            },
+            static (ref from) => new(Buckets.Read(ref from), from.ReadUInt64(), from.ReadUInt64())));
+
+        table.Add(MessageType.MemoryReport, new WireForm<MemoryReport>(
+            2,
+            static (ref to, report) =>
+            {
+                to.Write(report.Bytes);
+                to.Write(report.HeldBytes);
+            },
+            static (ref from) => new(from.ReadCount(MemoryShares.Unbounded), from.ReadCount(MemoryShares.Unbounded))));
+
+        table.Add(MessageType.GossipCells, new WireForm<GossipCells>(
+            1,
+            static (ref to, gossip) => to.WritePairs(gossip.Rumours, WriteRumour),
+            static (ref from) => new(from.ReadPairs(static (ref inner) => new Rumour(inner.ReadNode(), DeltaFrameCodec.Read(ref inner))))));
+    }
+
+    private static void WriteRumour(ref MessagePackWriter writer, Rumour rumour)
+    {
+        writer.Write(rumour.Origin.Value);
+        DeltaFrameCodec.Write(ref writer, rumour.Frame);
+    }
+}

@@ -1,0 +1,132 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>Gives a command like a client, and is told its answer.</summary>
+internal delegate void Asking(BucketCommand command, Action<Reply> then);
+
+/// <summary>
+/// Handles one tick: looks at the last run, submits, and only then notes the tick. Each step may be repeated, by any owner. <paramref
+/// name="done"/> is told why the tick has to wait, or null.
+/// </summary>
+internal sealed class Firing(
+    ReplicaCall call, CellStore store, RunWriter writes, Asking ask, ScheduleState schedule, DueTick due, Action<string?> done)
+{
+    private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
+    private readonly string _namespace = schedule.Cells.Submission!.Namespace;
+    private readonly string _tick = MomentText.Of(due.TickMs);
+    private readonly HlcTimestamp? _noted = NotedAt(schedule.Cells);
+    private readonly Queue<WorkflowId> _earlier = [];
+    private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
+    private long _version = schedule.Cells.Version;
+    private WorkflowId _last = schedule.Progress.Run;
+
+    // Somebody may have paused or replaced it meanwhile.
+    private bool IsCurrent => store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
+
+    public void Begin()
+    {
+        if (_overlap != OverlapPolicy.Allow && !InjectedBugs.Is(Mutant.OverlapIgnored))
+        {
+            // A backfill may have run this very tick, which does not overlap with itself.
+            var own = WorkflowId.PlaceOf(_namespace, Timetables.KeyOf(schedule.Stored.Name, _tick));
+            foreach (var run in schedule.Unnoted(due).Where(HasMostOwners).Prepend(_last))
+            {
+                if (run != default && run.Place != own) _earlier.Enqueue(run);
+            }
+
+            foreach (var run in _triggered.Where(HasMostOwners)) _earlier.Enqueue(run);
+        }
+
+        LookAtNext();
+    }
+
+    private static HlcTimestamp? NotedAt(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
+
+    // Owners of every release name it in the message, and nowhere else.
+    private static WorkflowId? HolderIn(Refused keyTaken) => keyTaken.Message.Split(' ')
+        .Select(static word => WorkflowId.TryParse(word, out var id) ? id : (WorkflowId?)null).FirstOrDefault(static id => id is not null);
+
+    // Only most of its owners together can say that a run does not exist.
+    private bool HasMostOwners(WorkflowId run)
+    {
+        var homes = call.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
+        return 2 * homes.Count(call.Placement.IsDown) < homes.Length;
+    }
+
+    private void LookAtNext()
+    {
+        if (_earlier.TryDequeue(out var run)) LookAt(run);
+        else Submit();
+    }
+
+    private void LookAt(WorkflowId run) =>
+        ask(new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) }, reply => OnSeen(run, reply));
+
+    // A run that was never noted or was triggered by hand is rare. Where its owners cannot be reached, the tick does not wait for them.
+    private void OnSeen(WorkflowId run, Reply reply)
+    {
+        if (!IsCurrent) done(null);
+        else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || call.IsDiskFull))
+            done($"The last run cannot be seen. {refusal.Message}");
+        else if (reply is Shown { View.State: var shown } && !shown.IsTerminal()) OnOverlap(run);
+        else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
+        else PassOver(run, reply);
+    }
+
+    private bool IsTriggered(WorkflowId run) => _triggered.Exists(one => one.Place == run.Place);
+
+    // Later ticks need not ask for a triggered run that is over.
+    private void PassOver(WorkflowId run, Reply reply)
+    {
+        var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeOnItsWay(call, schedule.Cells, run);
+        TriggeredRuns.Remove(writes, schedule.Cells, one => reply is Shown ? one.Place == run.Place : isGone && one == run);
+        _version = schedule.Cells.Version;
+        LookAtNext();
+    }
+
+    private void OnOverlap(WorkflowId open)
+    {
+        if (!IsTriggered(open)) _last = open;
+        if (due.IsInLine || _overlap == OverlapPolicy.Queue) WaitFor(open);
+        else if (_overlap == OverlapPolicy.Skip) Finish(null);
+        else ask(new CancelCommand(_namespace, open), _ => WaitFor(open));
+    }
+
+    private void WaitFor(WorkflowId open)
+    {
+        if (_overlap == OverlapPolicy.Queue && !due.IsBackfill && !schedule.Progress.IsQueueing)
+            Write(schedule.Progress with { IsQueueing = true });
+        done($"Waits for the end of {open}.");
+    }
+
+    private void Submit()
+    {
+        if (schedule.Submission(_tick) is not { } submit) done("Its document has not arrived on this node yet.");
+        else ask(submit, OnSubmitted);
+        if (InjectedBugs.Is(Mutant.TickNotedFirst)) Write(schedule.After(due, _last));
+    }
+
+    // The key is taken where an earlier version of the schedule ran this tick.
+    private void OnSubmitted(Reply reply)
+    {
+        if (reply is Refused { Reason: not RefusalReason.AlreadyExists } refusal) done($"{refusal.Code}: {refusal.Message}");
+        else Finish((reply is Refused taken ? HolderIn(taken) : (reply as Submitted)?.Id) ?? _last);
+    }
+
+    // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.
+    private void Finish(WorkflowId? run)
+    {
+        if (store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
+            Write(schedule.After(due, run) with { Run = run ?? _last });
+        done(null);
+    }
+
+    private void Write(ScheduleProgress progress) => ProgressCells.Write(call, writes, schedule.Cells, progress, due.IsBackfill);
+}

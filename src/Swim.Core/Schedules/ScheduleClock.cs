@@ -1,0 +1,108 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>
+/// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/design/schedules.md.
+/// </summary>
+internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Asking ask)
+{
+    // Ticks under way. One with a large document counts as several.
+    private const int FiringMax = 512;
+    private const int FiringBytes = 16 * 1024;
+    private const int LooksInCallMax = 1_024;
+    private const long AgainMs = 500;
+
+    private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
+    private readonly SortedDictionary<WorkflowId, Entry> _entries = [];
+    private readonly SortedSet<WorkflowId> _ofOthers = [];
+    private int _firing;
+
+    /// <summary>Those that are held here and not deleted.</summary>
+    public IEnumerable<ScheduleState> All => _entries.Keys.Select(id => ScheduleState.Of(call, store, id)).OfType<ScheduleState>();
+
+    public static bool Has(WorkflowId id) => id.Content == ScheduleCommand.Content;
+
+    /// <summary>A cell of a schedule has changed.</summary>
+    public void Note(WorkflowId id)
+    {
+        if (!_entries.TryGetValue(id, out var entry)) _entries[id] = entry = new Entry();
+        _ofOthers.Remove(id);
+        if (!entry.IsFiring) Set(id, entry, 0);
+    }
+
+    /// <summary>This node may plan other buckets than before.</summary>
+    public void LookAgain()
+    {
+        if (InjectedBugs.Is(Mutant.ScheduleStaysWithOwner)) return;
+        foreach (var id in _ofOthers.Where(id => !IsOfOthers(id)).ToList()) Note(id);
+    }
+
+    public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
+        ? $"{call.Placement.NameOf(call.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
+        : _ofOthers.Contains(schedule.Cells.Id) ? ""
+        : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "");
+
+    /// <summary>Time has passed, or a firing has ended.</summary>
+    public void Tend()
+    {
+        for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
+        {
+            if (IsOfOthers(id)) _ofOthers.Add(id);
+            else if (ScheduleState.Of(call, store, id) is { } schedule) Look(id, _entries[id], schedule);
+            else _entries.Remove(id);
+        }
+    }
+
+    private WorkflowId? TakeDue()
+    {
+        if (_ordered.Count == 0 || (_ordered.Min is var first && first.AtMs > call.Now.WallMs)) return null;
+        _ordered.Remove(first);
+        return first.Id;
+    }
+
+    private bool IsOfOthers(WorkflowId id) => !duties.Plans(id) && store.Find(id) is not null;
+
+    private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
+    {
+        using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
+        var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
+        if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
+        // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
+        else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
+        else Fire(id, entry, schedule, due);
+    }
+
+    private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)
+    {
+        var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
+        (entry.IsFiring, _firing) = (true, _firing + weight);
+        new Firing(call, store, writes, ask, schedule, due, problem =>
+        {
+            (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
+            // One that waits for long is looked at less often.
+            Set(id, entry,
+                problem is null ? 0 : call.Now.WallMs + Math.Clamp((call.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
+        }).Begin();
+    }
+
+    private Entry Set(WorkflowId id, Entry entry, long atMs)
+    {
+        _ordered.Remove((entry.AtMs, id));
+        _ordered.Add((entry.AtMs = atMs, id));
+        return entry;
+    }
+
+    private sealed class Entry
+    {
+        public long AtMs { get; set; }
+
+        public bool IsFiring { get; set; }
+
+        public string? Problem { get; set; }
+    }
+}

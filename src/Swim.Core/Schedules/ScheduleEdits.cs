@@ -1,0 +1,102 @@
+using Swim.Core.Api;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>Writes what a command changes of a schedule.</summary>
+internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter writes, ScheduleCommand command)
+{
+    private readonly ScheduleState? _old = ScheduleState.Of(call, store, command.Id);
+
+    // Every version tells the age of a bucket's contents by a definition cell. No version runs this one: it has no plan.
+    private static ReadOnlySpan<byte> NoWorkflow => """{"$level":2,"$schedule":true}"""u8;
+
+    /// <summary>Why it is refused; null where it is done, or is a trigger that may go on.</summary>
+    public Refused? Apply()
+    {
+        if (command.Action is ScheduleAction.Create or ScheduleAction.Replace) return Save();
+        if (_old is null)
+            return command.Action == ScheduleAction.Delete && store.Find(command.Id)?.Submission is not null ? null : Unknown();
+        if (WhyNotAllowed(_old.Stored) is { } refusal) return refusal;
+        if (command.Action is ScheduleAction.Pause or ScheduleAction.Resume) SetPause(command.Action == ScheduleAction.Pause);
+        if (command.Action == ScheduleAction.Backfill) Write(CellKind.Backfill, CellPayloads.Write(command.Range.Write));
+        if (command.Action == ScheduleAction.Delete) Delete();
+        return null;
+    }
+
+    private Refused Unknown() =>
+        new(RefusalReason.NotFound, "SCHEDULE_NOT_FOUND",
+            $"This namespace has no schedule '{command.Name}'. 'swim schedule list' shows them.");
+
+    // These start the programs of whoever saved it.
+    private Refused? WhyNotAllowed(StoredSchedule stored) =>
+        command is { By: { } by, Action: ScheduleAction.Trigger or ScheduleAction.Backfill or ScheduleAction.Resume }
+            ? Operations.WhyNotAllowed(by, stored, store, command.Id)
+            : null;
+
+    private Refused? Save()
+    {
+        const int ToolsMax = 200;
+        if (store.Read(command.Definition) is not { } definition) return NeededLevel.NotReadable;
+        if (command.Action == ScheduleAction.Create && _old is not null) return IsSame(_old) ? null : Taken();
+        var tools = GuardedTools.Of(definition).ToList();
+        if (tools.Count > ToolsMax || tools.Sum(System.Text.Encoding.UTF8.GetByteCount) > Blob.ChunkBytes / 2)
+            return new Refused(
+                RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
+        var timing = command.Timing;
+        var hasSameTicks = _old is not null && TimingOf(_old) is var old && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
+        var sinceMs = hasSameTicks ? _old!.Stored.SinceMs : call.Now.WallMs;
+        var (document, input) = (writes.WriteParts(command.Id, command.Definition), writes.WriteParts(command.Id, command.Input));
+        var stored =
+            new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
+        if (store.Find(command.Id)?.Submission is null) WriteHead();
+        else if (_old is null) BeginAnew();
+        Write(CellKind.Schedule, CellPayloads.Write(stored.Write));
+        return null;
+    }
+
+    // An earlier version may have stored another name of the same zone, such as that of Windows.
+    private ScheduleTiming TimingOf(ScheduleState old) =>
+        old.Ticks?.Zone is { } zone && zone == call.Settings.TimetableOf(command.Timing.Cron, command.Timing.Zone)?.Zone
+            ? old.Stored.Timing with { Zone = command.Timing.Zone }
+            : old.Stored.Timing;
+
+    private bool IsSame(ScheduleState old) => (TimingOf(old), old.Stored.Definition.Fingerprint, old.Stored.Input.Fingerprint)
+        == (command.Timing, Blob.FingerprintOf(command.Definition.Span), Blob.FingerprintOf(command.Input.Span));
+
+    private Refused Taken() =>
+        new(RefusalReason.AlreadyExists, "SCHEDULE_EXISTS", $"There is another schedule '{command.Name}'. To change it, add --replace.");
+
+    private void WriteHead() => Write(
+        CellKind.Definition,
+        CellPayloads.Encode(new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(NoWorkflow.ToArray()), Blob.Of(default))));
+
+    // The other side of a partition may have written any of these after the deletion.
+    private void BeginAnew()
+    {
+        Write(CellKind.Paused, CellPayloads.Write(static (ref writer) => writer.Write(false)));
+        Write(CellKind.Backfill, CellPayloads.Write(default(TickRange).Write));
+        Write(CellKind.ScheduleProgress, CellPayloads.Write(default(ScheduleProgress).Write));
+        TriggeredRuns.Remove(writes, store.Find(command.Id)!, static _ => true);
+    }
+
+    // Ticks count from the resume on, so resuming what runs must write nothing.
+    private void SetPause(bool isPaused)
+    {
+        if (isPaused || _old!.IsPaused) Write(CellKind.Paused, CellPayloads.Write((ref writer) => writer.Write(isPaused)));
+    }
+
+    // Never a tombstone: the name may be used again.
+    private void Delete()
+    {
+        SetPause(false);
+        Write(CellKind.Backfill, CellPayloads.Write(default(TickRange).Write));
+        Write(CellKind.Schedule, CellPayloads.Empty);
+    }
+
+    private void Write(CellKind kind, byte[] payload) => writes.Write(new CellKey(command.Id, kind, default), payload);
+}

@@ -1,0 +1,55 @@
+using Swim.Core.Api;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>Serves the commands about schedules. A null reply follows once the change is durable.</summary>
+internal sealed class ScheduleServer(
+    ReplicaCall call, CellStore store, RunWriter writes, ScheduleClock clock, SubmitWaits waits, CommandRelay relay)
+{
+    public Reply? Serve(Origin asker, ScheduleCommand command)
+    {
+        if (!call.Placement.Acts(command.Bucket)) return OwnerRefusals.NotOwner;
+        var bytes = command.Definition.Length + command.Input.Length;
+        if (bytes > 0 && writes.Memory.WhyNotGrow(command.Bucket, bytes) is { } full) return full;
+        if (new ScheduleEdits(call, store, writes, command).Apply() is { } refusal) return refusal;
+        var schedule = ScheduleState.Of(call, store, command.Id);
+        if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);
+        var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None);
+        return command.Action == ScheduleAction.Get ? shown : waits.Add(waits.For(asker, store.Find(command.Id)!) with { Done = shown });
+    }
+
+    /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
+    public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
+    {
+        var found = clock.All.Where(one => served.Contains(one.Cells.Bucket) && one.Cells.Submission!.Namespace == list.Namespace)
+            .Where(one => PlaceOf(one) > list.After).OrderBy(PlaceOf).Take(list.Limit + 1).ToList();
+        return new SchedulesListed([.. found.Take(list.Limit).Select(Listed)], found.Count > list.Limit, missing);
+    }
+
+    private static ListPlace PlaceOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
+
+    private ListedSchedule Listed(ScheduleState schedule)
+    {
+        using var holding = store.InHand.Take(new Subject(schedule.Cells.Id, schedule.Stored.Name));
+        return new ListedSchedule(PlaceOf(schedule), clock.ViewOf(schedule));
+    }
+
+    // A run that counts is noted first, so that no tick starts beside it unaware. The answer waits until the note is durable too.
+    private Refused? Trigger(Origin asker, ScheduleCommand command, ScheduleState schedule)
+    {
+        if (schedule.Submission($"by-hand-{command.RequestId}") is not { } submit) return OwnerRefusals.NotYet;
+        if (command.CountsForOverlap) TriggeredRuns.Add(writes, schedule.Cells, submit.Id);
+        relay.AskForPart(submit, reply =>
+        {
+            if (command.CountsForOverlap && reply is Submitted && store.Find(command.Id) is { Submission: not null } cells)
+                waits.Add(waits.For(asker, cells) with { Done = reply });
+            else asker.Answer(call, reply);
+        });
+        return null;
+    }
+}

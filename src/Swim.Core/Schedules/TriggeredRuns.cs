@@ -1,0 +1,49 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>
+/// The runs that were triggered by hand and count for the overlap policy. The cells of a schedule are never deleted, so these share a fixed
+/// number of places. Design: docs/design/schedules.md.
+/// </summary>
+internal static class TriggeredRuns
+{
+    /// <summary>So many count at a time. One more takes the place of the oldest.</summary>
+    public const int Max = 16;
+
+    // A run is noted before it is submitted. Long after that, one that does not exist was refused or is collected.
+    private const long OnItsWayMs = 60_000;
+
+    public static IEnumerable<WorkflowId> Of(WorkflowCells schedule) => Taken(schedule).Select(RunIn);
+
+    public static void Add(RunWriter writes, WorkflowCells schedule, WorkflowId run)
+    {
+        var taken = Taken(schedule).ToList();
+        if (taken.Exists(cell => RunIn(cell) == run)) return;
+
+        // The search begins at a place of the run's own, so that two owners rarely choose the same for different runs.
+        var free = Enumerable.Range(0, Max).Select(step => new Subkey(((run.Place % Max) + (ulong)step) % Max))
+            .Where(place => !taken.Exists(cell => cell.Key.Subkey == place)).ToList();
+        Write(writes, schedule, free.Count > 0 ? free[0] : taken.MinBy(static cell => cell.Timestamp.Value)!.Key.Subkey, run);
+    }
+
+    /// <summary>True where the submission of that run may not have arrived yet.</summary>
+    public static bool MayBeOnItsWay(ReplicaCall call, WorkflowCells schedule, WorkflowId run) =>
+        Taken(schedule).Any(cell => RunIn(cell) == run && call.Now.WallMs - cell.Timestamp.PhysicalMs < OnItsWayMs);
+
+    public static void Remove(RunWriter writes, WorkflowCells schedule, Predicate<WorkflowId> isOver)
+    {
+        foreach (var cell in Taken(schedule).Where(cell => isOver(RunIn(cell))).ToList()) Write(writes, schedule, cell.Key.Subkey, default);
+    }
+
+    private static IEnumerable<Cell> Taken(WorkflowCells schedule) =>
+        schedule.OfKind(CellKind.TriggeredRun).Take(Max).Where(static cell => RunIn(cell) != default);
+
+    private static WorkflowId RunIn(Cell cell) => CellPayloads.Read(cell, static (ref from) => from.ReadId());
+
+    private static void Write(RunWriter writes, WorkflowCells schedule, Subkey place, WorkflowId run) =>
+        writes.Write(new CellKey(schedule.Id, CellKind.TriggeredRun, place), CellPayloads.Write((ref to) => to.WriteId(run)));
+}
