@@ -61,6 +61,11 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
             : Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, status.DeadlineMs);
     }
 
+    private static string Skipped(WorkflowCells cells, RunState run, TaskDefinition task) =>
+        run.Rules[task.Index] == Ending.Failed && run.FailedDependency(task) is { } failed
+            ? $"Skipped: dependency {failed.Id} did not succeed."
+            : $"Skipped. {FlowWords.WhySkipped(cells, task).Message}";
+
     private static string EndOf(TaskStatus status) => status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})" : "was interrupted";
 
     private NodeId PlannerOf(WorkflowCells cells) => call.Placement.PlannerOf(cells.Bucket, cells.Level);
@@ -68,9 +73,7 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
     private TaskExplanation Explain(WorkflowCells cells, RunState run, TaskDefinition task, int? ahead)
     {
         var (current, status) = (run[task.Index], cells.StatusOf(task.Index));
-        if (current == TaskState.Skipped && run.Rules is not null)
-            return Of(task, current, WaitReason.Ended, $"Skipped. {FlowWords.WhySkipped(cells, task).Message}");
-        if (current == TaskState.Skipped) return Of(task, current, WaitReason.Ended, $"Skipped: dependency {run.FailedDependency(task)?.Id} did not succeed.");
+        if (current == TaskState.Skipped) return Of(task, current, WaitReason.Ended, Skipped(cells, run, task));
         if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, Ended(cells, task, status!), status!.Timestamp.PhysicalMs);
         if (current == TaskState.Running) return status!.IsControl ? Control(cells, task, status!) : Running(cells, task, status!);
         // One that was handed back waits for a slot again.

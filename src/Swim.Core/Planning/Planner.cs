@@ -124,11 +124,12 @@ internal sealed class Planner
         foreach (var index in run.TakeTouched())
         {
             if (_store.Budget.IsSpent) run.Touch(index);
-            else Look(cells, run, run.Definition.Tasks[index]);
+            else Look(cells, run, run.Definition.Tasks[index], turn: null);
         }
     }
 
-    private void Look(WorkflowCells cells, RunState run, TaskDefinition task)
+    // It is the task's turn where it has just left the queue.
+    private void Look(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
     {
         // A handler that returned a workflow has given up its slot and its limits.
         if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(run.Definition, cells.Id, task.Index);
@@ -136,7 +137,7 @@ internal sealed class Planner
         if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(run.Definition, cells.Id, task.Index);
         else if (run.Stops(task)) Cancel(cells, run, task, null);
         else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
-        else Advance(cells, run, task);
+        else if (NextOf(cells, run, task) is { } next) Start(next, turn);
         if (run.Definition.Level >= Scheduling.Level && !task.IsControl) FollowLimits(cells, run, task);
     }
 
@@ -182,43 +183,38 @@ internal sealed class Planner
         return touched;
     }
 
-    /// <summary>Claims waiting tasks, in their order, while there are slots in hand for them.</summary>
+    /// <summary>Comes back to what is due, and claims waiting tasks, in their order, while there are slots in hand for them.</summary>
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
         Waiting.Follow();
-        for (var turn = 0; turn < TurnsMax && !_store.Budget.IsSpent; turn++)
+        for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
-            if (_grants.NextTurn() is not { } next) return;
-            if (!plans(next.Workflow) || _store.Find(next.Workflow) is not { Run: { } run } cells) continue;
-            using var holding = cells.TakeInHand();
-            if (Agenda.IsWhole(next) || ControlFlow.Concerns(cells, run))
-            {
-                TakeTurn(cells, run, next);
-                continue;
-            }
-
-            Look(cells, run, run.Definition.Tasks[next.Task]);
-            // It may have ended while this node was not ready to plan: its other tasks then still wait here.
-            if (run.Outcome.IsTerminal()) Advance(cells);
-            else TellOfEnd(cells, run);
+            var due = Waiting.TakeDue();
+            var turn = due is null ? Waiting.TakeTurn() : null;
+            if ((due ?? turn?.Task) is not { } next) return;
+            if (plans(next.Workflow) && _store.Find(next.Workflow) is { Run: { } run } cells) Visit(cells, run, next, turn);
         }
 
-        _grants.EndTurn();
         Waiting.CallSoon();
     }
 
-    // With control flow a look may end a task, and others follow.
-    private void TakeTurn(WorkflowCells cells, RunState run, TaskRef due)
+    // A look may end the task, and others follow.
+    private void Visit(WorkflowCells cells, RunState run, TaskRef next, Turn? turn)
     {
-        if (!Agenda.IsWhole(due) && _flow.Prepare(cells, run)) Look(cells, run, run.Definition.Tasks[due.Task]);
-        else if (!Agenda.IsWhole(due)) run.Touch(due.Task);
+        using var holding = cells.TakeInHand();
+        if (!Agenda.IsWhole(next) && _flow.Prepare(cells, run)) Look(cells, run, run.Definition.Tasks[next.Task], turn);
+        else if (!Agenda.IsWhole(next)) run.Touch(next.Task);
         Advance(cells);
     }
 
-    private void Start(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
+    private void Start(NextAttempt next, Turn? turn)
     {
-        if (!task.IsControl) _grants.Claim(cells, task, generation, attempt);
-        else if (!_grants.HoldsBack(cells, task)) _flow.Begin(cells, task, generation);
+        if (next.Task.IsControl)
+        {
+            if (!_grants.HoldsBack(next.Cells, next.Task)) _flow.Begin(next.Cells, next.Task, next.Generation);
+        }
+        else if (turn is null) _grants.Enqueue(next);
+        else _grants.Claim(next, turn);
     }
 
     private void Forget(WorkflowDefinition definition, WorkflowId id, int task)
@@ -236,52 +232,47 @@ internal sealed class Planner
         cells.WasSeenOpen = !outcome.IsTerminal();
     }
 
-    private void Advance(WorkflowCells cells, RunState run, TaskDefinition task)
+    // The attempt that is to begin now; null where the task waits, runs, or has just ended.
+    private NextAttempt? NextOf(WorkflowCells cells, RunState run, TaskDefinition task)
     {
+        // Also for one that was granted: where the end of what it depends on is not seen here yet, nothing can be made of it.
+        if (!run.IsReady(task)) return null;
         var status = cells.StatusOf(task.Index);
-        switch (run[task.Index])
+        var generation = status?.Generation ?? 0;
+        return run[task.Index] switch
         {
-            case TaskState.Pending when run.IsReady(task):
-                if (_flow.Allows(cells, task, status?.Generation ?? 0)) Start(cells, task, status?.Generation ?? 0, 1);
-                break;
-            // Granted once, so what it depends on has ended; where that is not seen here yet, nothing can be made of it.
-            case TaskState.RetryWait or TaskState.Claimed or TaskState.Running when !run.IsReady(task): break;
-            case TaskState.RetryWait:
-                var longestMs = (long)(status!.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
-                var wait = TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
-                if (wait <= TimeSpan.Zero) Start(cells, task, status.Generation, status.Attempt + 1);
-                else _grants.Pause(cells, task, wait);
-                break;
-            case TaskState.Claimed or TaskState.Running:
-                Watch(cells, task, status!);
-                break;
-            default: break;
-        }
+            TaskState.Pending => _flow.Allows(cells, task, generation) ? new NextAttempt(cells, task, generation, 1) : null,
+            TaskState.RetryWait => After(RetryWaitOf(task, status!), cells, task, status!),
+            _ => Watch(cells, task, status!),
+        };
+    }
+
+    private TimeSpan RetryWaitOf(TaskDefinition task, TaskStatus status)
+    {
+        var longestMs = (long)(status.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
+        return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
+    }
+
+    private NextAttempt? After(TimeSpan pause, WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        if (pause <= TimeSpan.Zero) return new NextAttempt(cells, task, status.Generation, status.Attempt + 1);
+        _grants.Pause(cells, task, pause);
+        return null;
     }
 
     // A claim in the cells: this planner's own, or one it takes over.
-    private void Watch(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? Watch(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        if (cells.HasEnded(task.Index, status.Generation, status.Attempt)) return AfterEnd(cells, task, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        if (cells.HasEnded(task.Index, status.Generation, status.Attempt))
-        {
-            AfterEnd(cells, task, status);
-            return;
-        }
-
         var claim = Claims.Watch(attempt, status);
-        if (claim.HandedBack) ClaimAgain(cells, task, status, attempt);
-        else if (Claims.IsLost(claim)) Lose(cells, task, status, claim);
-    }
-
-    // It was never begun: the same attempt goes to another slot.
-    private void ClaimAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, AttemptId attempt)
-    {
+        if (!claim.HandedBack) return Claims.IsLost(claim) ? Lose(cells, task, status, claim) : null;
+        // It was never begun: the same attempt goes to another slot.
         if (Claims.Find(attempt)?.Ballot is not null) Majority.NoteEnded(attempt);
-        _grants.Claim(cells, task, status.Generation, status.Attempt);
+        return new NextAttempt(cells, task, status.Generation, status.Attempt);
     }
 
-    private void Lose(WorkflowCells cells, TaskDefinition task, TaskStatus status, ClaimWatch claim)
+    private NextAttempt? Lose(WorkflowCells cells, TaskDefinition task, TaskStatus status, ClaimWatch claim)
     {
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         var isUndispatched = Majority.IsUndurable(attempt);
@@ -293,19 +284,20 @@ internal sealed class Planner
             : isUnbegun ? (Losses.Unbegun, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
         _ends.Lose(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
-        AfterEnd(cells, task, status);
+        return AfterEnd(cells, task, status);
     }
 
     // The current attempt was lost: again on another node, unless that may not or must not be.
-    private void AfterEnd(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? AfterEnd(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         Claims.Forget(cells.Id, task.Index);
         if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
         else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why) _ends.Fail(cells.Id, task.Index, status, "POISONED", why);
-        else ClaimNext(cells, task, status);
+        else return AfterLoss(cells, task, status);
+        return null;
     }
 
-    private void ClaimNext(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? AfterLoss(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var pause = Losses.PauseOf(cells, task, status.Generation);
         // Votes, workers and turns may be long in coming: meanwhile it is not shown as running.
@@ -317,8 +309,7 @@ internal sealed class Planner
             if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, stamp, waits);
         }
 
-        if (pause == TimeSpan.Zero) _grants.Claim(cells, task, status.Generation, status.Attempt + 1);
-        else _grants.Pause(cells, task, pause);
+        return After(pause, cells, task, status);
     }
 
     // The reason is null where the whole workflow is cancelled.

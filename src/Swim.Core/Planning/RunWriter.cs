@@ -6,6 +6,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning;
 
@@ -52,11 +53,14 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
     }
 
-    /// <summary>Has the tasks of a workflow end. In generation 0 the cell that every version reads says so.</summary>
+    /// <summary>
+    /// Has the tasks of a workflow end. In generation 0 the cell that every version reads says so. Below the level of control flow that
+    /// cell stands alone: there is one cause then, and release 0.3 would show two stops in the history.
+    /// </summary>
     public void WriteStop(WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {
         var entry = new PhaseEntry(cells.Generation, WorkflowPhase.Cancelling, cause, by);
-        if (entry.Generation > 0 || cells.Definition!.HasFlow)
+        if (entry.Generation > 0 || cells.Level >= TaskFlow.Level)
             Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
         if (entry.Generation == 0) Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }

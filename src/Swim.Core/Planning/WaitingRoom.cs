@@ -83,6 +83,12 @@ internal sealed class WaitingRoom
         }
     }
 
+    /// <summary>A task or workflow whose time has come, or whose limits have news; null for none.</summary>
+    public TaskRef? TakeDue() => Retries.TakeDue() ?? Gates.TakeMoved();
+
+    /// <summary>The first task in the queue for which a slot is in hand; null for none.</summary>
+    public Turn? TakeTurn() => Queue.TakeNext(Credits);
+
     /// <summary>The task neither waits nor runs.</summary>
     public void Leave(TaskRef task)
     {

@@ -55,7 +55,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait, a loop or a retry ends.
     /// </summary>
     public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries
-        || (State is { Rules: not null } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run))));
+        || (State is { } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run))));
 
     /// <summary>A planner has seen it as it is.</summary>
     public void NoteReviewed()
@@ -123,6 +123,6 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
 
     private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);
 
-    private bool HasLostRound(RunState run) => run.Rules!.Elements.All.Failed > 0
+    private bool HasLostRound(RunState run) => run.Rules.Elements.All.Failed > 0
         && run.Definition.Tasks.Any(task => task.Flow.Until is not null && run[task.Index] != TaskState.Succeeded);
 }

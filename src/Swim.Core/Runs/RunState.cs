@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs;
 
@@ -12,7 +13,7 @@ namespace Swim.Core.Runs;
 /// replicas with equal cells show the same. Follows the cells one by one: a change costs a look at its task and at those that depend
 /// on it, however many tasks there are. Remembers which tasks moved since the planner last asked.
 /// </summary>
-public sealed partial class RunState
+public sealed class RunState
 {
     private static readonly int StateCount = (int)Enum.GetValues<TaskState>().Max() + 1;
 
@@ -20,14 +21,14 @@ public sealed partial class RunState
     private readonly TaskState[] _states;
     private readonly Dependents _dependents;
 
-    // Of each task: dependencies that have not succeeded, and those that ended without success.
-    private readonly int[] _unmet;
-    private readonly int[] _failed;
     private readonly int[] _counts = new int[StateCount];
     private readonly Stack<int> _toDerive = [];
     private SortedSet<int> _touched = [];
     private bool _isAllTouched = true;
     private RunMemory? _memory;
+
+    // Each handler asks for it. Null until one does, and after a change of another task.
+    private int? _firstFailed;
 
     // Tasks whose result lacks a chunk, by the hash that names its chunks.
     private Dictionary<ulong, SortedSet<int>>? _lackingChunks;
@@ -35,13 +36,11 @@ public sealed partial class RunState
     private RunState(WorkflowCells cells, WorkflowDefinition definition)
     {
         (_cells, Definition, _dependents) = (cells, definition, new Dependents(definition));
-        var count = definition.Tasks.Count;
-        (_states, _unmet, _failed) = (new TaskState[count], new int[count], new int[count]);
+        _states = new TaskState[definition.Tasks.Count];
         Array.Fill(_states, TaskState.Pending);
-        _counts[(int)TaskState.Pending] = count;
-        for (var task = 0; task < count; task++) _unmet[task] = definition.Tasks[task].DependsOn.Count;
+        _counts[(int)TaskState.Pending] = _states.Length;
         if (definition.OnWinnerChange != WinnerChangePolicy.Accept) Comparisons = new Comparisons(definition);
-        if (definition.HasFlow) Rules = new StartRules(cells, definition, _dependents, Review);
+        Rules = new StartRules(cells, definition, _dependents, Review);
     }
 
     /// <summary>What runs.</summary>
@@ -49,6 +48,20 @@ public sealed partial class RunState
 
     /// <summary>The written phase.</summary>
     public WorkflowPhase Phase => _cells.Phase;
+
+    /// <summary>Which tasks may start. A task without a rule of its own needs the success of all that it depends on.</summary>
+    internal StartRules Rules { get; }
+
+    /// <summary>What its planner has in memory; made when it is needed.</summary>
+    internal RunMemory Memory => _memory ??= new RunMemory();
+
+    internal bool HasMemory => _memory is not null;
+
+    /// <summary>True where the planner has tasks to look at.</summary>
+    internal bool IsTouched => _isAllTouched || _touched.Count > 0;
+
+    /// <summary>True where a cancel or a timeout has ended a task.</summary>
+    internal bool IsCutShort => _cells.Cause is not (StopCause.None or StopCause.NotNeeded) && CountOf(TaskState.Cancelled) > 0;
 
     /// <summary>Which tasks may have been given what no longer wins; null where nobody answers that.</summary>
     internal Comparisons? Comparisons { get; }
@@ -86,33 +99,32 @@ public sealed partial class RunState
     public int EndedCount => CountOf(TaskState.Succeeded) + CountOf(TaskState.Failed) + CountOf(TaskState.Cancelled) + CountOf(TaskState.Skipped);
 
     /// <summary>True when its dependencies let it start.</summary>
-    public bool IsReady(TaskDefinition task) => Rules is not null ? MayRun(task)
-        : _unmet[task.Index] == 0 || (InjectedBugs.Is(Mutant.PlansBeforeDependencies) && _unmet[task.Index] < task.DependsOn.Count);
+    public bool IsReady(TaskDefinition task)
+    {
+        var status = _cells.StatusOf(task.Index);
+        if (IsDecided(task, status)) return Rules.HasValues(task);
+        return Rules.Judge(task) == Ending.Succeeded && (HasStarted(status) || Rules.Elements.Admits(task.Index));
+    }
 
     /// <summary>The first dependency that ended without success, or null.</summary>
     public TaskDefinition? FailedDependency(TaskDefinition task)
     {
         foreach (var dependency in task.DependsOn)
         {
-            if (IsFailed(_states[dependency]) && Rules?[dependency] is null or Ending.Failed) return Definition.Tasks[dependency];
+            if (Rules[dependency] == Ending.Failed) return Definition.Tasks[dependency];
         }
 
         return null;
     }
 
     /// <summary>The workflow's state: its phase while a task is open, else the outcome.</summary>
-    public WorkflowState Outcome
+    public WorkflowState Outcome => this switch
     {
-        get
-        {
-            if (EndedCount < _states.Length) return Open;
-            if (Rules is not null) return FlowOutcome;
-            var succeeded = CountOf(TaskState.Succeeded);
-            if (Phase >= WorkflowPhase.Cancelling && CountOf(TaskState.Cancelled) > 0) return WorkflowState.Cancelled;
-            if (succeeded == _states.Length) return WorkflowState.Succeeded;
-            return succeeded > 0 ? WorkflowState.Partial : WorkflowState.Failed;
-        }
-    }
+        _ when EndedCount < _states.Length => Open,
+        { IsCutShort: true } => _cells.Cause == StopCause.Timeout ? WorkflowState.Failed : WorkflowState.Cancelled,
+        { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
+        _ => Rules.Main.Succeeded > 0 ? WorkflowState.Partial : WorkflowState.Failed,
+    };
 
     /// <summary>What the written phase makes of it while a task is open, or while an end is not to be shown yet.</summary>
     public WorkflowState Open => Phase switch
@@ -146,6 +158,24 @@ public sealed partial class RunState
         _memory?.Doubt();
     }
 
+    /// <summary>True where the task is to end with its workflow.</summary>
+    internal bool Stops(TaskDefinition task) =>
+        Phase >= WorkflowPhase.Cancelling && (task.Flow.Section == Section.Tasks || InjectedBugs.Is(Mutant.CancelEndsFinally));
+
+    /// <summary>The task whose failure came first, outside the handlers; null for none.</summary>
+    internal int? FirstFailed() => Rules.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isHandler: false);
+
+    /// <summary>The same among the handlers.</summary>
+    internal int? FirstFailedHandler() => FirstFailed(isHandler: true);
+
+    /// <summary>Says that the task's condition is false for what has won by now. After a merge, that may be another key.</summary>
+    internal Subkey ConditionKey(TaskDefinition task)
+    {
+        var hash = task.Flow.Section == Section.Tasks ? 0 : (ulong)(FirstFailed() + 1 ?? 0);
+        foreach (var input in task.Inputs) hash = StableHash.Of(StaleInputs.Now(_cells, this, input).Hash, hash);
+        return new Subkey((ulong)task.Index, InjectedBugs.Is(Mutant.ConditionsStayFalse) ? 0 : hash);
+    }
+
     /// <summary>A cell under that key was put or taken out.</summary>
     internal void OnCell(in CellKey key)
     {
@@ -163,6 +193,40 @@ public sealed partial class RunState
         }
     }
 
+    private static bool HasStarted(TaskStatus? status) => status is { State: not TaskState.Pending };
+
+    // The first claim settles the rule. But no attempt is made without a success that the task needs.
+    private bool IsDecided(TaskDefinition task, TaskStatus? status) => HasStarted(status) && (status!.IsControl
+        || task.Flow.Rule != StartRule.AllSucceeded || task.Flow.Section != Section.Tasks || Definition.Group?.IsSequential == true);
+
+    private int? FirstFailed(bool isHandler) => Enumerable.Range(0, _states.Length)
+        .Where(task => _states[task] is TaskState.Failed or TaskState.Cancelled && IsHandler(task) == isHandler)
+        .Select(static task => (int?)task).MinBy(task => _cells.StatusOf(task!.Value)!.Timestamp);
+
+    private bool IsHandler(int task) => Definition.Tasks[task].Flow.Section != Section.Tasks;
+
+    // Another result may have won while the state stayed the same.
+    private void ReviewConditionsOn(int task)
+    {
+        foreach (var dependent in _dependents.Of(task))
+        {
+            if (Definition.Tasks[dependent].Flow.When is not null) Review(dependent);
+        }
+    }
+
+    private void Review(int task)
+    {
+        Touch(task);
+        _toDerive.Push(task);
+    }
+
+    private void OnPhase()
+    {
+        TouchAll();
+        Rules.ReviewHandlers();
+        DeriveAll();
+    }
+
     private void OnChunk(ulong hash)
     {
         if (_lackingChunks is null || !_lackingChunks.Remove(hash, out var tasks)) return;
@@ -172,7 +236,7 @@ public sealed partial class RunState
     // Whoever depends on a task that moved follows, and so on down the graph. Not by recursion: chains are long.
     private void Follow(int changed)
     {
-        if (Rules is not null && _states[changed].IsTerminal()) ReviewConditionsOn(changed);
+        if (_states[changed].IsTerminal()) ReviewConditionsOn(changed);
         Review(changed);
         DeriveAll();
     }
@@ -208,34 +272,33 @@ public sealed partial class RunState
         _counts[(int)before]--;
         _counts[(int)after]++;
         Touch(task);
-        var met = (after == TaskState.Succeeded ? 1 : 0) - (before == TaskState.Succeeded ? 1 : 0);
-        var failed = (IsFailed(after) ? 1 : 0) - (IsFailed(before) ? 1 : 0);
-        if (met == 0 && failed == 0) return;
-        foreach (var dependent in _dependents.Of(task))
-        {
-            _unmet[dependent] -= met;
-            _failed[dependent] += failed;
-            if (_unmet[dependent] == 0 || met < 0) Touch(dependent);
-            if (failed != 0) _toDerive.Push(dependent);
-        }
     }
 
     private TaskState Derive(int task)
     {
         var status = _cells.StatusOf(task);
         // A success whose result has not arrived yet counts as under way: nobody may be shown it, or build on it, without.
-        var isWithout = IsWithoutResult(task, status);
-        if (Rules is not null)
-        {
-            var (state, ending) = isWithout ? (TaskState.Running, Ending.Open) : DeriveByRules(Definition.Tasks[task], status);
-            Rules.Set(task, ending);
-            return state;
-        }
-
-        if (isWithout) return TaskState.Running;
-        if (status is { State: var written } && written.IsTerminal()) return written;
-        return _failed[task] > 0 ? TaskState.Skipped : status?.State ?? TaskState.Pending;
+        var (state, ending) = IsWithoutResult(task, status) ? (TaskState.Running, Ending.Open) : Derive(Definition.Tasks[task], status);
+        Rules.Set(task, ending);
+        return state;
     }
+
+    private (TaskState State, Ending Ending) Derive(TaskDefinition task, TaskStatus? status) => status?.State switch
+    {
+        TaskState.Succeeded => (TaskState.Succeeded, Ending.Succeeded),
+        TaskState.Cancelled when status.Detail.Failure.Code == FlowCodes.NotNeeded => (TaskState.Skipped, Ending.NotNeeded),
+        TaskState.Failed or TaskState.Cancelled => (status.State, Ending.Failed),
+        _ when IsDecided(task, status) => (status!.State, Ending.Open),
+        _ => Rules.Judge(task) switch
+        {
+            (Ending.Failed or Ending.Passed) and var skip => (TaskState.Skipped, skip),
+            Ending.Succeeded when !HasStarted(status) && IsConditionFalse(task) => (TaskState.Skipped, Ending.Passed),
+            _ => (status?.State ?? TaskState.Pending, Ending.Open),
+        },
+    };
+
+    private bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
+        && _cells.OfTask(CellKind.ConditionFalse, task.Index).Any() && _cells.Find(CellKind.ConditionFalse, ConditionKey(task)) is not null;
 
     private bool IsWithoutResult(int task, TaskStatus? status)
     {
@@ -247,6 +310,4 @@ public sealed partial class RunState
         tasks.Add(task);
         return true;
     }
-
-    private static bool IsFailed(TaskState state) => state.IsTerminal() && state != TaskState.Succeeded;
 }

@@ -24,7 +24,7 @@ internal static class StaleInputs
             ? run.FirstFailed()
             : run.FailedDependency(task)?.Index;
         var decisive = failed is null ? task.Inputs : [.. task.Inputs.Union([failed.Value]).Order()];
-        return [.. decisive.Select(other => Now(cells, run, other)).Where(input => run.Rules is not null || input.Dot != default)];
+        return [.. decisive.Select(other => Now(cells, run, other))];
     }
 
     /// <summary>The winning result of a task, or else its state.</summary>

@@ -56,9 +56,7 @@ internal static class WorkflowViews
     {
         var definition = run.Definition;
         var outcome = run.Outcome;
-        var finished = !outcome.IsTerminal() ? 0
-            : tasks.Count == definition.Tasks.Count && !definition.HasFlow ? tasks.Max(static task => task.FinishedUnixMs)
-                : DerivedRun.Of(cells).Summary!.FinishedMs;
+        var finished = outcome.IsTerminal() ? DerivedRun.Of(cells).Summary!.FinishedMs : 0;
         var (output, facts) = (OutputOf(cells, run, out var failure), RunSummary.FactsOf(cells, run));
         if (failure is not null && failure != FlowCodes.NotHereYet && outcome == WorkflowState.Succeeded)
             facts = (facts ?? new([], false, null)) with { OutputError = $"{failure.Code}: {failure.Message}" };
@@ -144,12 +142,9 @@ internal static class WorkflowViews
         if (!definition.HasOutput || !run.Outcome.IsTerminal() || definition.Template is not null) return default;
         if (run.Output?.Version != cells.Home!.Version)
         {
-            var values = definition.HasFlow ? new FlowValues { NeedsSuccess = true } : null;
-            var value = values is not null
-                ? values.Resolve(definition.Output, new ValueScope(cells, 0))
-                : ArgumentResolver.Resolve(definition.Output, RunValues.Of(cells), out failure, cells.Home.Budget.Spend);
-            failure ??= values?.Failure;
-            run.Output = (cells.Home.Version, failure is null ? CanonicalJson.Write(value) : default, AsOfOutput(failure));
+            var values = new FlowValues { NeedsSuccess = true };
+            var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
+            run.Output = (cells.Home.Version, values.Failure is null ? CanonicalJson.Write(value) : default, AsOfOutput(values.Failure));
         }
 
         failure = run.Output.Value.Failure;

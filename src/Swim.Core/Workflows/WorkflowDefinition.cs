@@ -58,9 +58,6 @@ public sealed record WorkflowDefinition(
     /// <summary>Its tasks and those of all bodies in it, each once.</summary>
     public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => task.Flow.Body?.AllTasks.Prepend(task) ?? [task]);
 
-    /// <summary>True where it may have control flow.</summary>
-    internal bool HasFlow => Level >= TaskFlow.Level;
-
     /// <summary>The body that <see cref="Tasks"/> repeats for each element; null where nothing is repeated.</summary>
     internal WorkflowDefinition? Template { get; init; }
 

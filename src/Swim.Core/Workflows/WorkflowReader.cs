@@ -26,7 +26,8 @@ public static class WorkflowReader
         var place = new PlacedNode(document, "$");
         var definition = ReadWorkflow(context, place, null);
         if (definition is not null && context.MembersLevel > 0) definition = definition with { MembersLevel = context.MembersLevel };
-        if (definition is { HasFlow: true } && context is { Options.IsStored: false, Errors: [] }) CheckWhole(context, place, definition);
+        if (definition is { Level: >= TaskFlow.Level } && context is { Options.IsStored: false, Errors: [] })
+            CheckWhole(context, place, definition);
         return context.Errors.Count > 0 || definition is null ? new WorkflowReading(context.Errors) : new WorkflowReading(definition);
     }
 

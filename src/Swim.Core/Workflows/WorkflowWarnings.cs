@@ -12,16 +12,14 @@ namespace Swim.Core.Workflows;
 public static partial class WorkflowWarnings
 {
     /// <summary>For a definition as it was read from a submitted document: the stored form has lost how numbers were written.</summary>
-    public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) => !definition.HasFlow
-        ? OfTasks(definition)
-        : WaitWarnings.InARow(definition).Concat(WaitWarnings.OfInput(definition, input)).Concat(OfTasks(definition));
+    public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
+        WaitWarnings.InARow(definition).Concat(WaitWarnings.OfInput(definition, input)).Concat(OfTasks(definition));
 
     private static IEnumerable<string> OfTasks(WorkflowDefinition definition) => definition.Tasks.SelectMany(task =>
         Of(definition, task).Select(doubt => $"Task '{task.Id}': {doubt}").Concat(task.Flow.Body is { } body ? OfTasks(body) : []));
 
-    private static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task) => !around.HasFlow
-        ? Secrets(task)
-        : Secrets(task).Concat(Items(task)).Concat(Numbers(task)).Concat(Aggregate(task)).Concat(Quoted(task)).Concat(States(around, task));
+    private static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task) =>
+        Secrets(task).Concat(Items(task)).Concat(Numbers(task)).Concat(Aggregate(task)).Concat(Quoted(task)).Concat(States(around, task));
 
     private static IEnumerable<string> Secrets(TaskDefinition task) => Matches(ForeignSecret(), task.Arguments)
         .Select(static found => $"'{found.Value}' is text. For the secret, write $SECRET[{found.Groups["name"].Value}].");

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -57,10 +58,20 @@ internal sealed class InputsAreWinnersOrFlaggedChecker(Workload work) : IChecker
         return view.Merges is { } merges && (merges.ConsumerCount > merges.Consumers.Count || merges.Consumers.Any(fed => fed.Task == task.Id && fed.Generation == status.Generation && fed.Attempt == status.Attempt)) ? null : $"{task.Id} is not told of in the merge report: it";
     }
 
-    private static string? WouldBeGiven(WorkflowCells cells, TaskDefinition task) =>
-        ArgumentResolver.Resolve(task, RunValues.Of(cells), out _) is { } arguments
-            ? Encoding.UTF8.GetString(CanonicalJson.Write(arguments))
-            : null;
+    private static string? WouldBeGiven(WorkflowCells cells, TaskDefinition task)
+    {
+        var isResolved = ArgumentResolver.TryResolve(task, Find, out var arguments, out _);
+        return isResolved ? Encoding.UTF8.GetString(CanonicalJson.Write(arguments)) : null;
+
+        bool Find(ValueReference reference, out JsonNode? value)
+        {
+            var json = reference.IsInput
+                ? cells.BytesOf(cells.Submission!.Input)
+                : cells.ResultOf(cells.Definition!.Find(reference.Task)!.Index);
+            value = json is { IsEmpty: false } given ? JsonNode.Parse(given.Span) : null;
+            return json is { IsEmpty: false };
+        }
+    }
 
     // Of an end that an attempt made.
     private static AttemptId? AttemptOf(WorkflowCells cells, int task, TaskStatus status)

@@ -2,7 +2,6 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -16,26 +15,18 @@ namespace Swim.Core.Planning.Claims;
 internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure, string SecretMark = "")
 {
     /// <summary>With the results that have won by now.</summary>
-    public static CallArguments Of(WorkflowCells cells, TaskDefinition task, int generation, int attempt) => cells.Definition!.HasFlow
-        ? Of(new ValueScope(cells, task.Index) { Generation = generation, Attempt = attempt })
-        : Of(cells, task, RunValues.Of(cells));
+    public static CallArguments Of(WorkflowCells cells, TaskDefinition task, int generation, int attempt) =>
+        Of(new ValueScope(cells, task.Index) { Generation = generation, Attempt = attempt });
 
     /// <summary>With what a claim gave; null while that is not known.</summary>
     public static CallArguments? Given(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
-        var task = cells.Definition!.Tasks[attempt.Task];
-        if (RunValues.Given(cells, task, attempt, executor) is not { } source) return null;
-        if (!cells.Definition.HasFlow) return Of(cells, task, source);
-        var cell =
-            cells.Find(CellKind.Inputs, RunPayloads.InputsKey(task.Index, attempt.Generation, attempt.Attempt, attempt.Token, executor));
+        var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
+        var cell = cells.Find(CellKind.Inputs, key);
+        if (cell is null && cells.Definition!.Tasks[attempt.Task].Inputs.Count > 0) return null;
         var given = cell is null ? [] : RunPayloads.Inputs(cell).Inputs.Select(GivenEnd.Of).ToList();
-        return Of(new ValueScope(cells, task.Index) { Generation = attempt.Generation, Attempt = attempt.Attempt, Given = given });
+        return Of(new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = attempt.Attempt, Given = given });
     }
-
-    private static CallArguments Of(WorkflowCells cells, TaskDefinition task, ValueSource source) =>
-        ArgumentResolver.Resolve(task, source, out var failure, cells.Home!.Budget.Spend) is { } resolved
-            ? new(CanonicalJson.Write(resolved), null)
-            : new([], failure);
 
     private static CallArguments Of(ValueScope scope, string mark = "")
     {

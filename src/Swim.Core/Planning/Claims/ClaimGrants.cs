@@ -23,20 +23,20 @@ internal sealed class ClaimGrants(
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
 
-    private Turn? _turn;
-
-    /// <summary>
-    /// The next task to look at: one whose retry is due or whose limits have news, or else the first in the queue for which there is a
-    /// slot in hand. It is the turn of the latter until the next call. Null when there is none.
-    /// </summary>
-    public TaskRef? NextTurn()
+    /// <summary>Has the attempt wait: for its limits, and then in the queue for a slot.</summary>
+    public void Enqueue(NextAttempt next)
     {
-        EndTurn();
-        return waiting.Retries.TakeDue() ?? waiting.Gates.TakeMoved() ?? (_turn = waiting.Queue.TakeNext(waiting.Credits))?.Task;
+        if (Admit(next) is { } terms) waiting.Queue.Enter(terms);
     }
 
-    /// <summary>It is nobody's turn.</summary>
-    public void EndTurn() => _turn = null;
+    /// <summary>Its turn has come: claims the attempt and dispatches it. One whose arguments cannot be made fails.</summary>
+    public void Claim(NextAttempt next, Turn turn)
+    {
+        if (Admit(next) is not { } terms) return;
+        if (terms.Failure is null && turn.Wish is { } wish)
+            Claim(next, waiting.Credits.Choose(HashOf(next), wish, turn.Priority), wish.Home);
+        else FailUnstarted(next, terms.Failure ?? NoSlot(next.Task));
+    }
 
     /// <summary>The task is looked at again after that time, and holds nothing meanwhile.</summary>
     public void Pause(WorkflowCells cells, TaskDefinition task, TimeSpan time)
@@ -64,21 +64,36 @@ internal sealed class ClaimGrants(
         return true;
     }
 
-    /// <summary>Claims the attempt and dispatches it if it is the task's turn, else has it wait; one whose arguments cannot be made fails.</summary>
-    public void Claim(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
+    // Null where the attempt has to wait for something else than a slot, or has got the votes that it waited for.
+    private TaskTerms? Admit(NextAttempt next)
     {
-        if (HoldsBack(cells, task) || WaitsForLarge(cells, task)) return;
-        if (cells.Definition!.Consistency == WorkflowConsistency.Majority)
-        {
-            ClaimWithMost(cells, task, generation, attemptNumber);
-            return;
-        }
+        var (cells, task, generation, number) = next;
+        if (HoldsBack(cells, task) || WaitsForLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
+        var terms = new TaskTerms(cells, task, call.Now);
+        if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
+        else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, number)) waiting.Queue.Leave(terms.Ref);
+        else return terms;
+        return null;
+    }
 
-        if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
-        var given = StaleInputs.Winners(cells, task);
-        if (!TryResolve(cells, task, generation, attemptNumber, out var arguments) || WaitsForLarge(cells, task)) return;
-        var used = waiting.Credits.TryUse(slot);
-        Grant(cells, task, new Order(generation, attemptNumber, slot, writes.Tick(), used, arguments, given), home);
+    private bool MayAskForVotes(NextAttempt next)
+    {
+        var (cells, task, generation, number) = next;
+        if (majority.TakeWon(cells.Id, task.Index, generation, number) is not { } won)
+            return !majority.IsUnderWay(cells.Id, task.Index, generation, number)
+                && majority.CanBeWon(cells, task.Index, generation, number);
+        // What it is given is settled now, and not when the votes were asked for.
+        if (Resolve(next) is { } arguments) Grant(next, new Order(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments));
+        else waiting.Credits.Unhold(won.Slot);
+        return false;
+    }
+
+    // Where votes are needed, the credit is set aside, and the task is planned anew once they are there.
+    private void Claim(NextAttempt next, SlotSource slot, NodeId? home)
+    {
+        if (Resolve(next) is not { } arguments || WaitsForLarge(next.Cells, next.Task)) return;
+        if (!next.NeedsVotes) Grant(next, new Order(slot, home, writes.Tick(), waiting.Credits.TryUse(slot), arguments));
+        else if (waiting.Credits.TryHold(slot)) majority.Ask(next.Cells, next.Task.Index, next.Generation, next.Number, slot, home);
     }
 
     // Asked again once the arguments are made: only then is the size of a workflow's first task known.
@@ -90,71 +105,35 @@ internal sealed class ClaimGrants(
         return true;
     }
 
-    // First the votes, with a credit set aside; planned anew once they are there.
-    private void ClaimWithMost(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
-    {
-        if (majority.TakeWon(cells.Id, task.Index, generation, attemptNumber) is { } won)
-        {
-            GrantWon(cells, task, won);
-            return;
-        }
-
-        if (majority.IsUnderWay(cells.Id, task.Index, generation, attemptNumber) || !majority.CanBeWon(cells, task.Index, generation, attemptNumber)) return;
-        if (TakeTurn(cells, task, generation, attemptNumber) is not var (slot, home)) return;
-        if (!TryResolve(cells, task, generation, attemptNumber, out _) || WaitsForLarge(cells, task)) return;
-        if (waiting.Credits.TryHold(slot)) majority.Ask(cells, task.Index, generation, attemptNumber, slot, home);
-    }
-
-    // The slot, and the home by which it was chosen, where it is the task's turn; else it waits.
-    private (SlotSource Slot, NodeId? Home)? TakeTurn(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber)
-    {
-        var terms = new TaskTerms(cells, task, call.Now);
-        var turn = _turn?.Task == terms.Ref ? _turn : null;
-        if (turn is not null) EndTurn();
-        if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
-        else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, attemptNumber)) waiting.Queue.Leave(terms.Ref);
-        else if (turn is null) waiting.Queue.Enter(terms);
-        else if (terms.Failure is null && turn.Wish is { } wish)
-            return (waiting.Credits.Choose(HashOf(cells, task, attemptNumber), wish, turn.Priority), wish.Home);
-        else FailUnstarted(cells, task, new AttemptId(cells.Id, task.Index, generation, attemptNumber, 0), terms.Failure ?? NoSlot(task));
-        return null;
-    }
-
     private static TaskFailure NoSlot(TaskDefinition task) => new(
         "NO_SLOT",
         $"No slot for {task.Tool} was free within {(long)task.Scheduling.Placement.Wait.TotalMilliseconds} ms: add slots or workers, "
         + "or change 'wait_ms' or 'fallback' in the task's 'placement'.",
         task.Scheduling.Placement.Fallback == Fallback.Retry);
 
-    private void FailUnstarted(WorkflowCells cells, TaskDefinition task, AttemptId attempt, TaskFailure failure)
+    private void FailUnstarted(NextAttempt next, TaskFailure failure)
     {
+        var (cells, task, generation, number) = next;
         claims.Forget(cells.Id, task.Index);
-        var end = new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Failed, default, failure, 0, 0));
+        var outcome = new AttemptOutcome(AttemptOutcomeKind.Failed, default, failure, 0, 0);
+        var end = new AttemptEnded(new AttemptId(cells.Id, task.Index, generation, number, 0), outcome);
         if (ends.FailAttempt(NodeId.None, cells, task, end) is { } wait) Pause(cells, task, wait);
     }
 
-    private void GrantWon(WorkflowCells cells, TaskDefinition task, MajorityClaim won)
+    private static ulong HashOf(NextAttempt next) =>
+        StableHash.Of(StableHash.Of(next.Cells.Id.Place, next.Cells.Id.Content), (ulong)next.Task.Index, (ulong)next.Number >> 1);
+
+    private void Grant(NextAttempt next, Order order)
     {
-        // What it is given is settled now, and not when the votes were asked for.
+        var (cells, task, generation, number) = next;
         var given = StaleInputs.Winners(cells, task);
-        if (TryResolve(cells, task, won.Generation, won.Number, out var arguments))
-            Grant(cells, task, new Order(won.Generation, won.Number, won.Slot, new(won.Attempt.Token), 0, arguments, given), won.Home);
-        else
-            waiting.Credits.Unhold(won.Slot);
-    }
-
-    private static ulong HashOf(WorkflowCells cells, TaskDefinition task, int attemptNumber) =>
-        StableHash.Of(StableHash.Of(cells.Id.Place, cells.Id.Content), (ulong)task.Index, (ulong)attemptNumber >> 1);
-
-    private void Grant(WorkflowCells cells, TaskDefinition task, Order order, NodeId? home)
-    {
         var detail = TaskStatusDetail.Empty with { Executor = order.Slot.Executor, ExecutorEpoch = order.Slot.Epoch };
-        var status = new TaskStatus(order.Generation, TaskState.Claimed, order.Attempt, order.Timestamp, call.Self, detail);
-        call.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, order.Attempt, order.Slot.Executor, cells.WaitOf(task, call.Now)));
+        var status = new TaskStatus(generation, TaskState.Claimed, number, order.Timestamp, call.Self, detail);
+        call.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, number, order.Slot.Executor, cells.WaitOf(task, call.Now)));
         var dot = writes.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        writes.WriteInputs(attempt, order.Slot.Executor, order.Given);
-        if (home is { } other && other != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, other);
+        writes.WriteInputs(attempt, order.Slot.Executor, given);
+        if (order.Home is { } home && home != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, home);
         var claim = claims.Watch(attempt, status);
         claims.Large.Add(claim, cells);
         var dispatch = Dispatches.Of(call, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
@@ -175,20 +154,25 @@ internal sealed class ClaimGrants(
         if (cells.Find(CellKind.Stolen, key) is null) writes.Write(new CellKey(cells.Id, CellKind.Stolen, key), Steals.Encode(home));
     }
 
-    private bool TryResolve(WorkflowCells cells, TaskDefinition task, int generation, int attemptNumber, out CallArguments arguments)
+    private CallArguments? Resolve(NextAttempt next)
     {
+        var (cells, task, generation, number) = next;
         // Its result could not be stored, so it is not to have its effect.
-        arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
+        var arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             ? new CallArguments([], full)
-            : CallArguments.Of(cells, task, generation, attemptNumber);
+            : CallArguments.Of(cells, task, generation, number);
         if (arguments.Failure is null) cells.Run!.LastArgumentBytes = arguments.Json.Length;
-        if (arguments.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
-        else if (arguments.Failure is { } failure) ends.FailUnclaimed(cells, task, generation, attemptNumber, failure);
-        return arguments.Failure is null;
+        else if (arguments.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
+        else ends.FailUnclaimed(cells, task, generation, number, arguments.Failure);
+        return arguments.Failure is null ? arguments : null;
     }
 
-    // CreditsUsed is 0 where the credit is set aside until the dispatch leaves.
-    private readonly record struct Order(
-        int Generation, int Attempt, SlotSource Slot, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments,
-        IReadOnlyList<TaskInput> Given);
+    // Home is the node by which the slot was chosen. CreditsUsed is 0 where the credit is set aside until the dispatch leaves.
+    private readonly record struct Order(SlotSource Slot, NodeId? Home, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments);
+}
+
+/// <summary>An attempt that the planner wants to begin.</summary>
+internal readonly record struct NextAttempt(WorkflowCells Cells, TaskDefinition Task, int Generation, int Number)
+{
+    public bool NeedsVotes => Cells.Definition!.Consistency == WorkflowConsistency.Majority;
 }

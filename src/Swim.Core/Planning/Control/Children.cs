@@ -54,7 +54,7 @@ internal sealed class Children(
     }
 
     // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had. A retry may fail.
-    private static bool IsDropped(WorkflowCells child) => child.Run!.Rules!.Elements.All.NotNeeded > 0
+    private static bool IsDropped(WorkflowCells child) => child.Run!.Rules.Elements.All.NotNeeded > 0
         && !(child.Definition!.Group!.Completion.EndsEarly && (child.HasRetries || new ChildEnd(child).IsMet));
 
     // By an earlier rejection, or by 'on_winner_change'.

@@ -42,22 +42,18 @@ internal sealed class ControlFlow
 
     public ReturnedChildren Returns { get; }
 
-    /// <summary>False for a workflow without control flow, as long as no handler has returned a child and nobody has intervened.</summary>
-    public static bool Concerns(WorkflowCells cells, RunState run) => run.Rules is not null || run.HasMemory || cells.HasRetries;
-
     /// <summary>Before the tasks of a workflow are looked at. False where they cannot be yet.</summary>
     public bool Prepare(WorkflowCells cells, RunState run)
     {
         if (cells.EventCount > 0) _waits.Deliver(cells);
         if (run.HasMemory && !cells.IsPaused) Resume(cells, run.Memory.Paused);
-        if (run.Rules is not { } rules) return true;
         if (cells.Lineage is { } lineage && !_children.MayPlan(cells, lineage))
         {
             if (cells.IsOpen) Agenda.Later(cells.Id);
             return false;
         }
 
-        if (cells.Phase != WorkflowPhase.Active || rules.HasMainEnded) Agenda.Drop(cells.Id);
+        if (cells.Phase != WorkflowPhase.Active || run.Rules.HasMainEnded) Agenda.Drop(cells.Id);
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet)
             _writes.WriteStop(cells, StopCause.NotNeeded);
         else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
@@ -67,7 +63,6 @@ internal sealed class ControlFlow
     /// <summary>After they were looked at. Gives the parent of a child that has ended, to be planned in the same record.</summary>
     public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
     {
-        if (!Concerns(cells, run)) return null;
         if (run.IsTouched) Agenda.Soon(cells.Id);
         else DerivedRun.Of(cells).NoteReviewed();
         if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
@@ -79,7 +74,6 @@ internal sealed class ControlFlow
     /// <summary>True for a task that the planner has begun itself; all is done for it that can be.</summary>
     public bool Follow(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        if (!Concerns(cells, run) && !task.Need.IsForWorker) return false;
         if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Rounds.KeepSuccess(cells, task);
         if (run.HasMemory && run.Memory.Children.Count > 0) _children.Wake(run, task.Index);
         if (cells.StatusOf(task.Index) is not { IsControl: true } status) return false;

@@ -20,7 +20,7 @@ internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
     public bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus round, Func<FlowValues, DocumentNode> output)
     {
         if (task.Flow.Until is not { } until || InjectedBugs.Is(Mutant.FirstRoundIsLast)) return true;
-        if (!cells.Run!.Rules!.HasValues(task)) return null;
+        if (!cells.Run!.Rules.HasValues(task)) return null;
         var values = new FlowValues();
         // The correction of a child's result is a generation, but no round.
         var generation = round.IsControl && task.Tool != ControlTools.Wait ? round.Round : round.Generation;

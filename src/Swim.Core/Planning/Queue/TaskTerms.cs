@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
@@ -53,15 +52,6 @@ internal sealed class TaskTerms
     private string Resolve(string key)
     {
         if (!ValueTemplate.IsIn(key)) return Short(key);
-        if (_cells.Definition!.HasFlow) return Evaluate(key);
-        var value = ArgumentResolver.Resolve(JsonValue.Create(key), RunValues.Of(_cells), out var failure, _cells.Home!.Budget.Spend);
-        if (failure is null) return Short(ValueTemplate.TextOf(value));
-        Failure ??= failure;
-        return key;
-    }
-
-    private string Evaluate(string key)
-    {
         var values = new FlowValues();
         var value = values.Resolve(JsonValue.Create(key), new ValueScope(_cells, Task.Index));
         Failure ??= values.Failure;

@@ -18,7 +18,7 @@ internal sealed class ChildEnd(WorkflowCells child)
 {
     private readonly WorkflowDefinition _definition = child.Definition!;
     private readonly TaskGroup _group = child.Definition!.Group!;
-    private readonly Elements _elements = child.Run!.Rules!.Elements;
+    private readonly Elements _elements = child.Run!.Rules.Elements;
     private readonly FlowValues _values = new();
 
     /// <summary>True where the elements that have ended so far meet the rule.</summary>

@@ -32,7 +32,7 @@ internal sealed partial class FlowValues
     /// <summary>What an element gave; null where it has no success.</summary>
     public DocumentNode Element(WorkflowCells child, int element)
     {
-        var (definition, elements) = (child.Definition!, child.Run!.Rules!.Elements);
+        var (definition, elements) = (child.Definition!, child.Run!.Rules.Elements);
         if (elements[element] == Ending.Failed && definition.Group!.OnPartialFailure == PartialFailure.Collect)
             return Values.Map(("error", ErrorOf(child, element)));
         if (elements[element] != Ending.Succeeded || Failure is not null) return Values.Null;
@@ -71,7 +71,7 @@ internal sealed partial class FlowValues
 
     private static DocumentNode CountsOf(WorkflowCells child)
     {
-        var elements = child.Run!.Rules!.Elements;
+        var elements = child.Run!.Rules.Elements;
         return Values.Map(
             ("total", Values.Of(elements.Count)), ("succeeded", Values.Of(elements.All.Succeeded)),
             ("failed", Values.Of(elements.All.Failed)),

@@ -42,7 +42,7 @@ internal sealed partial class FlowValues
         if (variable.Name == Variables.State) return Values.Of(EnumName.Of(state));
         if (state == TaskState.Succeeded && end.State != state) return OfFailedStage(cells.ChildOf(task)!, id);
         var output = stage is null ? OutputOf(cells, end) : OutputOf(cells, end).At(id) ?? Values.Null;
-        _lastRead = cells.Run!.Rules![task] == Ending.Failed ? TaskState.Failed : state == end.State ? state : TaskState.Skipped;
+        _lastRead = cells.Run!.Rules[task] == Ending.Failed ? TaskState.Failed : state == end.State ? state : TaskState.Skipped;
         return output;
     }
 

@@ -8,7 +8,7 @@ using Swim.Core.Workflows.Expressions;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// Gives values to the references and expressions of a workflow with control flow. The first failure stays; after it, no value counts.
+/// Gives values to the references and expressions of a workflow. The first failure stays; after it, no value counts.
 /// </summary>
 internal sealed partial class FlowValues
 {

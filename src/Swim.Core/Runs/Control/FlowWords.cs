@@ -15,8 +15,8 @@ internal static class FlowWords
 
     public static TaskFailure WhySkipped(WorkflowCells cells, TaskDefinition task)
     {
-        var run = cells.Run!;
-        if (run.Rules is not { } rules || rules[task.Index] == Ending.Failed)
+        var (run, rules) = (cells.Run!, cells.Run!.Rules);
+        if (rules[task.Index] == Ending.Failed)
         {
             var failed = run.FailedDependency(task) ?? run.Definition.Tasks.ElementAtOrDefault(task.Index - 1);
             return new TaskFailure("DEPENDENCY_FAILED", $"Dependency {failed?.Id} failed", false);
@@ -41,7 +41,7 @@ internal static class FlowWords
     {
         if (task.Tool == ControlTools.Wait)
             return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status), TaskProgress.MessageBytesMax));
-        if (cells.ChildOf(task.Index)?.Run!.Rules!.Elements is not { Count: > 0, All: var all } elements)
+        if (cells.ChildOf(task.Index)?.Run!.Rules.Elements is not { Count: > 0, All: var all } elements)
             return new TaskProgress(0, "starting");
         var text = $"{all.Ended} of {elements.Count} ended{(all.Failed > 0 ? $", {all.Failed} failed" : "")}";
         return new TaskProgress((int)((long)TaskProgress.Whole * all.Ended / elements.Count), text);
@@ -50,7 +50,6 @@ internal static class FlowWords
     /// <summary>What holds a pending task back, beside its dependencies; null for nothing.</summary>
     public static string? WhyHeld(RunState run, TaskDefinition task) => run.Rules switch
     {
-        null => null,
         _ when task.DependsOn.Any(other => !run[other].IsTerminal()) => null,
         { Elements: var elements } when !elements.Admits(task.Index) => "Waits for earlier elements: the loop has a max_concurrency.",
         _ => "Waits for the end of the tasks before it.",
@@ -58,7 +57,7 @@ internal static class FlowWords
 
     private static string WhyPassed(RunState run, TaskDefinition task)
     {
-        if (run.Rules!.Judge(task) == Ending.Succeeded) return $"'when' is false: {DocumentPath.Shorten(task.Flow.When ?? "")}";
+        if (run.Rules.Judge(task) == Ending.Succeeded) return $"'when' is false: {DocumentPath.Shorten(task.Flow.When ?? "")}";
         if (task.FollowsFailure) return "It runs only after a failure.";
         return $"Dependency {run.Definition.Tasks[task.DependsOn.FirstOrDefault(other => run[other] == TaskState.Skipped)].Id} was skipped.";
     }

@@ -36,6 +36,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
     /// <summary>Succeeded where the task may start, Open where it waits; else how it is skipped. Its condition is not looked at.</summary>
     public Ending Judge(TaskDefinition task)
     {
+        if (_counted[task.Index].Succeeded > 0 && InjectedBugs.Is(Mutant.PlansBeforeDependencies)) return Ending.Succeeded;
         if (ByPlace(task) is not Ending.Succeeded and var held) return held;
         var verdict = ByRule(task.Flow, _counted[task.Index], task.DependsOn.Count - task.Flow.Watched.Count);
         return verdict == Ending.Succeeded && !HasValues(task) ? Ending.Open : verdict;

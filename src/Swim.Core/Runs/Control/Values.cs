@@ -42,7 +42,7 @@ internal sealed class ResultsOf<T>(WorkflowCells child, Func<int, T> read) : IRe
 {
     public WorkflowCells Child => child;
 
-    public int Count { get; } = child.Run!.Rules!.Elements.Count;
+    public int Count { get; } = child.Run!.Rules.Elements.Count;
 
     public T this[int index] => read(index);
 

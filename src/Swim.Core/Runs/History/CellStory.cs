@@ -29,7 +29,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     private bool HasEnd => cell.Key.Kind switch
     {
         CellKind.Definition or CellKind.Event or CellKind.Intervention => true,
-        CellKind.Phase => !cells.Definition!.HasFlow,
+        CellKind.Phase => !cells.From(CellKind.PhaseEntered, default).Any(),
         CellKind.PhaseEntered => cell.Key.Subkey.B != (ulong)WorkflowPhase.Active,
         CellKind.Status =>
             IsOfTask && cell.Status is { Rank: 1 } status && !cells.EndsOf(Task, status.Generation).Any(end => Tells(end.End, status)),
