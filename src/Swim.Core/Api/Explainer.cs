@@ -56,9 +56,10 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
     private static TaskExplanation Control(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var (progress, since) = (FlowWords.ProgressOf(cells, task, status).Message, status.Detail.StartedUnixMs);
-        return cells.ChildIdOf(task.Index) is { } child
-            ? Of(task, TaskState.Running, WaitReason.Child, $"Runs a child: {progress}. More: swim explain {child}", since)
-            : Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, status.DeadlineMs);
+        return cells.FollowedBy(task.Index, status) is FollowedWait wait
+            ? Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, wait.DeadlineMs)
+            : Of(task, TaskState.Running, WaitReason.Child, $"Runs a child: {progress}. More: swim explain {cells.ChildIdOf(task.Index)}",
+                since);
     }
 
     private static string Skipped(WorkflowCells cells, RunState run, TaskDefinition task) =>

@@ -43,15 +43,21 @@ internal sealed class Submissions(
         return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && submit.Key.Length > 0 });
     }
 
+    // The sentence is fixed: see OldTexts.
+    private static Refused KeyTaken(WorkflowId holder) => new(
+        RefusalReason.AlreadyExists, "KEY_TAKEN",
+        $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.")
+    {
+        Holder = holder,
+    };
+
     private Reply? ServeAdmitted(Origin asker, SubmitCommand submit) =>
         Duties.IsComplete(submit.Bucket) ? Serve(asker, submit, isAdmitted: true) : OwnerRefusals.NotYet;
 
     private Refused? WhyNot(SubmitCommand submit)
     {
         if (!call.Placement.Acts(submit.Bucket)) return OwnerRefusals.NotOwner;
-        if (submit.Key.Length > 0 && HolderOf(submit) is { } holder && holder != submit.Id)
-            return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN",
-                $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.");
+        if (submit.Key.Length > 0 && HolderOf(submit) is { } holder && holder != submit.Id) return KeyTaken(holder);
         if (store.Find(submit.Id)?.IsComplete == true) return null;
         if (Cap.IsBarred(submit.Bucket)) return Cap.Refusal;
         if (NeededLevel.WhyNotStore(call, store, submit) is { } refusal) return refusal;

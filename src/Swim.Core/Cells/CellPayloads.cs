@@ -37,7 +37,11 @@ public enum WorkflowPhase : byte
 }
 
 /// <summary>The value of an attempt-end cell: why an attempt ended without a result.</summary>
-public sealed record AttemptEndValue(bool Lost, TaskFailure Failure);
+public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
+{
+    /// <summary>The ID of the worker that was lost; empty where none was. No node of the first release is a member then.</summary>
+    public string Worker { get; init; } = "";
+}
 
 /// <summary>The value of a tombstone: when the workflow was submitted and how it had ended.</summary>
 public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome);
@@ -91,11 +95,12 @@ public static class CellPayloads
     /// <summary>Bytes of an ended attempt.</summary>
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
     {
-        writer.WriteArrayHeader(4);
+        writer.WriteArrayHeader(value.Worker.Length == 0 ? 4 : 5);
         writer.Write(value.Lost);
         writer.Write(value.Failure.Code);
         writer.Write(value.Failure.Message);
         writer.Write(value.Failure.Retryable);
+        if (value.Worker.Length > 0) writer.Write(value.Worker);
     });
 
     /// <summary>Bytes of a tombstone: at most 11.</summary>
@@ -238,8 +243,11 @@ public static class CellPayloads
 
     private static AttemptEndValue ReadAttemptEnd(ref MessagePackReader reader)
     {
-        Expect(reader.ReadArrayHeader() >= 4);
-        return new AttemptEndValue(reader.ReadBoolean(), new TaskFailure(reader.ReadString() ?? "", reader.ReadString() ?? "", reader.ReadBoolean()));
+        var fields = reader.ReadArrayHeader();
+        Expect(fields >= 4);
+        var isLost = reader.ReadBoolean();
+        var failure = new TaskFailure(reader.ReadString() ?? "", reader.ReadString() ?? "", reader.ReadBoolean());
+        return new AttemptEndValue(isLost, failure) { Worker = fields > 4 ? reader.ReadText() : OldTexts.WorkerIn(failure) };
     }
 
     internal static void Expect(bool condition)

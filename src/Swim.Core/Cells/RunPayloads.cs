@@ -19,10 +19,8 @@ public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, u
     /// <summary>64 bits of the output: equal results have equal hashes.</summary>
     public ulong Hash => Output.Fingerprint;
 
-    /// <summary>
-    /// True where the output only names the child that holds the values, which are too large. No attempt has the number 0.
-    /// </summary>
-    internal bool NamesChild => Attempt == 0;
+    /// <summary>True where the output only names the child that holds the values, which are too large.</summary>
+    internal bool NamesChild { get; init; }
 }
 
 /// <summary>One result that an attempt was given.</summary>
@@ -50,12 +48,15 @@ public sealed record DisplacedValue(HlcTimestamp Timestamp, NodeId CommittedBy, 
 /// <summary>Canonical bytes of what is known about runs of tasks.</summary>
 public static class RunPayloads
 {
+    // In the place of the attempt, it says that a result names a child.
+    private const int NoAttempt = 0;
+
     /// <summary><c>[generation, attempt, executor, token, output]</c>.</summary>
     public static byte[] Encode(ResultValue value) => CellPayloads.Write((ref MessagePackWriter writer) =>
     {
         writer.WriteArrayHeader(5);
         writer.Write(value.Generation);
-        writer.Write(value.Attempt);
+        writer.Write(value.NamesChild ? NoAttempt : value.Attempt);
         writer.Write(value.Executor.Value);
         writer.Write(value.Token);
         value.Output.Write(ref writer);
@@ -129,7 +130,10 @@ public static class RunPayloads
         CellPayloads.Expect(reader.ReadArrayHeader() >= 5);
         var (generation, attempt) = (reader.ReadInt32(), reader.ReadInt32());
         CellPayloads.Expect(generation >= 0 && attempt >= 0);
-        return new ResultValue(generation, attempt, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), Blob.Read(ref reader));
+        return new ResultValue(generation, attempt, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), Blob.Read(ref reader))
+        {
+            NamesChild = attempt == NoAttempt,
+        };
     }
 
     internal static InputsValue ReadInputs(ref MessagePackReader reader)

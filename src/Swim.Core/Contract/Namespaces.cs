@@ -40,7 +40,7 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
 /// <summary>Show the namespaces that have limits; first set those of one, unless <paramref name="Set"/> is null.</summary>
 public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
 {
-    internal override bool IsRead => false;
+    internal override bool IsRead => Set is null;
 
     internal override int OwnerLevel => NamespaceLimits.Level;
 
@@ -64,7 +64,7 @@ public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
 /// <summary>Count a new workflow of so many tasks against its namespace's limits. With a zero ID, only tell what is in use.</summary>
 public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
 {
-    internal override bool IsRead => false;
+    internal override bool IsRead => Id == default;
 
     internal override int OwnerLevel => NamespaceLimits.Level;
 

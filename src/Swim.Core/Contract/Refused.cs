@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Contract;
 
 /// <summary>The command changed nothing.</summary>
@@ -8,6 +10,9 @@ public sealed record Refused(RefusalReason Reason, string Code, string Message) 
 {
     /// <summary>When to try again, where that is known; zero else. Nodes of the first release are not told.</summary>
     public TimeSpan RetryAfter { get; init; }
+
+    /// <summary>Where an idempotency key is taken: the workflow that has it. Else null.</summary>
+    public WorkflowId? Holder { get; init; }
 }
 
 /// <summary>Kinds of refusal.</summary>

@@ -6,33 +6,11 @@ namespace Swim.Core.Contract;
 /// <summary>What is shown of a workflow from language level 2 on. Each label is <c>name=value</c>.</summary>
 public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
 {
-    // It travels as a label, so that every node of this level can read the message.
-    private const string ErrorLabel = "$output_error=";
-
     /// <summary>Why a workflow that succeeded has no output although its document defines one; else empty.</summary>
     public string OutputError { get; init; } = "";
 
     /// <summary>Only on the wire, where a list of schedules has the bytes of a list of workflows.</summary>
     public ScheduleView? Schedule { get; init; }
-
-    internal static RunFacts Read(ref MessagePackReader reader) => reader.ReadFields(4, static (ref from) =>
-    {
-        var labels = from.ReadTexts().ToLookup(static label => label.StartsWith(ErrorLabel, StringComparison.Ordinal));
-        return new RunFacts([.. labels[false]], from.ReadBoolean(), from.ReadId().OrNull())
-        {
-            Schedule = from.ReadOptional(ScheduleView.Read),
-            OutputError = labels[true].FirstOrDefault(ErrorLabel)[ErrorLabel.Length..],
-        };
-    });
-
-    internal void Write(ref MessagePackWriter writer)
-    {
-        writer.WriteArrayHeader(4);
-        writer.WriteTexts(OutputError.Length == 0 ? Labels : [.. Labels, ErrorLabel + OutputError]);
-        writer.Write(IsPaused);
-        writer.WriteId(Parent ?? default);
-        writer.WriteOptional(Schedule, static (ref to, view) => view.Write(ref to));
-    }
 }
 
 /// <summary>Further conditions of a list, which need language level 2 of all members.</summary>

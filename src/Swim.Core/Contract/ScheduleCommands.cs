@@ -36,7 +36,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     /// <summary>Of a trigger: until its run has ended, ticks treat it as they treat the last run.</summary>
     public bool CountsForOverlap { get; init; }
 
-    internal override bool IsRead => false;
+    internal override bool IsRead => Action == ScheduleAction.Get;
 
     internal override int OwnerLevel => CountsForOverlap ? CountingLevel : TaskFlow.Level;
 

@@ -145,9 +145,10 @@ internal sealed class AttemptCommits(
             ? lost with { Message = CellPayloads.Clip(lost.Message, TaskEnds.ErrorMessageBytesMax) }
             : new TaskFailure("STOPPED", "The executor stopped.", true);
         if (status is null || status.State.IsTerminal() || status.Attempt != attempt.Attempt) return;
+        var end = new AttemptEndValue(true, why) { Worker = CellPayloads.Clip(ended.LostWorker, TaskEnds.ErrorMessageBytesMax) };
         var cancellation = claims.Find(attempt)?.Cancellation;
         if (cells.Run!.Stops(cells.Definition.Tasks[attempt.Task]) || cancellation is not null)
             ends.Cancel(cells, attempt.Task, status, cancellation);
-        else ends.Lose(attempt.Workflow, attempt.Task, status, executor, new AttemptEndValue(true, why));
+        else ends.Lose(attempt.Workflow, attempt.Task, status, executor, end);
     }
 }

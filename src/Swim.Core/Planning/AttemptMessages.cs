@@ -79,6 +79,9 @@ public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : P
     /// <summary>How many attempts the handler allows where the document does not say; 0 where neither does.</summary>
     public int HandlerAttempts { get; init; }
 
+    /// <summary>Where its node gave it up because its worker was lost: the ID of that worker. Else empty.</summary>
+    public string LostWorker { get; init; } = "";
+
     /// <summary>True where it says no more than the first release reads.</summary>
     internal bool IsPlain => Notes is null && !IsFromWorker && HandlerAttempts == 0;
 

@@ -13,7 +13,7 @@ internal static class Losses
     /// <summary>The code of an attempt that was lost too soon after its claim to have begun.</summary>
     public const string Unbegun = "UNBEGUN";
 
-    /// <summary>The code of an attempt whose worker's lease has ended. Its message names the worker.</summary>
+    /// <summary>The code of an attempt whose worker's lease has ended.</summary>
     public const string WorkerLost = "WORKER_LOST";
 
     /// <summary>The code of an attempt that gave its slot to a task of a higher priority.</summary>
@@ -42,7 +42,7 @@ internal static class Losses
     {
         var places = cells.EndsOf(task.Index, generation)
             .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun or Preempted) })
-            .Select(static end => end.End.Failure is { Code: WorkerLost } lost ? lost.Message : end.Executor.ToString()).ToList();
+            .Select(static end => (end.End.Worker, Node: end.End.Worker.Length > 0 ? NodeId.None : end.Executor)).ToList();
         var different = places.Distinct().Count();
         if (!task.Need.IsForWorker) return different >= PlacesMax ? $"The task lost its executor on {different} different nodes." : null;
         return different >= PlacesMax || places.Count >= OfWorkersMax ? $"The task lost its worker {places.Count} times." : null;

@@ -17,8 +17,9 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp stamp, TaskStatus status)
     {
         // A claim is told by whoever writes it: with how long the task waited.
-        if (status.State != TaskState.Claimed)
-            Call.Outbox.Notify(new TaskMoved(workflow, Store.NameOf(workflow, task), status.Attempt, status.State, status.Detail.Executor, status.Detail.Failure.Code));
+        if (status is { State: not TaskState.Claimed, Detail: var detail })
+            Call.Outbox.Notify(
+                new TaskMoved(workflow, Store.NameOf(workflow, task), status.Attempt, status.State, detail.Executor, detail.Failure.Code));
         return Write(stamp, new CellKey(workflow, CellKind.Status, new Subkey((ulong)task)), CellPayloads.Encode(status));
     }
 
@@ -44,8 +45,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     }
 
     /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
-    public void WriteChild(
-        WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
+    public void WriteChild(WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
         var value = parent with { Key = "", Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
         Write(new CellKey(id, CellKind.Lineage, default), lineage);
@@ -81,24 +81,20 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     }
 
     /// <summary>What a result was decided on holds for a later generation too.</summary>
-    public void CopyInputs(
-        WorkflowCells cells, int task, ResultValue result, int generation, int? attempt = null)
+    public void CopyInputs(WorkflowCells cells, int task, ResultValue result, int generation)
     {
-        var to = new AttemptId(cells.Id, task, generation, attempt ?? result.Attempt, result.Token);
+        var to = new AttemptId(cells.Id, task, generation, result.Attempt, result.Token);
         var from = RunPayloads.InputsKey(task, result.Generation, to.Attempt, result.Token, result.Executor);
         if (cells.Find(CellKind.Inputs, from) is { } cell) WriteInputs(to, result.Executor, RunPayloads.Inputs(cell).Inputs);
     }
 
     /// <summary>Writes a result and the status that names it.</summary>
-    public void WriteSuccess(
-        WorkflowId workflow, int task, ResultValue result, ReadOnlyMemory<byte> json, TaskStatusDetail detail,
-        int? attempt = null)
+    public void WriteSuccess(WorkflowId workflow, int task, ResultValue result, ReadOnlyMemory<byte> json, TaskStatusDetail detail)
     {
         var stamp = Tick();
         detail = detail with { Executor = result.Executor, Result = WriteResult(workflow, task, stamp, result, json) };
-        WriteStatus(
-            workflow, task, stamp,
-            new TaskStatus(result.Generation, TaskState.Succeeded, attempt ?? result.Attempt, stamp, Call.Self, detail));
+        var status = new TaskStatus(result.Generation, TaskState.Succeeded, result.Attempt, stamp, Call.Self, detail);
+        WriteStatus(workflow, task, stamp, status);
     }
 
     // Fixed with the submission: whoever owns the bucket later, these vote.
@@ -110,14 +106,13 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// Writes a result, whose parts come before it; gives the dot that names it. The status that does so is written next, with the same stamp, so
     /// that results order as their statuses do.
     /// </summary>
-    public Dot WriteResult(
-        WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
+    public Dot WriteResult(WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
     {
         WriteParts(workflow, json);
         var payload = RunPayloads.Encode(result);
-        return Store.Write(
-            Call.Self, stamp, dot => new Cell(new CellKey(workflow, CellKind.Result, CellPayloads.ResultKey(task, dot)), stamp, Call.Self, dot, payload),
-            Buckets.BucketOf(workflow.Place));
+        return Store.Write(Call.Self, stamp, CellOf, Buckets.BucketOf(workflow.Place));
+
+        Cell CellOf(Dot dot) => new(new(workflow, CellKind.Result, CellPayloads.ResultKey(task, dot)), stamp, Call.Self, dot, payload);
     }
 
     /// <summary>Writes the chunks of bytes that are too many for one cell.</summary>

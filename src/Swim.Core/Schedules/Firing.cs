@@ -49,10 +49,6 @@ internal sealed class Firing(
 
     private static HlcTimestamp? NotedAt(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
 
-    // Owners of every release name it in the message, and nowhere else.
-    private static WorkflowId? HolderIn(Refused keyTaken) => keyTaken.Message.Split(' ')
-        .Select(static word => WorkflowId.TryParse(word, out var id) ? id : (WorkflowId?)null).FirstOrDefault(static id => id is not null);
-
     // Only most of its owners together can say that a run does not exist.
     private bool HasMostOwners(WorkflowId run)
     {
@@ -117,7 +113,7 @@ internal sealed class Firing(
     private void OnSubmitted(Reply reply)
     {
         if (reply is Refused { Reason: not RefusalReason.AlreadyExists } refusal) done($"{refusal.Code}: {refusal.Message}");
-        else Finish((reply is Refused taken ? HolderIn(taken) : (reply as Submitted)?.Id) ?? _last);
+        else Finish((reply as Submitted)?.Id ?? (reply as Refused)?.Holder ?? _last);
     }
 
     // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.

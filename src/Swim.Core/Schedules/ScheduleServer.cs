@@ -20,7 +20,7 @@ internal sealed class ScheduleServer(
         var schedule = ScheduleState.Of(call, store, command.Id);
         if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);
         var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None);
-        return command.Action == ScheduleAction.Get ? shown : waits.Add(waits.For(asker, store.Find(command.Id)!) with { Done = shown });
+        return command.IsRead ? shown : waits.Add(waits.For(asker, store.Find(command.Id)!) with { Done = shown });
     }
 
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>

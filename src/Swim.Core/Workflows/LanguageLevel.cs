@@ -12,6 +12,9 @@ public static class LanguageLevel
     /// </summary>
     public const int Spoken = 3;
 
+    /// <summary>From this level on, a node passes over fields at the end of a message that it does not know.</summary>
+    internal const int SkipsFields = 3;
+
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;
 }

@@ -16,7 +16,7 @@ internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, l
 
     public FlowScope Scope => field ??= State.ScopeOf(Task, Round);
 
-    public int Round => Child is null ? Status.Generation : Status.Round;
+    public int Round => Child is null ? Status.Generation : State.Cells.RoundOf(Task, Status);
 
     /// <summary>True where a retry by hand has the task follow its child again.</summary>
     public bool KeepsChild => Status.State == TaskState.Running && State.Cells.StatusOf(Task) is { Rank: > 0 };
@@ -29,9 +29,7 @@ internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, l
         ? FlowEnd.Success(JsonNode.Parse(State.Cells.BytesOf(RunPayloads.Result(result).Output)!.Value.Span))
         : new FlowEnd(Status.State, Status.Detail.Failure.Code);
 
-    public WorkflowId? Child => Written.Body is null || !Status.IsControl
-        ? null
-        : new WorkflowId(Lineage.PlaceOf(State.Run.Id, Task, Status.Round), Status.Detail.ExecutorEpoch);
+    public WorkflowId? Child => Written.Body is null ? null : (State.Cells.FollowedBy(Task, Status) as FollowedChild)?.Id;
 }
 
 /// <summary>What the oracle made of a claim when it was written.</summary>

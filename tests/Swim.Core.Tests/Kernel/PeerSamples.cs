@@ -172,6 +172,7 @@ internal static class PeerSamples
         var task = ViewWithAttempts().Tasks[0] with { Progress = new TaskProgress(5, "half"), Child = Workflow };
         var stolen = new TaskRun(1, new NodeId(7), new NodeId(8), new HlcTimestamp(5), true, 77, "") { StolenFrom = new NodeId(9) };
         var merges = Report() with { Tasks = [Report().Tasks[0] with { Runs = [stolen] }] };
+        var lost = new AttemptOutcome(AttemptOutcomeKind.Stopped, default, new("WORKER_LOST", "The worker w 1 was lost.", true), 1, 2);
         Command[] commands =
         [
             new GetCommand("default", Workflow, default, 7) { TakesChanges = true },
@@ -192,12 +193,15 @@ internal static class PeerSamples
             new ScheduleShown(schedule, AckLevel.K),
             new NamespacesShown([new NamespaceLimits("a", 1, 2, 3, 4)]),
             new NamespaceUse(1, 2),
+            new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", $"Workflow {Workflow} already uses it.") { Holder = Workflow },
         ];
         return
         [
             .. commands.Select(static one => new Forward(1, one)),
             .. replies.Select(static one => new ForwardAnswer(Forward.FirstThatReadsAttempts, one)),
             new Dispatch(Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), new(9)) { Call = new CallTerms(7, "", "default") },
+            new AttemptEnded(Attempt, lost) { LostWorker = "w 1" },
+            new AttemptEnded(Attempt, lost) { LostWorker = "w 1", HandlerAttempts = 3 },
         ];
     }
 

@@ -9,6 +9,7 @@ namespace Swim.Simulation.Tests.Scenarios;
 /// <summary>Nodes whose disks are full are asked all the time: they read, write nothing, stay members, and keep every promise once there is room.</summary>
 public sealed class FullDiskTests
 {
+    private readonly HashSet<Type> _served = [];
     private int _asked, _listed, _answered, _refused, _read;
 
     [Theory]
@@ -28,12 +29,22 @@ public sealed class FullDiskTests
         Assert.InRange(_listed, 0.8 * _asked, _asked);
         Assert.InRange(_answered, 0.8 * _read, _read);
         Assert.InRange(_read, 1, int.MaxValue);
+        Assert.Equal(3, _served.Count);
+    }
+
+    private void Count(Command read, Reply reply)
+    {
+        Assert.False(reply is Refused { Reason: RefusalReason.ResourceExhausted }, $"{read} is taken for a write");
+        if (reply is Refused { Code: "SCHEDULE_NOT_FOUND" } or NamespacesShown or NamespaceUse) _served.Add(read.GetType());
     }
 
     private void Ask(SimNode node)
     {
         _asked++;
         node.Ask(new CancelCommand("default", default), reply => _refused += reply is Refused { Reason: RefusalReason.ResourceExhausted, Code: "DISK_FULL" } ? 1 : 0);
+        Command[] reads =
+            [new ScheduleCommand("default", "s", ScheduleAction.Get), new NamespacesCommand(null), new AdmitCommand("default")];
+        foreach (var read in reads) node.Ask(read, reply => Count(read, reply));
         node.Ask(new ListCommand("default", ListPlace.Start, 100, 0, "", "", BucketSet.All()), reply =>
         {
             _listed += reply is Listed ? 1 : 0;

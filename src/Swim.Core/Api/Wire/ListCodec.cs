@@ -32,8 +32,8 @@ internal static class ListCodec
         .Then(
             TaskFlow.Level,
             static summary => summary.Facts is not null,
-            static (ref to, summary) => to.WriteOptional(summary.Facts, static (ref inner, facts) => facts.Write(ref inner)),
-            static (ref from, summary) => summary with { Facts = from.ReadOptional(RunFacts.Read) });
+            static (ref to, summary) => to.WriteOptional(summary.Facts, WriteFacts),
+            static (ref from, summary) => summary with { Facts = from.ReadOptional(FactsCodec.Read) });
 
     public static WireForm<ListCommand> List => CommandForm.Of<ListCommand>(7, Write, Read, static list => (list.Namespace, list.After.Id))
         .Then(
@@ -72,6 +72,8 @@ internal static class ListCodec
 
     private static WorkflowSummary AsSent(ListedSchedule schedule) =>
         new(schedule.Place, "", default, 0, 0, 0, 0) { Facts = new RunFacts([], false, null) { Schedule = schedule.View } };
+
+    private static void WriteFacts(ref MessagePackWriter writer, RunFacts facts) => FactsCodec.Write(ref writer, facts, TaskFlow.Level);
 
     private static void Write(ref MessagePackWriter writer, ListCommand list)
     {

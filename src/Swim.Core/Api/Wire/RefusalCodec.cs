@@ -15,10 +15,17 @@ internal static class RefusalCodec
             to.Write(refusal.Code);
             to.Write(refusal.Message);
         },
-        static (ref from) => new((RefusalReason)from.ReadByte(), from.ReadText(), from.ReadText()))
+        static (ref from) => WithOldHolder(new((RefusalReason)from.ReadByte(), from.ReadText(), from.ReadText())))
         .Then(
             Scheduling.Level,
             static refusal => refusal.RetryAfter > TimeSpan.Zero,
             static (ref to, refusal) => to.Write(Math.Max(0, refusal.RetryAfter.Ticks)),
-            static (ref from, refusal) => refusal with { RetryAfter = new TimeSpan(from.ReadCount()) });
+            static (ref from, refusal) => refusal with { RetryAfter = new TimeSpan(from.ReadCount()) })
+        .Then(
+            LanguageLevel.SkipsFields,
+            static refusal => refusal.Holder is not null,
+            static (ref to, refusal) => to.WriteId(refusal.Holder ?? default),
+            static (ref from, refusal) => refusal with { Holder = from.ReadId().OrNull() });
+
+    private static Refused WithOldHolder(Refused refusal) => refusal with { Holder = OldTexts.HolderIn(refusal) };
 }

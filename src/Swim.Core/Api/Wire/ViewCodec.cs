@@ -34,10 +34,10 @@ internal static class ViewCodec
         2,
         (ref to, shown, level) =>
         {
-            shown.View.Facts!.Write(ref to);
+            FactsCodec.Write(ref to, shown.View.Facts!, level);
             writeInner(ref to, With(null, shown), level);
         },
-        (ref from) => With(RunFacts.Read(ref from), readInner(ref from)))
+        (ref from) => With(FactsCodec.Read(ref from), readInner(ref from)))
         .OnlyIf(TaskFlow.Level, static shown => shown.View.Facts is not null);
 
     /// <summary>What stands before the tasks of a view.</summary>

@@ -96,6 +96,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     /// <summary>Gives up all that a worker held.</summary>
     public void Lose(ExecutorCall call, Worker worker)
     {
+        // The sentence is fixed: see OldTexts.
         var lost = new TaskFailure(Losses.WorkerLost, $"The worker {worker.Id} was lost.", true);
         foreach (var attempt in worker.Attempts.Values.ToList())
         {
@@ -180,6 +181,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
             Notes = notes.Take(attempt.Id)?.Rest,
             IsFromWorker = result is not null,
             HandlerAttempts = attempt.Handler.Attempts,
+            LostWorker = how is (AttemptOutcomeKind.Stopped, { Code: Losses.WorkerLost }) ? attempt.Worker.Id : "",
         };
         ends.AddOfWorker(call, end, attempt.Planner);
         attempt.Slots.Group.Update(attempt.Slots, -1);

@@ -38,19 +38,29 @@ internal sealed class Children(
         return true;
     }
 
-    public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedChild followed)
     {
-        var (child, isOpen) = (cells.ChildOf(task.Index), !status.State.IsTerminal());
-        if (child?.IsOpen == true) return;
-        var isStopped = child is null || (child.Run!.IsCutShort && child.Cause != StopCause.Timeout) || IsDropped(child);
-        if (!isStopped || (status.State == TaskState.Succeeded && child is not null && HasUndoneSuccess(child)))
-            Compare(cells, task, status, child!);
-        else if (!isOpen) return;
-        else if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
+        var child = cells.Relative(followed.Id);
+        if (child is { IsOpen: true }) return;
+        if (child is not null && HasVerdict(child, status)) Compare(cells, task, status, child);
+        else if (!status.State.IsTerminal()) GoOnWithout(cells, task, status, followed, child);
+    }
+
+    // False for a child that was stopped before it could say how its task ends.
+    private static bool HasVerdict(WorkflowCells child, TaskStatus status)
+    {
+        var isStopped = (child.Run!.IsCutShort && child.Cause != StopCause.Timeout) || IsDropped(child);
+        return !isStopped || (status.State == TaskState.Succeeded && HasUndoneSuccess(child));
+    }
+
+    // The task is open, and its child is missing or was stopped.
+    private void GoOnWithout(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedChild followed, WorkflowCells? child)
+    {
+        if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
         else if (child is null && call.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
         else if (child?.Cause == StopCause.Cancelled)
             ends.Cancel(cells, task.Index, status, new("CANCELLED", "Its child was cancelled.", false));
-        else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1);
+        else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1, followed.Round);
     }
 
     // Stopped as not needed, but not by its own rule; or a merge took away the majority that it had. A retry may fail.
@@ -74,14 +84,14 @@ internal sealed class Children(
     }
 
     // A third side took the child for superseded. Its tasks keep their idempotency keys.
-    private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt)
+    private void BeginAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt, int round)
     {
         if (task is { Flow.Body: null, AtMostOnce: true })
             ends.Fail(cells.Id, task.Index, status, "LOST", "The workflow that it returned was lost, and the task may run at most once.");
         else if (task.Flow.Body is null) AskHandlerAgain(cells, task, status);
         else if (cells.IsPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         else if (cells.Run!.IsReady(task))
-            starts.Begin(new ValueScope(cells, task.Index) { Generation = status.Generation, Attempt = attempt }, task, status.Round);
+            starts.Begin(new ValueScope(cells, task.Index) { Generation = status.Generation, Attempt = attempt }, task, round);
     }
 
     private void AskHandlerAgain(WorkflowCells cells, TaskDefinition task, TaskStatus status)

@@ -18,11 +18,11 @@ namespace Swim.Core.Planning.Control;
 internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, Rounds rounds, TaskEnds ends)
 {
     /// <summary>Claims the task, without executor or votes. Unless <paramref name="given"/> says otherwise, on the winners.</summary>
-    public void Begin(ValueScope scope, TaskStatusDetail follows, IReadOnlyList<TaskInput>? given = null)
+    public void Begin(ValueScope scope, Followed follows, IReadOnlyList<TaskInput>? given = null)
     {
         var (cells, task) = (scope.Cells, scope.Task!.Value);
         var stamp = NextToken(cells, task);
-        var detail = follows with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
+        var detail = ControlStatus.Encode(follows) with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
         var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, call.Self, detail);
         writes.WriteStatus(cells.Id, task, stamp, status);
         writes.WriteInputs(
@@ -92,7 +92,10 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
             return;
         }
 
-        var result = new ResultValue(status.Generation, end.NamesChild ? 0 : status.Attempt, NodeId.None, token, Blob.Of(end.Json));
-        writes.WriteSuccess(cells.Id, task.Index, result, end.Json, detail with { Token = 0 }, status.Attempt);
+        var result = new ResultValue(status.Generation, status.Attempt, NodeId.None, token, Blob.Of(end.Json))
+        {
+            NamesChild = end.NamesChild,
+        };
+        writes.WriteSuccess(cells.Id, task.Index, result, end.Json, detail with { Token = 0 });
     }
 }

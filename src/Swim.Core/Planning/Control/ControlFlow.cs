@@ -76,11 +76,12 @@ internal sealed class ControlFlow
     {
         if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Rounds.KeepSuccess(cells, task);
         if (run.HasMemory && run.Memory.Children.Count > 0) _children.Wake(run, task.Index);
-        if (cells.StatusOf(task.Index) is not { IsControl: true } status) return false;
+        var status = cells.StatusOf(task.Index);
+        if (cells.FollowedBy(task.Index, status) is not { } followed) return false;
         _store.Budget.Spend(CallBudget.OfEvaluation);
         Agenda.Drop(cells.Id, task.Index);
-        if (task.Tool == ControlTools.Wait) _waits.Follow(cells, task, status);
-        else _children.Follow(cells, task, status);
+        if (followed is FollowedWait wait) _waits.Follow(cells, task, status!, wait);
+        else _children.Follow(cells, task, status!, (FollowedChild)followed);
         return true;
     }
 

@@ -48,9 +48,7 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
     private void WriteKey(Reopening one, TaskDefinition task, TaskStatus ended)
     {
         var (next, hasSucceeded) = (ended.Generation + 1, ended.State == TaskState.Succeeded);
-        var key = one.NewKey
-            ? next
-            : Generations.OfKey(one.Cells, one.Task, one.Cells.ChildIdOf(one.Task) is not null ? ended.Round : ended.Generation);
+        var key = one.NewKey ? next : Generations.OfKey(one.Cells, one.Task, one.Cells.RoundOf(one.Task, ended));
         var since = one.NewKey || hasSucceeded ? next : Generations.Since(one.Cells, task, ended.Generation);
         var was = hasSucceeded ? EnumName.Of(ended.State) : FailureOf(one, ended);
         writes.Write(new CellKey(one.Cells.Id, CellKind.Reopened, Generations.KeyOf(one.Task, next, key, since)), Note.Encode(was));

@@ -5,7 +5,6 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Control;
@@ -23,7 +22,7 @@ internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
         if (!cells.Run!.Rules.HasValues(task)) return null;
         var values = new FlowValues();
         // The correction of a child's result is a generation, but no round.
-        var generation = round.IsControl && task.Tool != ControlTools.Wait ? round.Round : round.Generation;
+        var generation = cells.RoundOf(task.Index, round);
         var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = generation, Attempt = round.Attempt };
         if (values.Holds("until", until, scope) && values.Failure is null) return true;
         if (values.Failure == FlowCodes.NotHereYet) return null;

@@ -22,17 +22,17 @@ internal sealed class Waits(ReplicaCall call, RunWriter writes, Agenda agenda, C
             values.Fail(ToolFailureCode.InvalidArgument, fault);
         var after = Events.LastUsed(scope.Cells, scope.Task!.Value, scope.Generation);
         if (values.Failure is { } failure) controls.Refuse(scope, failure);
-        else controls.Begin(scope, ControlStatus.OfWait(after, WaitTerms.DeadlineMs(arguments, call.Now.WallMs)));
+        else controls.Begin(scope, new FollowedWait(after, WaitTerms.DeadlineMs(arguments, call.Now.WallMs)));
     }
 
     /// <summary>Also after its end: an earlier event may arrive from the other side of a partition.</summary>
-    public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait)
     {
         var isOpen = !status.State.IsTerminal();
         if (isOpen && cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
         else if (status.State == TaskState.Cancelled || (!isOpen && InjectedBugs.Is(Mutant.TimeoutBeatsEvent))) return;
-        else if (!task.Arguments.ContainsKey("event")) AwaitDeadline(cells, task, status, new ControlEnd([.. "null"u8]));
-        else if (Events.NameOf(cells, task, status) is { } name) Listen(cells, task, status, name);
+        else if (!task.Arguments.ContainsKey("event")) AwaitDeadline(cells, task, status, wait, new ControlEnd([.. "null"u8]));
+        else if (Events.NameOf(cells, task, status) is { } name) Listen(cells, task, status, wait, name);
         else if (isOpen) agenda.Later(cells.Id, task.Index);
     }
 
@@ -52,15 +52,15 @@ internal sealed class Waits(ReplicaCall call, RunWriter writes, Agenda agenda, C
     private static IEnumerable<(WorkflowId Workflow, int Task)> WaitsOf(WorkflowCells cells) =>
         cells.Definition!.Tasks.Where(static task => task.Tool == ControlTools.Wait).Select(task => (cells.Id, task.Index));
 
-    private void Listen(WorkflowCells cells, TaskDefinition task, TaskStatus status, string name)
+    private void Listen(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait, string name)
     {
         var root = cells.Root!;
         var listeners = root.Run!.Memory.Listeners;
         (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
-        if (Events.FirstFor(root, name, status) is not var (stamp, payload))
+        if (Events.FirstFor(root, name, wait) is not var (stamp, payload))
         {
-            AwaitDeadline(
-                cells, task, status, ControlEnd.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'."));
+            var timeout = ControlEnd.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'.");
+            AwaitDeadline(cells, task, status, wait, timeout);
             return;
         }
 
@@ -83,10 +83,10 @@ internal sealed class Waits(ReplicaCall call, RunWriter writes, Agenda agenda, C
     private static bool SaysNo(DocumentNode answer) =>
         answer.Kind == DocumentKind.Boolean ? !answer.IsTrue : answer.Value.Trim().ToUpperInvariant() is "FALSE" or "NO" or "0";
 
-    private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd then)
+    private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait, ControlEnd then)
     {
-        if (status.State.IsTerminal() || status.DeadlineMs == 0) return;
-        if (status.DeadlineMs > call.Now.WallMs) agenda.After(status.DeadlineMs - call.Now.WallMs, cells.Id, task.Index);
+        if (status.State.IsTerminal() || wait.DeadlineMs == 0) return;
+        if (wait.DeadlineMs > call.Now.WallMs) agenda.After(wait.DeadlineMs - call.Now.WallMs, cells.Id, task.Index);
         else controls.Settle(cells, task, status, then);
     }
 }

@@ -56,9 +56,9 @@ internal static class AttemptCodec
 
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
-        table.Add(MessageType.AttemptEnded, new WireForm<AttemptEnded>(2, WriteEnd, ReadEnd).OnlyIf(0, static end => end.IsPlain));
+        table.Add(MessageType.AttemptEnded, WithLater(new(2, WriteEnd, ReadEnd)).OnlyIf(0, static end => end.IsPlain));
 
-        table.Add(MessageType.AttemptEndedWithNotes, new WireForm<AttemptEnded>(
+        table.Add(MessageType.AttemptEndedWithNotes, WithLater(new(
             5,
             static (ref to, end) =>
             {
@@ -67,7 +67,7 @@ internal static class AttemptCodec
                 to.Write(end.HandlerAttempts);
                 to.WriteOptional(end.Notes, NotesForm.Write);
             },
-            ReadEndWithNotes));
+            ReadEndWithNotes)));
 
         table.Add(MessageType.AttemptEndedAck, new WireForm<AttemptEndedAck>(
             1,
@@ -158,7 +158,18 @@ internal static class AttemptCodec
         OutcomeForm.Write(ref writer, end.Outcome);
     }
 
-    private static AttemptEnded ReadEnd(ref MessagePackReader reader) => new(AttemptId.Read(ref reader), OutcomeForm.Read(ref reader));
+    private static AttemptEnded ReadEnd(ref MessagePackReader reader)
+    {
+        var end = new AttemptEnded(AttemptId.Read(ref reader), OutcomeForm.Read(ref reader));
+        return end.Outcome.Kind == AttemptOutcomeKind.Stopped ? end with { LostWorker = OldTexts.WorkerIn(end.Outcome.Failure) } : end;
+    }
+
+    // What follows both forms of an end.
+    private static WireForm<AttemptEnded> WithLater(WireForm<AttemptEnded> form) => form.Then(
+        LanguageLevel.SkipsFields,
+        static end => end.LostWorker.Length > 0,
+        static (ref to, end) => to.Write(end.LostWorker),
+        static (ref from, end) => end with { LostWorker = from.ReadText() });
 
     private static AttemptEnded ReadEndWithNotes(ref MessagePackReader reader)
     {

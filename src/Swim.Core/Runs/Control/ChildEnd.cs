@@ -85,17 +85,23 @@ internal sealed class ChildEnd(WorkflowCells child)
             : ControlEnd.Failed(FlowCodes.ChildFailed, counts);
     }
 
-    private string FirstError() =>
-        (child.Run!.FirstFailed() ?? child.Run!.FirstFailedHandler()) is { } task && child.StatusOf(task)!.Detail.Failure is var failure
-            ? $" {_definition.Tasks[task].Id}: {failure.Code}: {CauseIn(failure)}"
-            : "";
+    private string FirstError() => FirstFailed(child) is { } task && child.StatusOf(task)!.Detail.Failure is var failure
+        ? $" {_definition.Tasks[task].Id}: {failure.Code}: {Shortened(failure, InnermostOf(child, task) ?? failure)}"
+        : "";
+
+    private static int? FirstFailed(WorkflowCells cells) => cells.Run!.FirstFailed() ?? cells.Run!.FirstFailedHandler();
+
+    // Of the tasks that failed each because its child did, the failure of the deepest. Null where this task failed by itself.
+    private static TaskFailure? InnermostOf(WorkflowCells cells, int task)
+    {
+        if (cells.StatusOf(task)!.Detail.Failure is not { Code: FlowCodes.ChildFailed } failure) return null;
+        return (cells.ChildOf(task) is { } inner && FirstFailed(inner) is { } cause ? InnermostOf(inner, cause) : null) ?? failure;
+    }
 
     // Each level of children adds to the front, and a long message is cut at its end, where the cause is. So levels are left out.
-    private static string CauseIn(TaskFailure failure)
+    private static string Shortened(TaskFailure failure, TaskFailure innermost)
     {
-        const int LengthMax = 400;
-        const string Level = $"{FlowCodes.ChildFailed}: ";
-        var last = failure.Code == FlowCodes.ChildFailed ? failure.Message.LastIndexOf(Level, StringComparison.Ordinal) : -1;
-        return last < LengthMax ? failure.Message : $"... {failure.Message[(last + Level.Length)..]}";
+        const int LevelsLengthMax = 400;
+        return failure.Message.Length - innermost.Message.Length < LevelsLengthMax ? failure.Message : $"... {innermost.Message}";
     }
 }

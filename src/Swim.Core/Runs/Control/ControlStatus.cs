@@ -6,39 +6,50 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;
 
+/// <summary>What a task that the planner runs itself follows.</summary>
+internal abstract record Followed;
+
+/// <summary>A child, and the generation of the task in which it was started.</summary>
+internal sealed record FollowedChild(WorkflowId Id, int Round) : Followed;
+
+/// <summary>A wait: the stamp up to which events do not count for it, and when it ends at the latest; 0 for never.</summary>
+internal sealed record FollowedWait(ulong EventsAfter, long DeadlineMs) : Followed;
+
 /// <summary>
-/// The status of a task that the planner runs itself. It has a start and no executor. The first release drops a status with more fields,
-/// so the executor's epoch and the time of the retry hold what it follows.
+/// The codec of a control task's status, which has a start and no executor. What it follows is stored in the fields of the executor's epoch
+/// and of the time of a retry, as every release from language level 2 on reads it.
 /// </summary>
 internal static class ControlStatus
 {
-    public static TaskStatusDetail OfChild(WorkflowId child, int round) =>
-        TaskStatusDetail.Empty with { ExecutorEpoch = child.Content, RetryAtUnixMs = round };
-
-    public static TaskStatusDetail OfWait(ulong after, long deadlineMs) =>
-        TaskStatusDetail.Empty with { ExecutorEpoch = after, RetryAtUnixMs = deadlineMs };
+    public static TaskStatusDetail Encode(Followed followed) => followed switch
+    {
+        FollowedChild child => TaskStatusDetail.Empty with { ExecutorEpoch = child.Id.Content, RetryAtUnixMs = child.Round },
+        FollowedWait wait => TaskStatusDetail.Empty with { ExecutorEpoch = wait.EventsAfter, RetryAtUnixMs = wait.DeadlineMs },
+        _ => throw new InvariantException("all that can be followed has bytes"),
+    };
 
     extension(TaskStatus status)
     {
         public bool IsControl => status.Detail.Executor == NodeId.None && status.Detail.StartedUnixMs != 0;
-
-        /// <summary>The generation in which its child was started.</summary>
-        public int Round => (int)status.Detail.RetryAtUnixMs;
-
-        /// <summary>When its wait ends at the latest; 0 for never.</summary>
-        public long DeadlineMs => status.Detail.RetryAtUnixMs;
-
-        /// <summary>The stamp up to which events do not count for its wait.</summary>
-        public ulong EventsAfter => status.Detail.ExecutorEpoch;
     }
 
     extension(WorkflowCells cells)
     {
+        /// <summary>What that status of the task follows; null where it is that of an attempt, or missing.</summary>
+        public Followed? FollowedBy(int task, TaskStatus? status)
+        {
+            if (status is not { IsControl: true, Detail: var detail }) return null;
+            if (cells.Definition!.Tasks[task].Tool == ControlTools.Wait)
+                return new FollowedWait(detail.ExecutorEpoch, detail.RetryAtUnixMs);
+            var round = (int)detail.RetryAtUnixMs;
+            return new FollowedChild(new WorkflowId(Lineage.PlaceOf(cells.Id, task, round), detail.ExecutorEpoch), round);
+        }
+
         /// <summary>The child that a task follows; null for none.</summary>
-        public WorkflowId? ChildIdOf(int task) =>
-            cells.StatusOf(task) is { IsControl: true } status && cells.Definition!.Tasks[task].Tool != ControlTools.Wait
-                ? new WorkflowId(Lineage.PlaceOf(cells.Id, task, status.Round), status.Detail.ExecutorEpoch)
-                : null;
+        public WorkflowId? ChildIdOf(int task) => (cells.FollowedBy(task, cells.StatusOf(task)) as FollowedChild)?.Id;
+
+        /// <summary>The generation that counts for keys and rounds: that in which its child was started, where it has one.</summary>
+        public int RoundOf(int task, TaskStatus status) => (cells.FollowedBy(task, status) as FollowedChild)?.Round ?? status.Generation;
 
         /// <summary>The IDs of the tasks that lead from the top-level workflow to a task, with slashes.</summary>
         public string PathOf(int task) =>

@@ -21,7 +21,7 @@ internal static class Events
     /// <summary>
     /// The earliest event that counts for a wait. An ID has its earliest stamp, and of two payloads that with the lower hash.
     /// </summary>
-    public static (HlcTimestamp Stamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, TaskStatus wait)
+    public static (HlcTimestamp Stamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, FollowedWait wait)
     {
         var named = root.From(CellKind.Event, new Subkey(StableHash.Of(name))).ToList();
         root.Home!.Budget.Spend((long)named.Count * CallBudget.OfItem);
@@ -46,6 +46,6 @@ internal static class Events
     private static ulong RoundOf(WorkflowCells? cells, int generation) =>
         StableHash.Of(cells?.Lineage is { } lineage ? RoundOf(cells.Parent, lineage.Round) : 0, (ulong)generation);
 
-    private static bool Counts(HlcTimestamp stamp, TaskStatus wait) =>
+    private static bool Counts(HlcTimestamp stamp, FollowedWait wait) =>
         stamp.Value > wait.EventsAfter && (wait.DeadlineMs == 0 || stamp.PhysicalMs < wait.DeadlineMs);
 }

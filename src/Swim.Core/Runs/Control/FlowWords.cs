@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Runs.Control;
@@ -39,8 +38,8 @@ internal static class FlowWords
     /// <summary>How far a running control task is.</summary>
     public static TaskProgress ProgressOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        if (task.Tool == ControlTools.Wait)
-            return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status), TaskProgress.MessageBytesMax));
+        if (cells.FollowedBy(task.Index, status) is FollowedWait wait)
+            return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status, wait), TaskProgress.MessageBytesMax));
         if (cells.ChildOf(task.Index)?.Run!.Rules.Elements is not { Count: > 0, All: var all } elements)
             return new TaskProgress(0, "starting");
         var text = $"{all.Ended} of {elements.Count} ended{(all.Failed > 0 ? $", {all.Failed} failed" : "")}";
@@ -62,8 +61,8 @@ internal static class FlowWords
         return $"Dependency {run.Definition.Tasks[task.DependsOn.FirstOrDefault(other => run[other] == TaskState.Skipped)].Id} was skipped.";
     }
 
-    private static string OfWait(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
-        $"waits{ForEvent(cells, task, status)}{(status.DeadlineMs == 0 ? "" : $" until {MomentText.Of(status.DeadlineMs)}")}";
+    private static string OfWait(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait) =>
+        $"waits{ForEvent(cells, task, status)}{(wait.DeadlineMs == 0 ? "" : $" until {MomentText.Of(wait.DeadlineMs)}")}";
 
     // A name may be an expression, and a view may have 100,000 of them.
     private static string ForEvent(WorkflowCells cells, TaskDefinition task, TaskStatus status)

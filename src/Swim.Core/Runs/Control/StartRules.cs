@@ -92,10 +92,12 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         ? HasMainEnded
         : section == Section.OnFailure && Main.Ended + _sections[(int)section].Ended == _beforeFinally;
 
+    // A task that goes on waiting is not looked at for each of those that it waits for.
     private void Count(TaskDefinition dependent, int task, Ending before, Ending after)
     {
+        var was = (Verdict: Judge(dependent), HasValues(dependent));
         if (!dependent.Flow.Watched.HasAscending(task)) _counted[dependent.Index].Move(before, after);
         if (dependent.Inputs.HasAscending(task)) _named[dependent.Index].Move(before, after);
-        review(dependent.Index);
+        if (was.Verdict != Ending.Open || was != (Judge(dependent), HasValues(dependent))) review(dependent.Index);
     }
 }

@@ -54,6 +54,9 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         claim.Written.Action == FlowAction.Time ? claim.Written.Ms
         : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
 
+    private static ulong EventsAfter(FlowState state, int task, Core.Crdt.TaskStatus? status) =>
+        (state.Cells.FollowedBy(task, status) as FollowedWait)?.EventsAfter ?? 0;
+
     private static string RoundOf(FlowState state, int generation) => $"{state.Run.Rounds}/{generation}";
 
     private static (ulong Stamp, JsonNode Payload)? EventFor(FlowState state, int task, FlowClaim claim) => (
@@ -62,14 +65,14 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         where sent.Name == claim.Written.Value?.Value(claim.Scope)!.ToString()
         group (cell.Timestamp, sent.Payload) by sent.Id into copies
         let stamp = copies.Min(static copy => copy.Timestamp)
-        where stamp.Value > state.Cells.StatusOf(task)!.EventsAfter && stamp.PhysicalMs < DeadlineOf(claim)
+        where stamp.Value > EventsAfter(state, task, state.Cells.StatusOf(task)) && stamp.PhysicalMs < DeadlineOf(claim)
         orderby stamp
         select ((ulong, JsonNode)?)(stamp.Value, JsonNode.Parse(copies.MinBy(static copy => StableHash.Of(copy.Payload)).Payload)!))
         .FirstOrDefault();
 
     private string? OfClaim(FlowWrite write)
     {
-        var (round, after) = (RoundOf(write.State, write.Status.Generation), write.Status.EventsAfter);
+        var (round, after) = (RoundOf(write.State, write.Status.Generation), EventsAfter(write.State, write.Task, write.Status));
         var others = MetOf(write).FindAll(met => met.Round != round);
         if (others.Exists(met => met.Root == write.State.Cells.Root && met.Stamp > after)) return "counts an event that has met it before";
         return after > 0 && others.Count == 0 ? "passes over events, and none has met it in another round" : null;

@@ -1,0 +1,42 @@
+using MessagePack;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of <see cref="RunFacts"/>. Release 0.3 has the error of an output among the labels, where no name has a $.</summary>
+internal static class FactsCodec
+{
+    private const string ErrorLabel = "$output_error=";
+
+    private static readonly WireForm<RunFacts> Form = new WireForm<RunFacts>(4, WriteFields, ReadFields)
+        .Then(
+            LanguageLevel.SkipsFields,
+            static facts => facts.OutputError.Length > 0,
+            static (ref to, facts) => to.Write(facts.OutputError),
+            static (ref from, facts) => facts with { OutputError = from.ReadText() });
+
+    public static void Write(ref MessagePackWriter writer, RunFacts facts, int level) => Form.Write(ref writer, null, facts, level);
+
+    public static RunFacts Read(ref MessagePackReader reader) => Form.Read(ref reader);
+
+    private static void WriteFields(ref MessagePackWriter writer, RunFacts facts, int level)
+    {
+        var isErrorALabel = level < LanguageLevel.SkipsFields && facts.OutputError.Length > 0;
+        writer.WriteTexts(isErrorALabel ? [.. facts.Labels, ErrorLabel + facts.OutputError] : facts.Labels);
+        writer.Write(facts.IsPaused);
+        writer.WriteId(facts.Parent ?? default);
+        writer.WriteOptional(facts.Schedule, static (ref to, view) => view.Write(ref to));
+    }
+
+    private static RunFacts ReadFields(ref MessagePackReader reader)
+    {
+        var labels = reader.ReadTexts().ToLookup(static label => label.StartsWith(ErrorLabel, StringComparison.Ordinal));
+        return new RunFacts([.. labels[false]], reader.ReadBoolean(), reader.ReadId().OrNull())
+        {
+            Schedule = reader.ReadOptional(ScheduleView.Read),
+            OutputError = labels[true].FirstOrDefault(ErrorLabel)[ErrorLabel.Length..],
+        };
+    }
+}
