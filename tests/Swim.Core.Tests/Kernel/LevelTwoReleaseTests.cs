@@ -22,7 +22,6 @@ public sealed class LevelTwoReleaseTests
     public void What_it_is_sent_is_written_as_it_writes_it()
     {
         var newer = PeerSamples.OfLevelThree().Select(LineOf);
-        File.WriteAllLines("/tmp/now-0.3.txt", PeerSamples.All().Select(LineOf).Except(newer)); // TEMP
         Assert.Equal([], PeerSamples.All().Select(LineOf).Except(newer).Except(Then));
     }
 
