@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Workflows;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
+using Swim.Node.Serving;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;
@@ -10,11 +11,11 @@ namespace Swim.Node.Grpc;
 /// <summary>The API's limits of namespaces.</summary>
 internal sealed class NamespacesService(NodeParts parts) : Namespaces.NamespacesBase
 {
-    private readonly WorkflowsService _workflows = new(parts);
+    private readonly CoreCalls _core = new(parts);
 
     public override async Task<NamespaceStatus> SetNamespace(SetNamespaceRequest request, ServerCallContext context)
     {
-        var limits = new NamespaceLimits(WorkflowsService.NamespaceOf(request.Name, context), request.MaxWorkflows, request.MaxQueued);
+        var limits = new NamespaceLimits(RequestText.NamespaceOf(request.Name, context), request.MaxWorkflows, request.MaxQueued);
         if (request.MaxWorkflows < 0 || request.MaxQueued < 0) throw ApiErrors.Invalid("A limit must not be negative; 0 means none.");
         if (request.Rate.Length > 0)
         {
@@ -23,17 +24,17 @@ internal sealed class NamespacesService(NodeParts parts) : Namespaces.Namespaces
             limits = limits with { Rate = rate.Max, PeriodMs = (long)rate.Period.TotalMilliseconds };
         }
 
-        await _workflows.AskAsync<NamespacesShown>(new NamespacesCommand(limits), context).ConfigureAwait(false);
+        await _core.AskAsync<NamespacesShown>(new NamespacesCommand(limits), context).ConfigureAwait(false);
         return ToProto(limits, new NamespaceUse(0, 0));
     }
 
     public override async Task<ListNamespacesResponse> ListNamespaces(ListNamespacesRequest request, ServerCallContext context)
     {
-        var shown = await _workflows.AskAsync<NamespacesShown>(new NamespacesCommand(null), context).ConfigureAwait(false);
+        var shown = await _core.AskAsync<NamespacesShown>(new NamespacesCommand(null), context).ConfigureAwait(false);
         var response = new ListNamespacesResponse();
         foreach (var limits in shown.All.Where(one => ApiCall.Of(context)?.Grants.Covers(one.Name) != false))
         {
-            var use = await _workflows.AskAsync<NamespaceUse>(new AdmitCommand(limits.Name), context).ConfigureAwait(false);
+            var use = await _core.AskAsync<NamespaceUse>(new AdmitCommand(limits.Name), context).ConfigureAwait(false);
             response.Namespaces.Add(ToProto(limits, use));
         }
 

@@ -3,6 +3,7 @@ using Swim.Core.Execution.Workers;
 using Swim.Core.Pools;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 

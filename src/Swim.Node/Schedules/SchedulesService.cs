@@ -4,6 +4,7 @@ using Swim.Core.Workflows.Tools;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
+using Swim.Node.Serving;
 using Swim.V1;
 
 namespace Swim.Node.Schedules;
@@ -11,7 +12,8 @@ namespace Swim.Node.Schedules;
 /// <summary>The API's schedules: checks and translates, then asks the state core.</summary>
 internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.SchedulesBase
 {
-    private readonly WorkflowsService _workflows = new(parts);
+    private readonly CoreCalls _core = new(parts);
+    private readonly WorkflowCompiler _compiler = new(parts);
 
     private static long NowMs => HostClock.Now.WallMs;
 
@@ -19,7 +21,7 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
     {
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
         var timing = ScheduleMapping.TimingOf(request, parts.Options.Forgetting.Grace, NowMs);
-        var (read, definition, input) = await _workflows.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
+        var (read, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
             throw ApiErrors.Invalid(
                 $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
@@ -44,8 +46,8 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
     public override async Task<ListSchedulesResponse> ListSchedules(ListSchedulesRequest request, ServerCallContext context)
     {
         var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
-        var command = ListMapping.FromProto(page, WorkflowsService.NamespaceOf(request.Namespace, context));
-        var listed = await _workflows.AskAsync<Listed>(command with { Search = new([]) { IsOfSchedules = true } }, context)
+        var command = ListMapping.FromProto(page, RequestText.NamespaceOf(request.Namespace, context));
+        var listed = await _core.AskAsync<Listed>(command with { Search = new([]) { IsOfSchedules = true } }, context)
             .ConfigureAwait(false);
         return new ListSchedulesResponse
         {
@@ -57,20 +59,20 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
 
     public override async Task<TriggerScheduleResponse> TriggerSchedule(TriggerScheduleRequest request, ServerCallContext context)
     {
-        WorkflowsService.Check("request_id", request.RequestId);
+        RequestText.Check("request_id", request.RequestId);
         var command = CommandOf(request.Namespace, request.Name, ScheduleAction.Trigger, context);
         command = command with
         {
             RequestId = request.RequestId.Length > 0 ? request.RequestId : Guid.NewGuid().ToString("N"),
             CountsForOverlap = request.CountForOverlap,
         };
-        return new() { WorkflowId = (await _workflows.AskAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
+        return new() { WorkflowId = (await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
     }
 
     public override async Task<Schedule> BackfillSchedule(BackfillScheduleRequest request, ServerCallContext context)
     {
         var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context);
-        var view = (await _workflows.AskAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
+        var view = (await _core.AskAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
         var range = ScheduleMapping.RangeOf(request, view.Timing, NowMs);
         if (request.DryRun) return ScheduleMapping.ToProto(view with { Backfill = range }, NowMs);
         return await ShowAsync(get with { Action = ScheduleAction.Backfill, Range = range }, context).ConfigureAwait(false);
@@ -87,7 +89,7 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
 
     private static ScheduleCommand CommandOf(string @namespace, string name, ScheduleAction action, ServerCallContext context)
     {
-        var command = new ScheduleCommand(WorkflowsService.NamespaceOf(@namespace, context), name, action);
+        var command = new ScheduleCommand(RequestText.NamespaceOf(@namespace, context), name, action);
         if (!WorkerTool.IsName(name)) throw ApiErrors.Invalid($"The name of a schedule has {WorkerTool.NameRule}.");
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         ApiCall.Of(context)?.Subject = name;
@@ -95,7 +97,7 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
     }
 
     private async Task<Schedule> ShowAsync(ScheduleCommand command, ServerCallContext context) =>
-        (await _workflows.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false)).View is { } view
+        (await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false)).View is { } view
             ? ScheduleMapping.ToProto(view, NowMs)
             : new Schedule { Name = command.Name };
 }

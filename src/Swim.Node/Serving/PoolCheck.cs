@@ -7,7 +7,7 @@ using Swim.Node.Documents;
 using Swim.Node.Hosting;
 using Swim.Node.Schemas;
 
-namespace Swim.Node.Grpc;
+namespace Swim.Node.Serving;
 
 /// <summary>Compares the tasks of a submitted document with what workers serve.</summary>
 internal sealed class PoolCheck(NodeParts parts)

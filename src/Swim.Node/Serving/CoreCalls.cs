@@ -1,0 +1,42 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Asks the state core on behalf of a call.</summary>
+internal sealed class CoreCalls(NodeParts parts)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    /// <summary>Throws a refusal as the API's error. <paramref name="wait"/> is how long the command itself asks to wait.</summary>
+    public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
+    {
+        if (!parts.Membership.IsReady)
+            throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
+                "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
+        deadline.CancelAfter(wait + Patience);
+        try
+        {
+            return await parts.State.AskAsync(command, deadline.Token).ConfigureAwait(false) switch
+            {
+                T reply => reply,
+                Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
+                    throw call.Deny(Denial.Forbidden(refused.Message)),
+                Refused refused => throw ApiErrors.Of(refused),
+                _ => throw ApiErrors.Busy(),
+            };
+        }
+        catch (OperationCanceledException) when (parts.Stopping.IsCancellationRequested)
+        {
+            throw ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
+        }
+        catch (OperationCanceledException)
+        {
+            throw ApiErrors.Of(StatusCode.DeadlineExceeded, "TIMEOUT", "The answer took too long. Try again.", true);
+        }
+    }
+}

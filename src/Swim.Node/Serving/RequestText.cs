@@ -1,0 +1,32 @@
+using System.Text;
+using Grpc.Core;
+using Swim.Core.Primitives;
+using Swim.Node.Grpc;
+using Swim.Node.Security.Access;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Checks the names and IDs in a request. Throws what the caller must be told.</summary>
+internal static class RequestText
+{
+    private const int NameBytesMax = 255;
+
+    /// <summary>The only way to a namespace, so that no method can forget to ask whether the caller may use it.</summary>
+    public static string NamespaceOf(string text, ServerCallContext context)
+    {
+        Check("namespace", text);
+        var name = text.Length == 0 ? "default" : text;
+        ApiCall.Of(context)?.RequireNamespace(name);
+        return name;
+    }
+
+    public static WorkflowId IdOf(string text) => WorkflowId.TryParse(text, out var id)
+        ? id
+        : throw ApiErrors.Invalid("workflow_id must be the 32 hexadecimal digits that the submission returned.");
+
+    public static void Check(string field, string text)
+    {
+        if (Encoding.UTF8.GetByteCount(text) > NameBytesMax || text.Any(char.IsControl))
+            throw ApiErrors.Invalid($"{field} must have at most {NameBytesMax} bytes and no control characters.");
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text;
+using Grpc.Core;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
+using Swim.V1;
+
+namespace Swim.Node.Serving;
+
+/// <summary>A workflow as a client or a handler wrote it.</summary>
+internal sealed record WorkflowSource(string Document, string Format, IReadOnlyDictionary<string, string>? Included, string InputJson);
+
+/// <summary>A workflow as it was read, and its definition and input in the form that is stored.</summary>
+internal sealed record CompiledWorkflow(WorkflowDefinition Read, byte[] Definition, byte[] Input);
+
+/// <summary>Checks documents by the rules of this cluster, within the node's memory for reading. Throws the API's errors.</summary>
+internal sealed class WorkflowCompiler(NodeParts parts)
+{
+    private const int ProblemsMax = 100;
+
+    private readonly PoolCheck _pools = new(parts);
+
+    /// <summary>With the submission's labels and consistency, and only with tools that its caller may use.</summary>
+    public async Task<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    {
+        var consistency = ReadConsistency(request.Consistency);
+        var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
+        var compiled = await CompileAsync(source, Admit, context.CancellationToken).ConfigureAwait(false);
+        if (CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge)
+            throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
+        return compiled;
+
+        WorkflowDefinition Admit(WorkflowDefinition read)
+        {
+            ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
+            if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
+            return read with { Consistency = consistency ?? read.Consistency };
+        }
+    }
+
+    /// <summary><paramref name="admit"/> may refuse or change what was read. The size of the result is the caller's to check.</summary>
+    public async Task<CompiledWorkflow> CompileAsync(
+        WorkflowSource source, Func<WorkflowDefinition, WorkflowDefinition> admit, CancellationToken cancel)
+    {
+        using var room = await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel)
+            .ConfigureAwait(false);
+        var input = ReadInput(source.InputJson);
+        var options = new ReaderOptions { Input = input };
+        var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
+        if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
+        read = admit(read);
+        return new CompiledWorkflow(read, CanonicalWorkflow.Write(read), input.IsGiven ? CanonicalJson.Write(input.Value) : []);
+    }
+
+    /// <summary>The definition, or all that is wrong. The input is not known yet, so paths into it are not looked at.</summary>
+    public async Task<(WorkflowDefinition? Definition, IReadOnlyList<DocumentError> Problems)> ValidateAsync(
+        ValidateWorkflowRequest request, CancellationToken cancel)
+    {
+        using var room = await EnterAsync([request.Document, .. request.Documents.Values], cancel).ConfigureAwait(false);
+        var options = new ReaderOptions { ErrorsMax = ProblemsMax };
+        var reading = await _pools.ReadAsync(request.Document, request.Format, request.Documents, options, cancel).ConfigureAwait(false);
+        if (!reading.TryGet(out var read)) return (null, reading.Errors);
+        return CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(read), []) is { } tooLarge ? (null, [tooLarge]) : (read, []);
+    }
+
+    /// <inheritdoc cref="PoolCheck.Warnings"/>
+    public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
+        _pools.Warnings(definition, input);
+
+    public static RunInput ReadInput(string json, string field = "input_json")
+    {
+        if (json.Length == 0) return new RunInput(false, null);
+        return JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).TryGet(out var root, out var error)
+            ? new RunInput(true, root.ToJsonNode())
+            : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
+    }
+
+    private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, CancellationToken cancel)
+    {
+        var bytes = ReadingRoom.BytesFor(texts);
+        return parts.Reading.WhyNever(bytes) is { } why
+            ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, why)
+            : parts.Reading.EnterAsync(bytes, cancel);
+    }
+
+    private static RpcException Refuse(IReadOnlyList<DocumentError> errors)
+    {
+        var status = errors[0].Code switch
+        {
+            DocumentErrorCode.Unimplemented => StatusCode.Unimplemented,
+            DocumentErrorCode.ResourceExhausted => StatusCode.ResourceExhausted,
+            DocumentErrorCode.PermissionDenied => StatusCode.PermissionDenied,
+            _ => StatusCode.InvalidArgument,
+        };
+        return ApiErrors.Of(status, errors[0].Code, string.Join('\n', errors));
+    }
+
+    private static WorkflowDefinition WithLabels(WorkflowDefinition definition, IReadOnlyDictionary<string, string> given)
+    {
+        var labels = RunLabels.ToMap(definition.Labels);
+        foreach (var (name, value) in given) labels[name] = value;
+        return RunLabels.FaultOf(labels) is { } fault ? throw ApiErrors.Invalid(fault) : RunLabels.Put(definition, labels);
+    }
+
+    // Null leaves it to the document.
+    private static WorkflowConsistency? ReadConsistency(string consistency) => consistency switch
+    {
+        "" => null,
+        "any" => WorkflowConsistency.Any,
+        "majority" => WorkflowConsistency.Majority,
+        "quorum" => throw ApiErrors.Of(StatusCode.Unimplemented, "UNIMPLEMENTED",
+            "consistency 'quorum' is not supported by this version: use any or majority."),
+        _ => throw ApiErrors.Invalid($"'{consistency}' is not a consistency: use any or majority."),
+    };
+}
