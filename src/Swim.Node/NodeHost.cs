@@ -15,6 +15,7 @@ using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Node.Api;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Grpc;
@@ -325,7 +326,7 @@ public sealed class NodeHost : IAsyncDisposable
         _web.Use(ConnectionPlaces.KeepPlaceAsync);
         _web.Use(new ApiCallMeter(_metrics).InvokeAsync);
         _web.Use(ErrorTrailer.InvokeAsync);
-        _security?.Guard(_web, _parts.Task);
+        if (_security is not null) Guard(_security);
         _web.Use(HttpFailures.InvokeAsync);
         _web.Use(new HostGuard(_options).InvokeAsync);
         _web.MapGrpcService<WorkflowsService>();
@@ -337,6 +338,18 @@ public sealed class NodeHost : IAsyncDisposable
         StandardServices.Map(_web);
         new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
             .Map(_web, new(_options.HttpNamespace));
+    }
+
+    // Puts the gate before all that is added after it.
+    private void Guard(NodeSecurity security)
+    {
+        _web.Use(async (HttpContext http, RequestDelegate next) =>
+        {
+            await _parts.Task.ConfigureAwait(false);
+            await security.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
+        });
+        _web.MapGrpcService<JoinService>();
+        if (_options.Tls == TlsMode.On) new LoginPages(_parts.Task, security, _options.Clock).Map(_web);
     }
 
     private void OnFullChanged(bool isFull)

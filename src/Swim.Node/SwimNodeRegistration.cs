@@ -5,9 +5,10 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Client;
+using Swim.Node.Api;
+using Swim.Node.Calls;
 using Swim.Node.Embedding;
 using Swim.Node.Http;
-using Swim.Node.Security.Access;
 
 namespace Swim.Node;
 
@@ -42,21 +43,21 @@ public static class SwimNodeRegistration
     {
         var node = endpoints.ServiceProvider.GetService<EmbeddedNode>()
             ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
-        var (group, routes) = (endpoints.MapGroup(prefix), new WorkflowRoutes(node.Parts).All());
+        var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(node.Parts));
         foreach (var route in routes)
-            group.MapMethods(route.Pattern, HttpApi.MethodsOf(route), Audited(node, route.Name, Hosted(HttpApi.Guarded(route))));
+            group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync)));
         group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Parts)));
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
-                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpApi.BaseOf(context.Request, Description)))));
+                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
         return group.WithMetadata(new AccessCheck());
     }
 
     // With TLS, the application's user is kept with the workflow and named in the audit trail.
-    private static RequestDelegate Audited(EmbeddedNode node, string method, RequestDelegate handle) => async context =>
+    private static RequestDelegate Audited(EmbeddedNode node, MethodRule rule, RequestDelegate handle) => async context =>
     {
         var gate = (await node.Parts.ConfigureAwait(false)).Security?.Gate;
-        await (gate?.InvokeHostedAsync(context, MethodRule.Of(method), handle) ?? handle(context)).ConfigureAwait(false);
+        await (gate?.InvokeHostedAsync(context, rule, handle) ?? handle(context)).ConfigureAwait(false);
     };
 
     // A watch would keep the application from stopping; its client continues at another instance.

@@ -20,7 +20,7 @@ internal static class OverviewPage
         var workflows = await new WorkflowsService(node).ListWorkflows(request, call).ConfigureAwait(false);
         var workers = await new WorkersService(node).ListWorkers(new(), call).ConfigureAwait(false);
         var members = await new ClusterService(node).GetMembers(new(), call).ConfigureAwait(false);
-        var root = Text(HttpApi.BaseOf(context.Request, ""));
+        var root = Text(HttpRoute.BaseOf(context.Request, ""));
         var head = $"""<p>As node {Text(node.Name)} sees it. <a href="{root}/openapi.json">API</a></p>""";
         await HtmlPage.WriteAsync(context, head + Tables(root, workflows, workers, members) + footer).ConfigureAwait(false);
     }

@@ -1,36 +1,40 @@
-using Google.Protobuf.Reflection;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Primitives;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 
-/// <summary>One path and method of the HTTP port. Served from this record and described from it, so the description cannot differ.</summary>
-/// <param name="Method">GET, which stands for HEAD too, or POST.</param>
-/// <param name="Pattern">The path, with its parameters in braces.</param>
-/// <param name="Name">Unique; the RPC's where it is one.</param>
-/// <param name="Summary">One sentence.</param>
-internal sealed record HttpRoute(string Method, string Pattern, string Name, string Summary)
+/// <summary>An operation, who may call it, and what answers it. It is served and described from one record, so the two agree.</summary>
+internal sealed record HttpRoute : HttpOperation
 {
-    /// <summary>Answers a request.</summary>
-    public required RequestDelegate Handle { get; init; }
+    public HttpRoute(HttpOperation operation, MethodRule rule, RequestDelegate handle) : base(operation) => (Rule, Handle) = (rule, handle);
 
-    /// <summary>Its fields come from the path, the query and, where there is one, the body; null: it has none.</summary>
-    public MessageDescriptor? Request { get; init; }
+    public MethodRule Rule { get; }
 
-    /// <summary>What it answers; null: text.</summary>
-    public MessageDescriptor? Response { get; init; }
+    public RequestDelegate Handle { get; init; }
 
-    /// <summary>Of the answer.</summary>
-    public string ContentType { get; init; } = ProtoJson.ContentType;
+    public string[] Methods => Method == HttpMethods.Get ? [HttpMethods.Get, HttpMethods.Head] : [Method];
 
-    /// <summary>True when the body is a document, or a request with one.</summary>
-    public bool TakesDocument { get; init; }
+    /// <summary>What stands before <paramref name="route"/> in the request's path: nothing on the node's own port.</summary>
+    public static string BaseOf(HttpRequest request, string route) =>
+        (request.PathBase + request.Path).ToString().TrimEnd('/')[..^route.Length];
 
-    /// <summary>Headers that it looks at, with what they mean.</summary>
-    public IReadOnlyList<(string Name, string Meaning)> Headers { get; init; } = [];
+    /// <summary>Serves it on the node's own port, where the gate finds the rule at the endpoint.</summary>
+    public void Map(IEndpointRouteBuilder web) =>
+        web.MapMethods(Pattern, Methods, ServeAsync).WithDisplayName(Rule.Name).WithMetadata(Rule);
 
-    /// <summary>Statuses of success, with what they mean.</summary>
-    public IReadOnlyList<(int Status, string Meaning)> Successes { get; init; } = [(StatusCodes.Status200OK, "The answer.")];
+    /// <summary>A page of another origin may not act through the browser of somebody who can reach the node.</summary>
+    public Task ServeAsync(HttpContext context)
+    {
+        if (Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request.Host))
+            throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED",
+                "Web pages of another origin cannot change anything here. A proxy in between must pass the Host header on.");
+        return Handle(context);
+    }
 
-    /// <summary>Statuses of refusals to be expected; each is a <see cref="Problem"/>, but of probes, which answer with text.</summary>
-    public IReadOnlyList<int> Refusals { get; init; } = [];
+    private static bool IsOwn(StringValues origin, HostString host) =>
+        origin is [var text] && Uri.TryCreate(text, UriKind.Absolute, out var page)
+        && page.Authority.Equals(host.Value, StringComparison.OrdinalIgnoreCase);
 }

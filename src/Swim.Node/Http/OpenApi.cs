@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf.Reflection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
-using Swim.Node.Security.Access;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 
@@ -30,7 +30,7 @@ internal sealed class OpenApi
         document["components"]!["securitySchemes"] = new JsonObject { ["token"] = bearer };
         // The empty one makes it optional: one description fits nodes with and without TLS.
         document["security"] = new JsonArray(new JsonObject { ["token"] = new JsonArray() }, new JsonObject());
-        foreach (var probe in routes.Where(static route => MethodRule.Of(route.Name).Audience == Audience.Probes))
+        foreach (var probe in routes.Where(static route => route.Rule.Audience == Audience.Probes))
             document["paths"]![probe.Pattern]!["get"]!["security"] = new JsonArray();
         return document.ToJsonString(Readable) + "\n";
     }
@@ -62,7 +62,7 @@ internal sealed class OpenApi
 
     private JsonObject OperationOf(HttpRoute route)
     {
-        var operation = new JsonObject { ["operationId"] = route.Name, ["summary"] = route.Summary, ["parameters"] = ParametersOf(route) };
+        var operation = new JsonObject { ["operationId"] = route.Rule.Name, ["summary"] = route.Summary, ["parameters"] = ParametersOf(route) };
         if (route.TakesDocument) operation["requestBody"] = BodyOf(route.Request!);
         operation["responses"] = ResponsesOf(route);
         return operation;

@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Http;
+using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
 
@@ -20,11 +22,13 @@ internal sealed class MetricsPage : IDisposable
         metrics.BeginAtZero();
     }
 
-    public HttpRoute Route => new(HttpMethods.Get, "/metrics", "GetMetrics", "Returns the metrics in the Prometheus text format.")
-    {
-        ContentType = PrometheusScrape.ContentType,
-        Handle = ScrapeAsync,
-    };
+    public HttpRoute Route => new(
+        new(HttpMethods.Get, "/metrics", "Returns the metrics in the Prometheus text format.")
+        {
+            ContentType = PrometheusScrape.ContentType,
+        },
+        new("GetMetrics", Audience.Users, Role.Read),
+        ScrapeAsync);
 
     /// <summary>The page as it is now. One at a time: a second would take away what the first has looked up.</summary>
     public async Task<string> WriteAsync(CancellationToken cancellation)

@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
@@ -47,18 +45,6 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
         new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.Roots };
 
     public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.Join, options.Clock.GetUtcNow() + JoinTokenLife));
-
-    /// <summary>Puts the gate before all that is added after it.</summary>
-    public void Guard(WebApplication web, Task<NodeParts> parts)
-    {
-        web.Use(async (HttpContext http, RequestDelegate next) =>
-        {
-            await parts.ConfigureAwait(false);
-            await Gate.InvokeAsync(http, next).ConfigureAwait(false);
-        });
-        web.MapGrpcService<JoinService>();
-        if (options.Tls == TlsMode.On) new LoginPages(parts, this, options.Clock).Map(web);
-    }
 
     /// <summary>Before the first call is served.</summary>
     public void Start(NodeParts parts, int grpcPort, Action<Exception> onFatal)

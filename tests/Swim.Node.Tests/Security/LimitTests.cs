@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Swim.Client;
+using Swim.Node.Api;
+using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
@@ -31,7 +33,8 @@ public sealed class LimitTests
     public void So_many_calls_can_be_open_and_one_more_when_one_has_ended(string method, bool hasToken, int most)
     {
         using var limits = new CallLimits(5_000);
-        var call = new ApiCall(new Microsoft.AspNetCore.Http.DefaultHttpContext(), MethodRule.Of(method));
+        var rule = ApiMethods.All.SingleOrDefault(one => one.Rule.Name == method)?.Rule ?? new(method, Audience.Probes);
+        var call = new ApiCall(new Microsoft.AspNetCore.Http.DefaultHttpContext(), rule);
         (call.Token, call.Doubt) = (Unsigned("read"), hasToken ? null : Denial.NoToken);
         var turns = Enumerable.Range(0, 600).Select(_ => limits.Enter(call)!).ToList();
         Assert.Equal(most, turns.Count(static turn => turn.IsAcquired));

@@ -4,7 +4,8 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Routing;
 using Swim.Core.Primitives;
-using Swim.Node.Security.Access;
+using Swim.Node.Api;
+using Swim.Node.Calls;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 
@@ -31,8 +32,8 @@ public sealed partial class RoleTests
     public async Task Every_method_is_open_to_its_role_and_those_above_and_to_no_other()
     {
         await using var cluster = await StartAsync(1);
-        Assert.Empty(cluster[0].Endpoints.Select(MethodRule.Of).Where(static rule => rule.Audience == Audience.Nobody).ToList());
-        var served = Routes(cluster).Select(static route => MethodRule.Of(route).Name).ToList();
+        Assert.Empty(cluster[0].Endpoints.Select(ApiMethods.RuleOf).Where(static rule => rule.Audience == Audience.Nobody).ToList());
+        var served = Routes(cluster).Select(static route => ApiMethods.RuleOf(route).Name).ToList();
         var expected = new SortedSet<string>();
         Assert.Equal(Ladder[0].Adds.Split(' ').Order(), await OpenToAsync(cluster, cluster.Http()));
         foreach (var (role, adds) in Ladder)
@@ -146,7 +147,7 @@ public sealed partial class RoleTests
         {
             var isGrpc = route.DisplayName!.StartsWith("gRPC", StringComparison.Ordinal);
             if (!Denials.Contains(await (isGrpc ? GrpcAsync(cluster, http, PathOf(route)) : HttpAsync(http, route))))
-                open.Add(MethodRule.Of(route).Name);
+                open.Add(ApiMethods.RuleOf(route).Name);
         }
 
         return open;

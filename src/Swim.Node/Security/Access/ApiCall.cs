@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Swim.Client.Security;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.Node.Http;
 
 namespace Swim.Node.Security.Access;

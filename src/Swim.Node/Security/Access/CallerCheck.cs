@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Trust;
 using Swim.Node.Transport;
@@ -12,9 +13,9 @@ internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
 {
     private const string Bearer = "Bearer ";
 
-    public ApiCall Identify(HttpContext http)
+    public ApiCall Identify(HttpContext http, MethodRule rule)
     {
-        var call = new ApiCall(http, MethodRule.Of(http.GetEndpoint()));
+        var call = new ApiCall(http, rule);
         if (http.Features.Get<TlsLink>() is not { } link) call.Doubt = Denial.InTheClear;
         else if (TokenIn(http.Request) is { } token) TakeToken(call, token);
         else if (link.Proof is { } proof) TakeProof(call, proof);

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 
@@ -22,9 +23,9 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
     /// <summary>While TLS is only offered: the addresses that still come without a token or certificate.</summary>
     public IReadOnlyList<string> Unproven => _unproven.All;
 
-    public async Task InvokeAsync(HttpContext http, RequestDelegate next)
+    public async Task InvokeAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
-        var call = Callers.Identify(http);
+        var call = Callers.Identify(http, rule);
         // The key is never given away for nothing.
         var isGuarded = parts.Options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
         using var turn = isGuarded && call.Token?.Id != security.OwnTokenId ? security.Limits.Enter(call) : null;

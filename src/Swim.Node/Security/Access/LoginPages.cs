@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.Node.Embedding;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
@@ -18,13 +19,16 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
     private const string LogoutForm = """<form method="post" action="/logout"><button>Log out</button></form>""";
     private static readonly TimeSpan CookieLife = TimeSpan.FromHours(12);
 
-    public void Map(WebApplication web) => HttpApi.Map(web,
-    [
-        new(HttpMethods.Get, "/", "GetPage", "The overview, or the login form.") { Handle = ShowAsync },
-        new(HttpMethods.Get, "/login", "GetPage", "The login form.") { Handle = static http => FormAsync(http.Features.Get<ApiCall>()!) },
-        new(HttpMethods.Post, "/login", "Login", "Sets the cookie.") { Handle = LoginAsync },
-        new(HttpMethods.Post, "/logout", "Logout", "Deletes the cookie.") { Handle = static http => GoHomeAsync(http, "", TimeSpan.Zero) },
-    ]);
+    public void Map(WebApplication web)
+    {
+        Page(HttpMethods.Get, "/", "GetPage", ShowAsync);
+        Page(HttpMethods.Get, "/login", "GetPage", static http => FormAsync(http.Features.Get<ApiCall>()!));
+        Page(HttpMethods.Post, "/login", "Login", LoginAsync);
+        Page(HttpMethods.Post, "/logout", "Logout", static http => GoHomeAsync(http, "", TimeSpan.Zero));
+
+        void Page(string method, string path, string name, RequestDelegate handle) =>
+            new HttpRoute(new(method, path, ""), new(name, Audience.Visitors), handle).Map(web);
+    }
 
     private Task ShowAsync(HttpContext http)
     {

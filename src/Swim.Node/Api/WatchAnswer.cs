@@ -3,10 +3,12 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
+using Swim.Node.Http;
 using Swim.V1;
+using Problem = Swim.Node.Http.Problem;
 using Task = System.Threading.Tasks.Task;
 
-namespace Swim.Node.Http;
+namespace Swim.Node.Api;
 
 /// <summary>
 /// Follows a workflow for one HTTP client. Who comes back with the last event's id after the end gets 204, which tells an

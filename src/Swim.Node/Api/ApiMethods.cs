@@ -1,0 +1,167 @@
+using Grpc.AspNetCore.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Swim.Core.Primitives;
+using Swim.Node.Calls;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Http;
+using Swim.Node.Schedules;
+using Swim.Node.Security.Joining;
+
+namespace Swim.Node.Api;
+
+/// <summary>Every method of the protos, with its role and its HTTP route. A new call is a row here and a method of its service.</summary>
+internal static class ApiMethods
+{
+    private const string OneWorkflow = "/v1/workflows/{workflow_id}", OneSchedule = "/v1/schedules/{name}";
+
+    private static readonly ApiService Workflows = new(V1.Workflows.Descriptor, static node => new WorkflowsService(node));
+    private static readonly ApiService Workers = new(V1.Workers.Descriptor, static node => new WorkersService(node));
+    private static readonly ApiService Cluster = new(V1.Cluster.Descriptor, static node => new ClusterService(node));
+    private static readonly ApiService Schedules = new(V1.Schedules.Descriptor, static node => new SchedulesService(node));
+    private static readonly ApiService Namespaces = new(V1.Namespaces.Descriptor, static node => new NamespacesService(node));
+    private static readonly ApiService Peer = new(V1.Peer.Descriptor, static node => new PeerService(node));
+    private static readonly ApiService Join = new(V1.Join.Descriptor, static node => new JoinService(node));
+
+    private static readonly int[] UsualRefusals = [400, 404, 429, 503, 504], ListRefusals = [400, 429, 503, 504];
+
+    /// <summary>In the order of /openapi.json.</summary>
+    public static IReadOnlyList<ApiMethod> All { get; } =
+    [
+        new(Workflows, nameof(WorkflowsService.SubmitWorkflow), Role.Submit, PostDocument("/v1/workflows", "Submits a workflow.") with
+        {
+            Headers =
+            [
+                (IdempotencyKey.Header, "Idempotency key, with or without quotes: the same key returns the same workflow, on any node. "
+                    + "Same as the field idempotency_key."),
+            ],
+            Successes =
+            [
+                (201, "Stored. The header Location has its path."),
+                (200, "A workflow with this key already exists; nothing new was stored."),
+            ],
+        }) { Answer = HttpAnswers.SubmitAsync },
+        new(Workflows, nameof(WorkflowsService.ListWorkflows), Role.Read,
+            Get("/v1/workflows", "Lists the workflows of a namespace, newest first, in pages.", ListRefusals)),
+        new(Workflows, nameof(WorkflowsService.GetWorkflow), Role.Read,
+            Get(OneWorkflow, "Returns the state of one workflow; with wait_ms, once it has ended.")),
+        new(Workflows, nameof(WorkflowsService.WatchWorkflow), Role.Read,
+            Get(OneWorkflow + "/watch", "Streams the changes of a workflow as server-sent events until it has ended.") with
+            {
+                ContentType = EventStream.ContentType,
+                Headers =
+                [
+                    (WatchAnswer.LastEventId,
+                        "ID of the last event received; the stream continues after it. Overrides resume_token in the query."),
+                ],
+                Successes =
+                [
+                    (200, "Events 'snapshot' and 'delta', with the schema's JSON as data and the resume token as ID; or 'problem', "
+                        + "with an HttpProblem as data, when the stream cannot continue."),
+                    (204, "The workflow has ended, and nothing has changed since the last event."),
+                ],
+            }) { Answer = HttpAnswers.WatchAsync },
+        new(Workflows, nameof(WorkflowsService.CancelWorkflow), Role.Submit,
+            Post(OneWorkflow + "/cancel", "Cancels a workflow. A finished workflow does not change.")),
+        new(Workflows, nameof(WorkflowsService.RetryWorkflow), Role.Submit, Post(OneWorkflow + "/retry", "Runs failed tasks again.")),
+        new(Workflows, nameof(WorkflowsService.PauseWorkflow), Role.Submit, Post(OneWorkflow + "/pause", "Starts no further task.")),
+        new(Workflows, nameof(WorkflowsService.ResumeWorkflow), Role.Submit, Post(OneWorkflow + "/resume", "Ends a pause.")),
+        new(Workflows, nameof(WorkflowsService.DeleteWorkflow), Role.Operate,
+            Post(OneWorkflow + "/delete", "Deletes a finished workflow.")),
+        new(Workflows, nameof(WorkflowsService.GetHistory), Role.Read, Get(OneWorkflow + "/history", "Returns what happened, in pages.")),
+        new(Workflows, nameof(WorkflowsService.SignalWorkflow), Role.Submit,
+            Post(OneWorkflow + "/signal", "Sends an event. A JSON body is its payload.", [400, 404, 413, 415, 429, 503, 504]))
+        { Answer = HttpAnswers.SignalAsync },
+        new(Workflows, nameof(WorkflowsService.ValidateWorkflow), Role.Read,
+            PostDocument("/v1/validate", "Checks a document and returns every error with its position. Nothing is stored.") with
+            {
+                Successes = [(200, "The result. An invalid document is a result too, not an error.")],
+                Refusals = [400, 413, 415],
+            }),
+        new(Workflows, nameof(WorkflowsService.ExplainWorkflow), Role.Read,
+            Get(OneWorkflow + "/explain", "Explains why tasks do not run, as the workflow's planner knows it.")),
+        new(Workflows, nameof(WorkflowsService.GetLogs), Role.Read,
+            Get(OneWorkflow + "/logs", "Returns the log of one attempt of a task.")),
+        new(Workers, nameof(WorkersService.ListWorkers), Role.Read, Get("/v1/workers", "Lists which workers serve which tasks.", []))
+        { Audience = Audience.UsersAndNodes },
+        new(Workflows, nameof(WorkflowsService.ListMerges), Role.Read,
+            Get("/v1/merges", "Lists the workflows whose tasks ran twice, in pages.", ListRefusals)),
+
+        new(Cluster, nameof(ClusterService.GetStatus), Role.Read,
+            Get("/v1/cluster/status", "Returns the status of the node that answers.", [])),
+        new(Cluster, nameof(ClusterService.GetMembers), Role.Read,
+            Get("/v1/cluster/members", "Lists the members that the answering node knows, including dead ones.", [])),
+        new(Cluster, nameof(ClusterService.GetReach), Role.Read,
+            Get("/v1/cluster/reach", "Shows how each member answered the last probe: UDP, UDP through another member, or gRPC.", [429])),
+        new(Cluster, nameof(ClusterService.GetRtt), Role.Read,
+            Get("/v1/cluster/rtt", "Returns round-trip times between members, estimated and measured.", [400, 404, 429])),
+        new(Cluster, nameof(ClusterService.GetRing), Role.Read,
+            Get("/v1/cluster/ring", "Returns the ring as the answering node sees it, and the owners of a workflow.", [400, 503])),
+        new(Cluster, nameof(ClusterService.RemoveMember), Role.Operate,
+            Post("/v1/cluster/members/{member}/remove", "Removes a dead member from the cluster permanently.")),
+        new(Cluster, nameof(ClusterService.WatchMembers), Role.Read),
+        new(Cluster, nameof(ClusterService.Drain), Role.Operate),
+        new(Cluster, nameof(ClusterService.Leave), Role.Operate),
+        new(Cluster, nameof(ClusterService.ListKeys), Role.Read) { Audience = Audience.UsersAndNodes },
+        new(Cluster, nameof(ClusterService.InstallKey), Role.Admin) { Audience = Audience.UsersAndNodes },
+        new(Cluster, nameof(ClusterService.UseKey), Role.Admin) { Audience = Audience.UsersAndNodes },
+        new(Cluster, nameof(ClusterService.RemoveKey), Role.Admin) { Audience = Audience.UsersAndNodes },
+        new(Cluster, nameof(ClusterService.RevokeToken), Role.Admin),
+
+        new(Schedules, nameof(SchedulesService.ListSchedules), Role.Read,
+            Get("/v1/schedules", "Lists the schedules of a namespace, in pages."))
+        { Answer = HttpAnswers.RefusingBodyAsync },
+        new(Schedules, nameof(SchedulesService.CreateSchedule), Role.Submit, PostDocument(OneSchedule, "Saves a schedule.")),
+        new(Schedules, nameof(SchedulesService.GetSchedule), Role.Read, Get(OneSchedule, "Returns a schedule with its next ticks."))
+        { Answer = HttpAnswers.RefusingBodyAsync },
+        new(Schedules, nameof(SchedulesService.PauseSchedule), Role.Submit, Post(OneSchedule + "/pause", "Pauses a schedule.")),
+        new(Schedules, nameof(SchedulesService.ResumeSchedule), Role.Submit, Post(OneSchedule + "/resume", "Resumes a schedule.")),
+        new(Schedules, nameof(SchedulesService.DeleteSchedule), Role.Submit, Post(OneSchedule + "/delete", "Deletes a schedule.")),
+        new(Schedules, nameof(SchedulesService.TriggerSchedule), Role.Submit, Post(OneSchedule + "/trigger", "Starts a run now.")),
+        new(Schedules, nameof(SchedulesService.BackfillSchedule), Role.Submit, Post(OneSchedule + "/backfill", "Runs past ticks.")),
+
+        new(Namespaces, nameof(NamespacesService.ListNamespaces), Role.Read,
+            Get("/v1/namespaces", "Lists the namespaces that have limits."))
+        { Answer = HttpAnswers.RefusingBodyAsync },
+        new(Namespaces, nameof(NamespacesService.SetNamespace), Role.Admin,
+            Post("/v1/namespaces/{name}", "Replaces the limits of a namespace.")),
+
+        new(Workers, nameof(WorkersService.Connect), Role.None) { Audience = Audience.Workers },
+        new(Join, nameof(JoinService.FetchKey), Role.None) { Audience = Audience.Joiners },
+        new(Peer, nameof(PeerService.Exchange), Role.None) { Audience = Audience.Nodes },
+        new(Peer, nameof(PeerService.PushPull), Role.None) { Audience = Audience.Nodes },
+        new(Peer, nameof(PeerService.Ping), Role.None) { Audience = Audience.Nodes },
+    ];
+
+    private static readonly Dictionary<string, MethodRule> ByFullName =
+        All.ToDictionary(static method => method.Descriptor.FullName, static method => method.Rule);
+
+    /// <summary>The HTTP routes, served by the node that <paramref name="parts"/> will be.</summary>
+    public static IReadOnlyList<HttpRoute> RoutesOf(Task<NodeParts> parts) =>
+        [.. All.Select(method => method.RouteOf(parts)).OfType<HttpRoute>()];
+
+    /// <summary>The rule of whatever is served on the node's ports. What has none is for nobody.</summary>
+    public static MethodRule RuleOf(Endpoint? endpoint)
+    {
+        if (endpoint is not RouteEndpoint { RoutePattern.RawText: { } path } || path.Contains("{unimplemented", StringComparison.Ordinal))
+            return new("Unknown", Audience.Users, Role.Read);
+        var rule = endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method switch
+        {
+            null => endpoint.Metadata.GetMetadata<MethodRule>(),
+            { ServiceName: "grpc.health.v1.Health" } => new("Health", Audience.Probes),
+            { Name: "ServerReflectionInfo" } method => new(method.Name, Audience.Users, Role.Read),
+            var method => ByFullName.GetValueOrDefault($"{method.ServiceName}.{method.Name}"),
+        };
+        return rule ?? new(path, Audience.Nobody);
+    }
+
+    private static HttpOperation Get(string path, string summary, int[]? refusals = null) =>
+        new(HttpMethods.Get, path, summary) { Refusals = refusals ?? UsualRefusals };
+
+    private static HttpOperation Post(string path, string summary, int[]? refusals = null) =>
+        new(HttpMethods.Post, path, summary) { Refusals = refusals ?? UsualRefusals };
+
+    private static HttpOperation PostDocument(string path, string summary) =>
+        Post(path, summary, [400, 403, 409, 413, 415, 429, 501, 503, 504]) with { TakesDocument = true };
+}

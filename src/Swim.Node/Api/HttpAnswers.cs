@@ -1,0 +1,58 @@
+using Microsoft.AspNetCore.Http;
+using Swim.Node.Http;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Api;
+
+/// <summary>The ways in which a method is served by HTTP. They differ in what they make of body and headers.</summary>
+internal static class HttpAnswers
+{
+    public static Func<HttpExchange, Task> UsualFor(HttpOperation operation) =>
+        operation.TakesDocument ? WithDocumentAsync : operation.Method == HttpMethods.Get ? IgnoringBodyAsync : RefusingBodyAsync;
+
+    public static Task RefusingBodyAsync(HttpExchange exchange)
+    {
+        exchange.ReadFields();
+        RequestBody.RefuseAny(exchange.Http.Request);
+        return exchange.AnswerAsync();
+    }
+
+    public static async Task SubmitAsync(HttpExchange exchange)
+    {
+        var (http, fields) = (exchange.Http, exchange.ReadFields());
+        if (IdempotencyKey.Of(http.Request.Headers) is { } key) fields.Set("idempotency_key", key);
+        await RequestBody.ReadAsync(http.Request, fields).ConfigureAwait(false);
+        var answer = (SubmitWorkflowResponse)await exchange.CallAsync().ConfigureAwait(false);
+        var space = ((SubmitWorkflowRequest)exchange.Request).Namespace;
+        var query = space.Length == 0 ? "" : "?namespace=" + Uri.EscapeDataString(space);
+        http.Response.StatusCode = answer.Existing ? StatusCodes.Status200OK : StatusCodes.Status201Created;
+        http.Response.Headers.Location = $"{HttpRoute.BaseOf(http.Request, "/v1/workflows")}/v1/workflows/{answer.WorkflowId}{query}";
+        await ProtoJson.WriteAsync(http, answer).ConfigureAwait(false);
+    }
+
+    public static async Task SignalAsync(HttpExchange exchange)
+    {
+        await RequestBody.ReadJsonAsync(exchange.Http.Request, exchange.ReadFields(), "payload_json").ConfigureAwait(false);
+        await exchange.AnswerAsync().ConfigureAwait(false);
+    }
+
+    public static async Task WatchAsync(HttpExchange exchange)
+    {
+        exchange.ReadFields(exchange.Http.Request.Headers[WatchAnswer.LastEventId] is [{ Length: > 0 } id] ? id : null);
+        var node = await exchange.NodeAsync().ConfigureAwait(false);
+        await WatchAnswer.WriteAsync(exchange.Http, node, (WatchWorkflowRequest)exchange.Request).ConfigureAwait(false);
+    }
+
+    private static Task IgnoringBodyAsync(HttpExchange exchange)
+    {
+        exchange.ReadFields();
+        return exchange.AnswerAsync();
+    }
+
+    private static async Task WithDocumentAsync(HttpExchange exchange)
+    {
+        await RequestBody.ReadAsync(exchange.Http.Request, exchange.ReadFields()).ConfigureAwait(false);
+        await exchange.AnswerAsync().ConfigureAwait(false);
+    }
+}

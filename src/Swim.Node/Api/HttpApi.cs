@@ -1,0 +1,63 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using Swim.Core.Primitives;
+using Swim.Node.Calls;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Http;
+
+namespace Swim.Node.Api;
+
+/// <summary>The HTTP port: the API as JSON, what orchestrators of containers and scrapers of metrics ask for, and its own description.</summary>
+internal sealed class HttpApi
+{
+    private const string PlainText = "text/plain; charset=utf-8";
+    private readonly Task<NodeParts> _parts;
+
+    /// <summary>A face of the node that <paramref name="parts"/> will be, with its metrics.</summary>
+    public HttpApi(Task<NodeParts> parts, Readiness readiness, HttpRoute metrics)
+    {
+        _parts = parts;
+        Routes =
+        [
+            .. ApiMethods.RoutesOf(parts),
+            Probe("/livez", "GetLive", "Returns ok while the process responds and none of its loops stands still.", IsLive),
+            Probe("/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.", () => readiness.IsReady),
+            Probe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.", () => _parts.IsCompletedSuccessfully),
+            metrics,
+            Description(),
+        ];
+    }
+
+    /// <summary>Everything there is on the port.</summary>
+    public IReadOnlyList<HttpRoute> Routes { get; }
+
+    /// <summary>Serves the routes.</summary>
+    public void Map(WebApplication web, NamespaceRules rules)
+    {
+        foreach (var route in Routes.SelectMany(rules.Apply)) route.Map(web);
+    }
+
+    private static HttpRoute Probe(string pattern, string name, string summary, Func<bool> holds) => new(
+        new(HttpMethods.Get, pattern, summary) { ContentType = PlainText, Refusals = [StatusCodes.Status503ServiceUnavailable] },
+        new(name, Audience.Probes),
+        context =>
+        {
+            var isSo = holds();
+            context.Response.StatusCode = isSo ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+            if (!isSo) context.Response.Headers[HeaderNames.RetryAfter] = "1";
+            return ProtoJson.WriteAsync(context, PlainText, isSo ? "ok\n" : "Not ready. 'swim status' shows why.\n");
+        });
+
+    private bool IsLive() => !_parts.IsCompletedSuccessfully || _parts.Result.Watchdog.Stall is null;
+
+    private HttpRoute Description()
+    {
+        var text = new Lazy<string>(() => OpenApi.Write(Routes));
+        return new HttpRoute(
+            new(HttpMethods.Get, "/openapi.json", "This description."),
+            new("GetDescription", Audience.Users, Role.Read),
+            context => ProtoJson.WriteAsync(context, ProtoJson.ContentType, text.Value));
+    }
+}
