@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Swim.Cli;
 using Swim.Cli.Output;
+using Swim.Cli.Platform;
 
 using var interrupted = new CancellationTokenSource();
 

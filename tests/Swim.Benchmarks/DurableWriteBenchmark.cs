@@ -12,6 +12,7 @@ using Swim.Core.Storage;
 using Swim.Core.Tests.Replication.Repair;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;
+using Swim.Node.Platform;
 
 namespace Swim.Benchmarks;
 

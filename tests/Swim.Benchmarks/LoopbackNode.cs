@@ -17,6 +17,7 @@ using Swim.Node.Disk;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Observability;
+using Swim.Node.Serving;
 using Swim.Node.Transport;
 
 namespace Swim.Benchmarks;

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Google.Protobuf;
 using Swim.Client;
+using Swim.Node.Sealing;
 using Swim.Node.Transport.Sealing;
 using Swim.V1;
 using Xunit;

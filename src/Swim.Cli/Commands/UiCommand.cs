@@ -9,9 +9,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
-using Swim.Node.Embedding;
-using Swim.Node.Hosting;
+using Swim.Node.Api.Pages;
 using Swim.Node.Http;
+using Swim.Node.Startup;
 
 namespace Swim.Cli.Commands;
 

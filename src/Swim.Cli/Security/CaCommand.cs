@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 using Grpc.Core;
 using Swim.Client;
 using Swim.Client.Security;
-using Swim.Node.Security.Trust;
+using Swim.Node.Trust;
 
 namespace Swim.Cli.Security;
 

@@ -2,10 +2,9 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Swim.Client.Security;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
+using Swim.Node.Sealing;
 using Swim.Node.Security.Joining;
-using Swim.Node.Security.Trust;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Trust;
 
 namespace Swim.Cli.Security;
 

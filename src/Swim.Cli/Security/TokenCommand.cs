@@ -7,7 +7,7 @@ using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Configuration;
 using Swim.Node.Security.Joining;
-using Swim.Node.Security.Trust;
+using Swim.Node.Trust;
 
 namespace Swim.Cli.Security;
 

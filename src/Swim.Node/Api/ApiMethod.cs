@@ -4,8 +4,8 @@ using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
-using Swim.Node.Hosting;
 using Swim.Node.Http;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 

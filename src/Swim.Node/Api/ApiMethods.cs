@@ -4,10 +4,8 @@ using Microsoft.AspNetCore.Routing;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.Node.Grpc;
-using Swim.Node.Hosting;
 using Swim.Node.Http;
-using Swim.Node.Schedules;
-using Swim.Node.Security.Joining;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 

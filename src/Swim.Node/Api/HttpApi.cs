@@ -3,9 +3,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
+using Swim.Node.Configuration;
 using Swim.Node.Grpc;
-using Swim.Node.Hosting;
 using Swim.Node.Http;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 
@@ -36,7 +37,7 @@ internal sealed class HttpApi
     /// <summary>Serves the routes.</summary>
     public void Map(WebApplication web, NamespaceRules rules)
     {
-        foreach (var route in Routes.SelectMany(rules.Apply)) route.Map(web);
+        foreach (var route in Routes.SelectMany(new NamespaceRouting(rules).Apply)) route.Map(web);
     }
 
     private static HttpRoute Probe(string pattern, string name, string summary, Func<bool> holds) => new(

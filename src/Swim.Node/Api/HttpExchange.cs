@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
-using Swim.Node.Hosting;
 using Swim.Node.Http;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Api;
 
@@ -18,7 +18,7 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
         const string ResumeToken = "resume_token";
         var fields = new RequestFields(Request);
         if (resumeToken is not null) fields.SetText(ResumeToken, [resumeToken]);
-        if (NamespaceRules.FoundIn(http) is { } space && Request.Descriptor.FindFieldByName("namespace") is not null)
+        if (NamespaceRouting.FoundIn(http) is { } space && Request.Descriptor.FindFieldByName("namespace") is not null)
             fields.Set("namespace", space);
         foreach (var (name, value) in http.Request.RouteValues)
         {

@@ -7,7 +7,6 @@ using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
 using Swim.Core.Workflows;
-using Swim.Node.Hosting.Stalls;
 using Swim.Node.Schedules;
 
 namespace Swim.Node.Configuration;

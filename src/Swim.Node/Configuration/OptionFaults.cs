@@ -5,11 +5,7 @@ using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
 using Swim.Core.Workflows.Tools;
-using Swim.Node.Hosting;
-using Swim.Node.Pools;
-using Swim.Node.Security;
-using Swim.Node.Security.Joining;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Sealing;
 
 namespace Swim.Node.Configuration;
 
@@ -24,7 +20,7 @@ internal static class OptionFaults
     [
         .. Names(options), .. Tags(options), .. Keys(options), .. Addresses(options), .. Ports(options), .. Counts(options),
         .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. Scheduling(options), .. new PoolFiles(options).Faults,
-        .. Enrolment.FaultsIn(options), .. new Http.NamespaceRules(options.HttpNamespace).Faults, .. SecretsCheck.FaultsIn(options),
+        .. TlsOptions.FaultsIn(options), .. new NamespaceRules(options.HttpNamespace).Faults, .. SecretsCheck.FaultsIn(options),
         .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(), .. new Secrets.SecretStore(options.Secrets).Faults,
     ];
 

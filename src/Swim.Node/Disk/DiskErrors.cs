@@ -1,4 +1,5 @@
 using Swim.Core.Storage;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 

@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 using Swim.Core.Storage;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 

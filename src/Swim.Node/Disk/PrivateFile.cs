@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 

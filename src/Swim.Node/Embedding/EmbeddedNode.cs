@@ -9,7 +9,7 @@ using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
-using Swim.Node.Security.Joining;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Embedding;
 
@@ -40,7 +40,7 @@ internal sealed class EmbeddedNode(
     /// <summary>Leads a client to this node, then to its seeds. Starts the node if only that tells its address or token.</summary>
     public void Configure(SwimClientOptions client)
     {
-        var node = Options.GrpcPort == 0 || Enrolment.ModeOf(Options) is not null ? StartOnceAsync().GetAwaiter().GetResult() : null;
+        var node = Options.GrpcPort == 0 || TlsOptions.ModeOf(Options) is not null ? StartOnceAsync().GetAwaiter().GetResult() : null;
         var settled = node?.Parts.Options ?? Options;
         var bind = IPAddress.Parse(settled.Bind);
         var host = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;

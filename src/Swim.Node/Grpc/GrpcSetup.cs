@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 

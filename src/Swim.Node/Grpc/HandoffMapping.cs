@@ -1,4 +1,4 @@
-using Swim.Node.Hosting;
+using Swim.Node.Serving;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;

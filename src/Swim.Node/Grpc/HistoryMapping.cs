@@ -2,6 +2,7 @@ using System.Globalization;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 

@@ -1,10 +1,12 @@
 using Grpc.Core;
 using Swim.Core.Membership;
-using Swim.Node.Hosting;
+using Swim.Node.Calls;
+using Swim.Node.Sealing;
+using Swim.Node.Serving;
 using Swim.Node.Transport.Sealing;
 using Swim.V1;
-using Task = System.Threading.Tasks.Task;
 using MemberState = Swim.Core.Membership.MemberState;
+using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Grpc;
 

@@ -3,6 +3,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Node.Calls;
 using Swim.V1;
 using ProtoState = Swim.V1.WorkflowState;
 

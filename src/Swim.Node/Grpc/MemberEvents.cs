@@ -3,6 +3,7 @@ using Swim.Core.Membership;
 using Swim.Core.Ownership;
 using Swim.Core.Replication;
 using Swim.Node.Hosting;
+using Swim.Node.Observability;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Grpc.Core;
 using Swim.Core.Membership;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.V1;
 using WorkflowState = Swim.V1.WorkflowState;
 

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
-using Swim.Node.Hosting;
+using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 using Swim.V1;

@@ -2,7 +2,8 @@ using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
 using Swim.Core.Primitives;
-using Swim.Node.Hosting;
+using Swim.Node.Calls;
+using Swim.Node.Serving;
 using Swim.Node.Transport;
 using Swim.V1;
 

@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Node.Calls;
 using Swim.Node.Workers;
 using Swim.V1;
 using TaskState = Swim.V1.TaskState;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.Node.Hosting;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 

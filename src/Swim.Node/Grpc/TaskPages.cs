@@ -1,6 +1,7 @@
 using System.Globalization;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Swim.Node.Calls;
 using Swim.V1;
 using Task = Swim.V1.Task;
 

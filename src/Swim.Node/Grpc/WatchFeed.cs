@@ -1,8 +1,9 @@
-using Swim.Core.Api;
 using System.Buffers.Binary;
 using Google.Protobuf;
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Node.Calls;
 using Swim.V1;
 
 namespace Swim.Node.Grpc;

@@ -8,6 +8,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Grpc;
 

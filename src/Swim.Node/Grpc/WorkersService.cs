@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Swim.Core.Execution.Workers;
 using Swim.Core.Pools;
-using Swim.Node.Hosting;
+using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
+using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting;
 

@@ -4,7 +4,7 @@ using System.Text;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
-using Swim.Node.Security;
+using Swim.Node.Configuration;
 
 namespace Swim.Node.Hosting;
 

@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Hosting;
 

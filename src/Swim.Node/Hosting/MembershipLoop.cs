@@ -6,8 +6,9 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
+using Swim.Node.Sealing;
 using Swim.Node.Transport;
-using Swim.Node.Transport.Sealing;
 
 namespace Swim.Node.Hosting;
 

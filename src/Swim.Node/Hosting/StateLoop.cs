@@ -14,6 +14,7 @@ using Swim.Core.Storage;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
 using Swim.Node.Secrets;
 using Swim.Node.Transport;
 using Swim.Node.Workers;

@@ -3,7 +3,6 @@ using System.Net.NetworkInformation;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Hosting;
 
 namespace Swim.Node.Http;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 using Swim.Core.Primitives;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 

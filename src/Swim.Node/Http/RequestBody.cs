@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Swim.Core.Workflows.Documents;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 
 namespace Swim.Node.Http;
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Swim.Core.Workflows.Documents;
+using Swim.Node.Calls;
 using Swim.Node.Configuration;
-using Swim.Node.Grpc;
 
 namespace Swim.Node.Http;
 

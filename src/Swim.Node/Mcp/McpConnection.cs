@@ -1,8 +1,9 @@
 using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
 using Swim.Core.Pools.Files;
-using Swim.Node.Pools;
+using Swim.Node.Observability;
 using Swim.Node.Transport;
+using Swim.Node.Workers;
 
 namespace Swim.Node.Mcp;
 

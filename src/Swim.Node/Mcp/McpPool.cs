@@ -3,9 +3,8 @@ using Swim.Client.Handlers;
 using Swim.Core.Contract;
 using Swim.Core.Pools.Elastic;
 using Swim.Core.Pools.Files;
-using Swim.Node.Hosting;
 using Swim.Node.Observability;
-using Swim.Node.Pools;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Mcp;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers;
 using Swim.Core.Execution.Workers;
 using Swim.Node.Grpc;
-using Swim.Node.Hosting;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Mcp;
 

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Hosting;
 
 namespace Swim.Node.Observability;
 

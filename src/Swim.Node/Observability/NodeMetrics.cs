@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Swim.Node.Hosting;
 
 namespace Swim.Node.Observability;
 

@@ -5,6 +5,7 @@ using Swim.Core.Pools.Files;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Observability;
+using Swim.Node.Workers;
 
 namespace Swim.Node.Pools;
 

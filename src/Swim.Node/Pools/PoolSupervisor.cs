@@ -1,8 +1,8 @@
 using System.Net;
 using Swim.Node.Configuration;
-using Swim.Node.Hosting;
 using Swim.Node.Mcp;
 using Swim.Node.Observability;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Pools;
 

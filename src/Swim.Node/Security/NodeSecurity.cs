@@ -3,15 +3,17 @@ using Swim.Core.Primitives;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Hosting;
+using Swim.Node.Observability;
+using Swim.Node.Sealing;
 using Swim.Node.Security.Access;
 using Swim.Node.Security.Joining;
-using Swim.Node.Security.Trust;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Transport;
+using Swim.Node.Trust;
 
 namespace Swim.Node.Security;
 
 /// <summary>Puts together what a node with <c>--tls on</c> or <c>offer</c> has, and keeps it fresh.</summary>
-internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog log) : IAsyncDisposable
+internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters counters, SecurityLog log) : IAsyncDisposable
 {
     public static readonly TimeSpan JoinTokenLife = TimeSpan.FromHours(1);
 
@@ -22,7 +24,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
     private readonly SecurityFiles _files = new(options.DataDirectory);
     private readonly Dictionary<string, string> _written = [];
     private Task _tending = Task.CompletedTask;
-    private NodeParts _parts = null!;
+    private MembershipLoop _membership = null!;
     private int _grpcPort;
     private volatile string _ownToken = "", _workerToken = "";
 
@@ -33,7 +35,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
 
     public Gate Gate { get; private set; } = null!;
 
-    public Contact Contact => Contact.Of(_parts, _grpcPort);
+    public Contact Contact => Contact.Of(options, self, _membership.Members, _grpcPort);
 
     /// <summary>For the application that this node is part of. It has no limits here.</summary>
     public string OwnToken => _ownToken;
@@ -47,12 +49,13 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, SecurityLog
     public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.Join, options.Clock.GetUtcNow() + JoinTokenLife));
 
     /// <summary>Before the first call is served.</summary>
-    public void Start(NodeParts parts, int grpcPort, Action<Exception> onFatal)
+    public void Start(StateLoop state, MembershipLoop membership, PeerChannels channels, int grpcPort, Action<Exception> onFatal)
     {
-        (_parts, _grpcPort) = (parts, grpcPort);
+        (_membership, _grpcPort) = (membership, grpcPort);
         var path = options.Audit ?? (options.Tls == TlsMode.On ? _files.Audit : NodeOptions.NoAudit);
-        Gate = new Gate(parts, this, path == NodeOptions.NoAudit ? null : new AuditTrail(new AuditFile(path, log), self, options.Clock));
-        Tls.Renewed += parts.Channels.Renew;
+        var audit = path == NodeOptions.NoAudit ? null : new AuditTrail(new AuditFile(path, log), self, options.Clock);
+        Gate = new Gate(options, counters, new CallerCheck(options, state, membership, Tls), this, audit);
+        Tls.Renewed += channels.Renew;
         Tls.Renewed += SignTokens;
         SignTokens();
         _tending = TendAsync(onFatal);

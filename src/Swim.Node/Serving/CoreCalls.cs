@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
-using Swim.Node.Grpc;
-using Swim.Node.Hosting;
+using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;

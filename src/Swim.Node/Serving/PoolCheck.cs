@@ -4,7 +4,6 @@ using Swim.Core.Pools;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Documents;
-using Swim.Node.Hosting;
 using Swim.Node.Schemas;
 
 namespace Swim.Node.Serving;

@@ -1,7 +1,7 @@
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Primitives;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;

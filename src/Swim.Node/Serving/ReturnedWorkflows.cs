@@ -5,7 +5,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Tools;
-using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;

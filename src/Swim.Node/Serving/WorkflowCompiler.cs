@@ -2,7 +2,7 @@ using System.Text;
 using Grpc.Core;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
 using Swim.V1;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Grpc.Net.Client;
 using Swim.Client;
 using Swim.Client.Security;
-using Swim.Node.Security.Trust;
+using Swim.Node.Trust;
 
 namespace Swim.Node.Transport;
 

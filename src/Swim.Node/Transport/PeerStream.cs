@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
-using Swim.Node.Hosting;
+using Swim.Node.Observability;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 

@@ -4,7 +4,6 @@ using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Node.Hosting;
 using Swim.Node.Observability;
 using Swim.V1;
 

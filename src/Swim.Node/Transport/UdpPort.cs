@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Swim.Node.Hosting;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Transport;
 

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Platform;
 using Swim.Node.Secrets;
 
 namespace Swim.Node.Workers;

@@ -5,8 +5,8 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
-using Swim.Node.Hosting;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
 using Swim.Node.Secrets;
 using Swim.Node.Workers.Http;
 

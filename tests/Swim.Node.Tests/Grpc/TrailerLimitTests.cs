@@ -1,5 +1,5 @@
 using System.Text;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 using Xunit;
 
 namespace Swim.Node.Tests.Grpc;

@@ -1,4 +1,4 @@
-using Swim.Node.Hosting;
+using Swim.Node.Platform;
 using Xunit;
 
 namespace Swim.Node.Tests.Hosting;

@@ -1,4 +1,4 @@
-using Swim.Node.Hosting;
+using Swim.Node.Startup;
 using Xunit;
 
 namespace Swim.Node.Tests.Hosting;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration.EnvironmentVariables;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Internal;
-using Swim.Node.Hosting;
+using Swim.Node.Startup;
 using Xunit;
 
 namespace Swim.Node.Tests.Hosting;

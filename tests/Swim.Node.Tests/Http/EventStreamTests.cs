@@ -3,7 +3,7 @@ using System.Threading.Channels;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 using Swim.Node.Http;
 using Xunit;
 

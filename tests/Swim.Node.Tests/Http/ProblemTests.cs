@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Grpc.Core;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 using Swim.Node.Http;
 using Xunit;
 

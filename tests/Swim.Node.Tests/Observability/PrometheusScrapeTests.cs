@@ -6,7 +6,6 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
-using Swim.Node.Hosting;
 using Swim.Node.Observability;
 using Xunit;
 

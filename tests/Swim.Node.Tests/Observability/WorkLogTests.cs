@@ -1,6 +1,6 @@
 using System.Reflection;
 using Microsoft.Extensions.Logging;
-using Swim.Node.Hosting;
+using Swim.Node.Observability;
 using Xunit;
 
 namespace Swim.Node.Tests.Observability;

@@ -1,6 +1,5 @@
 using System.Text;
 using Swim.Node.Configuration;
-using Swim.Node.Pools;
 using Xunit;
 
 namespace Swim.Node.Tests.Pools;

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swim.Node.Grpc;
 using Swim.Node.Schedules;
 using Swim.V1;
 using Xunit;

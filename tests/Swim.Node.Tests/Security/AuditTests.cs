@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
+using Swim.Node.Observability;
 using Swim.Node.Security.Access;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Tests.Transport.Sealing;

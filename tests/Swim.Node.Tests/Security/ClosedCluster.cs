@@ -5,10 +5,10 @@ using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Security.Trust;
+using Swim.Node.Sealing;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Trust;
 using Xunit;
 
 namespace Swim.Node.Tests.Security;

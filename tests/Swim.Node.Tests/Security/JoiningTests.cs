@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Swim.Client.Security;
 using Swim.Node.Configuration;
-using Swim.Node.Security;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Node.Sealing;
 using Swim.Node.Tests.Transport.Sealing;
-using Swim.Node.Transport.Sealing;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Grpc.Core;
-using Swim.Node.Hosting;
+using Swim.Node.Observability;
 using Swim.Node.Transport;
 using Swim.V1;
 using Xunit;

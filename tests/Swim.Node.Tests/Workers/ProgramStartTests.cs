@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swim.Node.Workers;
+using Swim.Node.Platform;
 using Xunit;
 
 namespace Swim.Node.Tests.Workers;

@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Node.Observability;
 
 namespace Swim.Node.Hosting.Stalls;
 

@@ -1,5 +1,8 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Node.Configuration;
+using Swim.Node.Observability;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Hosting.Stalls;
 

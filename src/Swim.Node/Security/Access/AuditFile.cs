@@ -1,17 +1,15 @@
 using System.Text;
+using Swim.Node.Configuration;
 using Swim.Node.Disk;
+using Swim.Node.Observability;
 
 namespace Swim.Node.Security.Access;
 
 /// <summary>Appends lines, and keeps 16 files of a bounded size. It is opened for each line, so other tools may move it away.</summary>
 internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64 << 20)
 {
-    private const int FilesMax = 16;
     private readonly Lock _lock = new();
     private bool _mayBeTorn;
-
-    /// <summary>The newest first.</summary>
-    public static string[] PathsOf(string path) => [path, .. Enumerable.Range(1, FilesMax - 1).Select(age => $"{path}.{age}")];
 
     /// <summary>True once the operating system has the line.</summary>
     public bool TryAppend(string line)
@@ -41,8 +39,8 @@ internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64
 
     private void Rotate()
     {
-        var paths = PathsOf(path);
-        for (var age = FilesMax - 1; age > 0; age--)
+        var paths = SecurityFiles.AuditPathsOf(path);
+        for (var age = paths.Length - 1; age > 0; age--)
         {
             if (File.Exists(paths[age - 1])) File.Move(paths[age - 1], paths[age], overwrite: true);
         }

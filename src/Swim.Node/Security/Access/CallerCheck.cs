@@ -2,15 +2,19 @@ using Microsoft.AspNetCore.Http;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
+using Swim.Node.Configuration;
 using Swim.Node.Hosting;
-using Swim.Node.Security.Trust;
 using Swim.Node.Transport;
+using Swim.Node.Trust;
 
 namespace Swim.Node.Security.Access;
 
 /// <summary>Finds out who makes a call, and whether its method is for such a caller.</summary>
-internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
+internal sealed class CallerCheck(NodeOptions options, StateLoop state, MembershipLoop membership, NodeTls tls)
 {
+    /// <summary>Where a browser keeps its token.</summary>
+    public const string Cookie = "__Host-swim";
+
     private const string Bearer = "Bearer ";
 
     public ApiCall Identify(HttpContext http, MethodRule rule)
@@ -61,10 +65,10 @@ internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
     private Denial? WhyNot(ClusterToken token) => token switch
     {
         _ when !tls.Trust.Trusts(token.Pin) => Invalid(null),
-        { Cluster: not "" } when token.Cluster != parts.Options.Cluster => Invalid($"is for another cluster, '{token.Cluster}'."),
-        _ when token.Expires <= parts.Options.Clock.GetUtcNow() =>
+        { Cluster: not "" } when token.Cluster != options.Cluster => Invalid($"is for another cluster, '{token.Cluster}'."),
+        _ when token.Expires <= options.Clock.GetUtcNow() =>
             Denial.Unproven("TOKEN_EXPIRED", $"The token expired at {token.Expires:u}. Ask for a new one."),
-        _ when parts.State.RevokedTokens.Contains(token.Id) =>
+        _ when state.RevokedTokens.Contains(token.Id) =>
             Denial.Unproven("TOKEN_REVOKED", "The token was revoked. Ask for a new one."),
         _ => null,
     };
@@ -78,8 +82,8 @@ internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
     }
 
     // One that began anew while the cluster was open is a member like any other.
-    private bool IsRemoved(NodeId node) => parts.State.Removals.Any(
-        removal => removal.Node == node && !(parts.Membership.Members.Members.GetValueOrDefault(node)?.Meta.StateSince > removal.Epoch));
+    private bool IsRemoved(NodeId node) => state.Removals.Any(
+        removal => removal.Node == node && !(membership.Members.Members.GetValueOrDefault(node)?.Meta.StateSince > removal.Epoch));
 
     private static Denial Invalid(string? fault) => Denial.Unproven("TOKEN_INVALID",
         $"The token {fault ?? "is not signed with a key of this cluster: it is of another, was altered, or the keys were changed."}");
@@ -87,5 +91,5 @@ internal sealed class CallerCheck(NodeParts parts, NodeTls tls)
     // Browsers send a host's cookie to all its ports, but only the HTTP routes look where a request comes from.
     private static string? TokenIn(HttpRequest request) =>
         request.Headers.Authorization is [{ } header] && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)
-            ? header[Bearer.Length..].Trim() : HttpProtocol.IsHttp2(request.Protocol) ? null : request.Cookies[LoginPages.Cookie];
+            ? header[Bearer.Length..].Trim() : HttpProtocol.IsHttp2(request.Protocol) ? null : request.Cookies[Cookie];
 }

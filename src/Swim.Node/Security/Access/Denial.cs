@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Swim.Node.Grpc;
+using Swim.Node.Calls;
 using Swim.Node.Http;
 
 namespace Swim.Node.Security.Access;

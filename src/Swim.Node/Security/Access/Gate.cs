@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http.Features;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
-using Swim.Node.Hosting;
+using Swim.Node.Observability;
 
 namespace Swim.Node.Security.Access;
 
 /// <summary>Every call to a node with TLS passes here before its body is read: who is it, may it, how often, and the audit trail.</summary>
-internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? audit)
+internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck callers, NodeSecurity security, AuditTrail? audit)
 {
     /// <summary>Of a request that anybody may send.</summary>
     public const int OpenBodyBytesMax = 4_096;
@@ -18,7 +18,7 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
     private readonly OpenCalls _open = new();
     private readonly RecentNames _unproven = new();
 
-    public CallerCheck Callers { get; } = new(parts, security.Tls);
+    public CallerCheck Callers => callers;
 
     /// <summary>While TLS is only offered: the addresses that still come without a token or certificate.</summary>
     public IReadOnlyList<string> Unproven => _unproven.All;
@@ -27,7 +27,7 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
     {
         var call = Callers.Identify(http, rule);
         // The key is never given away for nothing.
-        var isGuarded = parts.Options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
+        var isGuarded = options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
         using var turn = isGuarded && call.Token?.Id != security.OwnTokenId ? security.Limits.Enter(call) : null;
         if (isGuarded) call.Denied = turn is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerCheck.Judge(call);
         else call.Grants = Grants.All;
@@ -57,11 +57,11 @@ internal sealed class Gate(NodeParts parts, NodeSecurity security, AuditTrail? a
     public void Tend()
     {
         audit?.Flush();
-        if (parts.Options.Tls != TlsMode.On) _open.ForEach(NoteIfUnproven);
-        else if (_open.EndLapsed(Callers.HasLapsed) is > 0 and var ended) parts.Counters.Add("calls_cut_off", ended);
+        if (options.Tls != TlsMode.On) _open.ForEach(NoteIfUnproven);
+        else if (_open.EndLapsed(Callers.HasLapsed) is > 0 and var ended) counters.Add("calls_cut_off", ended);
     }
 
-    private void Count(Denial denial) => parts.Counters.Add($"denied_{denial.Code.ToLowerInvariant()}");
+    private void Count(Denial denial) => counters.Add($"denied_{denial.Code.ToLowerInvariant()}");
 
     private void NoteIfUnproven(ApiCall call)
     {

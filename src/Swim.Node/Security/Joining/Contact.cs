@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using Swim.Client.Security;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Hosting;
 
 namespace Swim.Node.Security.Joining;
 
@@ -17,11 +18,11 @@ internal sealed record Contact(string Cluster, string Addresses, string Bind)
         new(JsonSerializerDefaults.Web) { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
 
     /// <summary>This node first.</summary>
-    public static Contact Of(NodeParts parts, int grpcPort)
+    public static Contact Of(NodeOptions options, NodeId self, MembersSnapshot known, int grpcPort)
     {
-        var members = parts.Membership.Members.Live.OrderBy(member => member.Id != parts.Self).Select(static one => one.Meta.GrpcAddress);
-        var addresses = members.Any() ? members : [$"{new HostPort(Advertised.HostOf(parts.Options), grpcPort)}"];
-        return new Contact(parts.Options.Cluster, Fitting(addresses), parts.Options.Bind);
+        var members = known.Live.OrderBy(member => member.Id != self).Select(static one => one.Meta.GrpcAddress);
+        var addresses = members.Any() ? members : [$"{new HostPort(Advertised.HostOf(options), grpcPort)}"];
+        return new Contact(options.Cluster, Fitting(addresses), options.Bind);
     }
 
     public static string Fitting(IEnumerable<string> addresses)

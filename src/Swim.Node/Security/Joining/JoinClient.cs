@@ -4,8 +4,8 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Swim.Client.Security;
 using Swim.Node.Configuration;
+using Swim.Node.Sealing;
 using Swim.Node.Security.Access;
-using Swim.Node.Transport.Sealing;
 
 namespace Swim.Node.Security.Joining;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Sealing;
 using Xunit;
 
 namespace Swim.Node.Tests.Transport.Sealing;

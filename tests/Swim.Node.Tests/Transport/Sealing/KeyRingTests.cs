@@ -1,4 +1,4 @@
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Sealing;
 using Xunit;
 
 namespace Swim.Node.Tests.Transport.Sealing;

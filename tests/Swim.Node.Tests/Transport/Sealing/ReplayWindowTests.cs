@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Sealing;
 using Xunit;
 
 namespace Swim.Node.Tests.Transport.Sealing;

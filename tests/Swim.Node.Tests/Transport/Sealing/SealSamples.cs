@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Node.Transport.Sealing;
+using Swim.Node.Sealing;
 
 namespace Swim.Node.Tests.Transport.Sealing;
 

@@ -1,0 +1,90 @@
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Swim.Core.Primitives;
+
+namespace Swim.Node.Calls;
+
+/// <summary>
+/// Keeps what a failed call says within what clients read: most take 8 KiB of headers or trailers, and show nothing at all of more. The HTTP port, which asks
+/// the same services, says everything.
+/// </summary>
+internal sealed class TrailerLimit : Interceptor
+{
+    /// <summary>Bytes on the wire of the message, and of the same again within <see cref="ApiErrors.Trailer"/>; what is left is for what the server and proxies add.</summary>
+    public const int BytesMax = 7 << 10;
+
+    // .NET's own client takes 64 KiB, and programs that use it have always been told all.
+    private const string Unlimited = "grpc-dotnet/";
+
+    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    {
+        try
+        {
+            return await continuation(request, context).ConfigureAwait(false);
+        }
+        catch (RpcException failure) when (IsTooLong(failure, context))
+        {
+            throw Shortened(failure);
+        }
+    }
+
+    public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
+        TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context, ServerStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        try
+        {
+            await continuation(request, responseStream, context).ConfigureAwait(false);
+        }
+        catch (RpcException failure) when (IsTooLong(failure, context))
+        {
+            throw Shortened(failure);
+        }
+    }
+
+    /// <summary>The first lines of <paramref name="message"/> that fit, and how many there are besides; a first line that does not fit is cut.</summary>
+    public static string Shorten(string message)
+    {
+        if (ThirdsOf(message) <= 3 * BytesMax) return message;
+        var lines = message.Split('\n');
+        var left = (3 * BytesMax) - ThirdsOf(More(lines.Length));
+        var shown = lines.TakeWhile(line => (left -= ThirdsOf(line + "\n")) >= 0).ToList();
+        if (shown.Count == 0) shown.Add(Cut(lines[0]));
+        return string.Join('\n', shown) + (shown.Count < lines.Length ? More(lines.Length - shown.Count) : "");
+    }
+
+    private static string More(int lines) => string.Create(CultureInfo.InvariantCulture, $"\nand {lines} more: ValidateWorkflow ('swim validate') shows all of them.");
+
+    private static string Cut(string line)
+    {
+        var text = new StringBuilder();
+        var left = (3 * BytesMax) - ThirdsOf(More(int.MaxValue)) - ThirdsOf("…");
+        foreach (var rune in line.EnumerateRunes())
+        {
+            if ((left -= ThirdsOf(rune.ToString())) < 0) break;
+            text.Append(rune);
+        }
+
+        return text.Append('…').ToString();
+    }
+
+    private static bool IsTooLong(RpcException failure, ServerCallContext context) =>
+        ThirdsOf(failure.Status.Detail) > 3 * BytesMax && context.RequestHeaders.GetValue("user-agent")?.StartsWith(Unlimited, StringComparison.Ordinal) is not true;
+
+    private static RpcException Shortened(RpcException failure)
+    {
+        var message = Shorten(failure.Status.Detail);
+        var error = failure.Trailers.GetValueBytes(ApiErrors.Trailer) is { } bytes ? V1.Error.Parser.ParseFrom(bytes) : new V1.Error { Code = EnumName.Of(failure.StatusCode) };
+        error.Message = message;
+        return new RpcException(new Status(failure.StatusCode, message), new Metadata { { ApiErrors.Trailer, error.ToByteArray() } });
+    }
+
+    // A third of a byte is the unit: base64 takes four bytes for three. grpc-message takes three for each that is not plain.
+    private static int ThirdsOf(string text)
+    {
+        var bytes = Encoding.UTF8.GetBytes(text);
+        return (7 * bytes.Length) + (6 * bytes.Count(static value => value is < 0x20 or > 0x7e or (byte)'%'));
+    }
+}

@@ -1,0 +1,19 @@
+namespace Swim.Node.Configuration;
+
+/// <summary>Every submitter can read what <c>--secrets</c> offers. With the cluster's key there, each would be admin.</summary>
+internal static class SecretsCheck
+{
+    private static readonly string[] Variables = ["env:SWIM_JOIN", "env:SWIM__NODE__JOIN", "env:SWIM_TOKEN"];
+
+    public static IEnumerable<string> FaultsIn(NodeOptions options)
+    {
+        if (options.Secrets is not { Length: > 0 } source || TlsOptions.ModeOf(options) is null or TlsMode.Off) yield break;
+        if (source.Contains(':', StringComparison.Ordinal) && Variables.Any(name => name.StartsWith(source, StringComparison.Ordinal)))
+            yield return $"--secrets {source} would give workflows the node's tokens: use another prefix, such as env:SECRET_.";
+        if (new[] { options.KeysFile, new SecurityFiles(options.DataDirectory).Keys }.Any(file => Holds(source, file)))
+            yield return $"--secrets '{source}' holds the cluster's keys or the data directory, so workflows could read them: use another.";
+    }
+
+    private static bool Holds(string directory, string? file) =>
+        !string.IsNullOrEmpty(file) && Path.GetRelativePath(directory, file).Split(Path.DirectorySeparatorChar) is [not "..", ..];
+}

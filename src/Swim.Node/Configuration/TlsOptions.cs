@@ -1,0 +1,30 @@
+using Swim.Client.Security;
+
+namespace Swim.Node.Configuration;
+
+/// <summary>What the options and the data directory say about TLS, before a node starts.</summary>
+internal static class TlsOptions
+{
+    public const string WouldFound = "--tls needs the keys of the cluster that this node belongs to; new ones would found another. "
+        + "Give --join TOKEN ('swim token join' on a member prints one), or the same --keys-file on every node.";
+
+    /// <summary>What can be told from the options alone.</summary>
+    public static IEnumerable<string> FaultsIn(NodeOptions options)
+    {
+        if (options.CallsPerSecond is < 1 or > 1_000_000)
+            yield return $"--calls-per-second {options.CallsPerSecond} is out of range: give 1 to 1000000.";
+        if (options.Audit is "") yield return "--audit is empty: name a file, or off.";
+        if (options.Audit is not (null or NodeOptions.NoAudit) && ModeOf(options) is null or TlsMode.Off)
+            yield return "--audit needs --tls on: without tokens nobody is known.";
+        if (options.Join is not null && options.Tls == TlsMode.Off) yield return "--join needs TLS: leave out --tls off, or use --seeds.";
+        if (options.KeysFile is not null || File.Exists(new SecurityFiles(options.DataDirectory).Keys)) yield break;
+        if (options.Join is null && options.HasTls && options.Seeds.Count > 0) yield return WouldFound;
+        if (options.Join is { } token && ClusterToken.FaultIn(ClusterToken.Clean(token), ClusterToken.Join) is { } fault)
+            yield return $"--join {fault}";
+    }
+
+    /// <summary>A node that made or fetched its keys stays closed when the option is forgotten.</summary>
+    public static TlsMode? ModeOf(NodeOptions options) => options.Tls
+        ?? (options.Join is not null || (options.KeysFile is null && File.Exists(new SecurityFiles(options.DataDirectory).Keys))
+            ? TlsMode.On : null);
+}

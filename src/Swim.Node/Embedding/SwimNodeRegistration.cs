@@ -1,0 +1,71 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Swim.Client;
+using Swim.Node.Api;
+using Swim.Node.Api.Pages;
+using Swim.Node.Calls;
+using Swim.Node.Embedding;
+using Swim.Node.Http;
+
+namespace Swim.Node;
+
+/// <summary>Makes an application a node: its instances are the cluster.</summary>
+public static class SwimNodeRegistration
+{
+    private const string Description = "/openapi.json";
+
+    /// <summary>
+    /// Runs a node, and the handlers that are added to the result. Also adds a <see cref="SwimClient"/> that uses this node, and the
+    /// health check <c>swim</c>. Calls add up. If the node fails or leaves its cluster, the application stops.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The application is a worker already.</exception>
+    public static SwimBuilder AddSwimNode(this IServiceCollection services, Action<SwimNodeOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (configure is not null) services.Configure(configure);
+        if (!SwimWorkerRegistration.TryAddLink<LocalLink>(services)) return new SwimBuilder(services);
+        services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
+        services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<EmbeddedNode>(SwimWorkerRegistration.Name);
+        services.AddSwimClient().AddOptions<SwimClientOptions>()
+            .Configure<EmbeddedNode>(static (client, node) => node.Configure(client));
+        return new SwimBuilder(services);
+    }
+
+    /// <summary>
+    /// Serves an overview page and the HTTP API below <paramref name="prefix"/>. The application does not start unless the result gets
+    /// <c>RequireAuthorization</c> or <c>AllowAnonymous</c>, or there is a fallback policy.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The application is no node.</exception>
+    public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim")
+    {
+        var node = endpoints.ServiceProvider.GetService<EmbeddedNode>()
+            ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
+        var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(node.Parts));
+        foreach (var route in routes)
+            group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync)));
+        group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Parts)));
+        group.MapGet(Description, Hosted(
+            context => ProtoJson.WriteAsync(
+                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
+        return group.WithMetadata(new AccessCheck());
+    }
+
+    // With TLS, the application's user is kept with the workflow and named in the audit trail.
+    private static RequestDelegate Audited(EmbeddedNode node, MethodRule rule, RequestDelegate handle) => async context =>
+    {
+        var gate = (await node.Parts.ConfigureAwait(false)).Security?.Gate;
+        await (gate?.InvokeHostedAsync(context, rule, handle) ?? handle(context)).ConfigureAwait(false);
+    };
+
+    // A watch would keep the application from stopping; its client continues at another instance.
+    private static RequestDelegate Hosted(RequestDelegate handle) => async context =>
+    {
+        var stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using var ending = HttpMethods.IsGet(context.Request.Method) ? stopping.Register(context.Abort) : default;
+        await HttpFailures.InvokeAsync(context, handle).ConfigureAwait(false);
+    };
+}

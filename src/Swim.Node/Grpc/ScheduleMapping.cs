@@ -1,0 +1,100 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Node.Calls;
+using Swim.Node.Schedules;
+using Swim.V1;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Between the messages of schedules and those of the core. Throws INVALID_ARGUMENT with the field that is wrong.</summary>
+internal static class ScheduleMapping
+{
+    public const int BackfillMax = 10_000;
+
+    private const int NextCount = 5;
+    private const int CronLengthMax = 256;
+
+    private static readonly TimeSpan JitterMax = TimeSpan.FromHours(1);
+
+    public static ScheduleTiming TimingOf(CreateScheduleRequest request, TimeSpan grace, long nowMs)
+    {
+        var name = request.TimeZone.Trim();
+        var zone = TimeZones.Find(name) ?? throw ApiErrors.Invalid(
+            $"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{TimeZones.Suggest(name)}");
+        return new ScheduleTiming(
+            CronOf(request.Cron, zone, nowMs), zone.Name, LengthOf("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
+            WordOf<OverlapPolicy>("overlap", request.Overlap), WordOf<CatchUpPolicy>("catch_up", request.CatchUp),
+            LengthOf("catch_up_window", request.CatchUpWindow, grace));
+    }
+
+    public static TickRange RangeOf(BackfillScheduleRequest request, ScheduleTiming timing, long nowMs)
+    {
+        var (from, to) = (TimeOf("from", request.From, timing), request.To.Length == 0 ? nowMs : TimeOf("to", request.To, timing));
+        if (from > Math.Min(to, nowMs)) throw ApiErrors.Invalid("from must lie before to, and in the past.");
+        var range = new TickRange(from - 1, Math.Min(to, nowMs) - 1);
+        return CountOf(range, timing) <= BackfillMax
+            ? range
+            : throw ApiErrors.Invalid($"A backfill has at most {BackfillMax} ticks: shorten it.");
+    }
+
+    public static Schedule ToProto(ScheduleView view, long nowMs) => new()
+    {
+        Name = view.Name,
+        WorkflowName = view.Workflow,
+        Cron = view.Timing.Cron,
+        TimeZone = view.Timing.Zone,
+        JitterMs = view.Timing.JitterMs,
+        Overlap = EnumName.Lower(view.Timing.Overlap),
+        CatchUp = EnumName.Lower(view.Timing.CatchUp),
+        CatchUpWindowMs = view.Timing.WindowMs,
+        Paused = view.IsPaused,
+        NextTicks =
+            { TicksOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextCount).Select(tick => CronTimes.TextOf(tick, ZoneOf(view.Timing))) },
+        LastTickUnixMs = view.Progress.TickMs,
+        LastWorkflowId = view.Progress.Run == default ? "" : view.Progress.Run.ToString(),
+        Skipped = view.Progress.Skipped,
+        BackfillLeft = CountOf(view.Backfill, view.Timing),
+        SavedBy = view.SavedBy,
+        Problem = view.Problem,
+        Description = CronWords.Of(view.Timing.Cron),
+        Warnings = { CronDialects.WarningsOf(view.Timing.Cron) },
+    };
+
+    private static string CronOf(string given, NamedZone zone, long nowMs)
+    {
+        var cron = string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
+        if (cron.Length is 0 or > CronLengthMax)
+            throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
+        var ticks = CronTimes.Of(cron, zone, out var fault) ?? throw ApiErrors.Invalid($"cron '{cron}': {fault}");
+        return ticks.Next(nowMs) is null ? throw ApiErrors.Invalid($"cron '{cron}' never occurs: check its day and month.") : cron;
+    }
+
+    private static NamedZone ZoneOf(ScheduleTiming timing) => TimeZones.Find(timing.Zone)
+        ?? throw ApiErrors.Invalid($"This node does not know the time zone {timing.Zone}: upgrade it, or use another node.");
+
+    private static IEnumerable<long> TicksOf(ScheduleTiming timing, long afterMs) =>
+        CronTimes.Of(timing.Cron, timing.Zone)?.After(afterMs) ?? [];
+
+    private static int CountOf(TickRange range, ScheduleTiming timing) =>
+        range == default ? 0 : TicksOf(timing, range.AfterMs).TakeWhile(tick => tick <= range.ToMs).Take(BackfillMax + 1).Count();
+
+    private static long TimeOf(string field, string text, ScheduleTiming timing) => CronTimes.TimeOf(text.Trim(), ZoneOf(timing))
+        ?? throw ApiErrors.Invalid(
+            $"{field} '{DocumentPath.Shorten(text)}' is not a time: write 2027-01-31 or 2027-01-31T08:00, the year first.");
+
+    private static long LengthOf(string field, string text, TimeSpan most) => text.Length == 0 ? 0
+        : DurationText.TryParse(text, out var length) && length <= most
+            ? Math.Max(field == "jitter" ? 0 : 1, (long)length.TotalMilliseconds)
+        : throw ApiErrors.Invalid(
+            $"{field} cannot be '{DocumentPath.Shorten(text)}': {DurationText.Forms}, up to {DurationText.Of(most)}.");
+
+    private static T WordOf<T>(string field, string text)
+        where T : struct, Enum
+    {
+        var words = Enum.GetValues<T>().ToDictionary(EnumName.Lower, StringComparer.OrdinalIgnoreCase);
+        return words.TryGetValue(text.Replace('-', '_'), out var word) || text.Length == 0 ? word : throw ApiErrors.Invalid(
+            $"{field} cannot be '{DocumentPath.Shorten(text)}': write {string.Join(", ", words.Keys)}.{NearestName.Suggest(text, words.Keys)}");
+    }
+}

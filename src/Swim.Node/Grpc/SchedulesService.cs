@@ -1,0 +1,103 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Calls;
+using Swim.Node.Platform;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+using Swim.V1;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>The API's schedules: checks and translates, then asks the state core.</summary>
+internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.SchedulesBase
+{
+    private readonly CoreCalls _core = new(parts);
+    private readonly WorkflowCompiler _compiler = new(parts);
+
+    private static long NowMs => HostClock.Now.WallMs;
+
+    public override async Task<Schedule> CreateSchedule(CreateScheduleRequest request, ServerCallContext context)
+    {
+        var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
+        var timing = ScheduleMapping.TimingOf(request, parts.Options.Forgetting.Grace, NowMs);
+        var (read, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
+        if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
+            throw ApiErrors.Invalid(
+                $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
+        if (request.DryRun)
+            return ScheduleMapping.ToProto(new ScheduleView(request.Name, read.Name, timing, false, default, default, "", ""), NowMs);
+        command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = read.MembersLevel };
+        return await ShowAsync(command, context).ConfigureAwait(false);
+    }
+
+    public override Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context) =>
+        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context), context);
+
+    public override Task<Schedule> PauseSchedule(ScheduleRequest request, ServerCallContext context) =>
+        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Pause, context), context);
+
+    public override Task<Schedule> ResumeSchedule(ScheduleRequest request, ServerCallContext context) =>
+        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Resume, context), context);
+
+    public override Task<Schedule> DeleteSchedule(ScheduleRequest request, ServerCallContext context) =>
+        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Delete, context), context);
+
+    public override async Task<ListSchedulesResponse> ListSchedules(ListSchedulesRequest request, ServerCallContext context)
+    {
+        var page = new ListWorkflowsRequest { PageSize = request.PageSize, PageToken = request.PageToken };
+        var command = ListMapping.FromProto(page, RequestText.NamespaceOf(request.Namespace, context));
+        var listed = await _core.AskAsync<Listed>(command with { Search = new([]) { IsOfSchedules = true } }, context)
+            .ConfigureAwait(false);
+        return new ListSchedulesResponse
+        {
+            Schedules = { listed.Workflows.Select(static one => ScheduleMapping.ToProto(one.Facts!.Schedule!, NowMs)) },
+            NextPageToken = ListMapping.NextOf(listed),
+            Incomplete = !listed.Missing.IsEmpty,
+        };
+    }
+
+    public override async Task<TriggerScheduleResponse> TriggerSchedule(TriggerScheduleRequest request, ServerCallContext context)
+    {
+        RequestText.Check("request_id", request.RequestId);
+        var command = CommandOf(request.Namespace, request.Name, ScheduleAction.Trigger, context);
+        command = command with
+        {
+            RequestId = request.RequestId.Length > 0 ? request.RequestId : Guid.NewGuid().ToString("N"),
+            CountsForOverlap = request.CountForOverlap,
+        };
+        return new() { WorkflowId = (await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
+    }
+
+    public override async Task<Schedule> BackfillSchedule(BackfillScheduleRequest request, ServerCallContext context)
+    {
+        var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context);
+        var view = (await _core.AskAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
+        var range = ScheduleMapping.RangeOf(request, view.Timing, NowMs);
+        if (request.DryRun) return ScheduleMapping.ToProto(view with { Backfill = range }, NowMs);
+        return await ShowAsync(get with { Action = ScheduleAction.Backfill, Range = range }, context).ConfigureAwait(false);
+    }
+
+    private static SubmitWorkflowRequest SubmissionOf(CreateScheduleRequest request)
+    {
+        var submission = new SubmitWorkflowRequest { Document = request.Document, Format = request.Format, InputJson = request.InputJson };
+        submission.Documents.Add(request.Documents);
+        submission.Labels.Add(request.Labels);
+        submission.Labels["schedule"] = request.Name;
+        return submission;
+    }
+
+    private static ScheduleCommand CommandOf(string @namespace, string name, ScheduleAction action, ServerCallContext context)
+    {
+        var command = new ScheduleCommand(RequestText.NamespaceOf(@namespace, context), name, action);
+        if (!WorkerTool.IsName(name)) throw ApiErrors.Invalid($"The name of a schedule has {WorkerTool.NameRule}.");
+        command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
+        ApiCall.Of(context)?.Subject = name;
+        return command;
+    }
+
+    private async Task<Schedule> ShowAsync(ScheduleCommand command, ServerCallContext context) =>
+        (await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false)).View is { } view
+            ? ScheduleMapping.ToProto(view, NowMs)
+            : new Schedule { Name = command.Name };
+}

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The lines of the node's log about loops that stand still, and about memory.</summary>
+internal sealed partial class LimitLog(ILogger logger)
+{
+    [LoggerMessage(1040, LogLevel.Critical, "The {Loop} loop has stood still for {Seconds} s, {Where}. Other nodes take over")]
+    public partial void Stalled(string loop, long seconds, string where);
+
+    [LoggerMessage(1041, LogLevel.Warning, "The loop that stood still moves again")]
+    public partial void Moves();
+
+    [LoggerMessage(1042, LogLevel.Error, "The node was stopped by {Subject}. {Next}")]
+    public partial void Blamed(string subject, string next);
+
+    [LoggerMessage(1043, LogLevel.Warning, "{Id} has stopped this node twice and is set aside. 'swim status' shows how to delete it")]
+    public partial void SetAside(Core.Primitives.WorkflowId id);
+
+    [LoggerMessage(1044, LogLevel.Warning, "The file 'incidents' cannot be written: {Reason}")]
+    public partial void IncidentsNotSaved(string reason);
+
+    [LoggerMessage(1045, LogLevel.Error, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are refused. Delete ended ones, "
+        + "lower the retention, or give the node more memory")]
+    public partial void MemoryFull(long heldMib, long mib);
+
+    [LoggerMessage(1046, LogLevel.Information, "Workflows take {HeldMib} of {Mib} MiB of memory: new ones are accepted again")]
+    public partial void MemoryHasRoom(long heldMib, long mib);
+}

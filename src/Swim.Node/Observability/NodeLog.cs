@@ -1,0 +1,164 @@
+using Microsoft.Extensions.Logging;
+using Swim.Core.Contract;
+using Swim.Core.Kernel;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Handoff;
+using Swim.Core.Replication.Writers;
+using Swim.Node.Sealing;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The node's log: what cores notify, and what the host meets. What happens to workflows is in <see cref="WorkLog"/>.</summary>
+internal sealed partial class NodeLog(ILogger logger)
+{
+    /// <summary>The lines about workflows and their tasks.</summary>
+    public WorkLog Work { get; } = new(logger);
+
+    /// <summary>The lines about elastic pools and MCP servers.</summary>
+    public PoolLog Pools { get; } = new(logger);
+
+    /// <summary>The lines about TLS.</summary>
+    public SecurityLog Security { get; } = new(logger);
+
+    /// <summary>The lines about stalls and memory.</summary>
+    public LimitLog Limits { get; } = new(logger);
+
+    /// <summary>The lines about exceptions that do not stop the node.</summary>
+    public FaultLog Faults { get; } = new(logger);
+
+    /// <summary>Something a core wants the operator to know.</summary>
+    public void Notice(Notice notice)
+    {
+        switch (notice)
+        {
+            case TaskClaimed m: Work.Claimed(m.Workflow, m.Task, m.Attempt, m.Executor, (long)m.Waited.TotalMilliseconds); break;
+            case TaskMoved { State: TaskState.RetryWait, ErrorCode: not "" } m:
+                Work.WillRetry(m.Workflow, m.Task, m.Attempt, m.Executor, m.ErrorCode);
+                break;
+            case TaskMoved { State: TaskState.Failed } m: Work.Failed(m.Workflow, m.Task, m.Attempt, m.Executor, m.ErrorCode); break;
+            case TaskMoved m: Work.Moved(m.Workflow, m.Task, m.Attempt, m.State, m.Executor); break;
+            case AttemptLost m: Work.Lost(m.Workflow, m.Task, m.Attempt, m.Executor); break;
+            case AttemptPreempted m: Work.Preempted(m.Workflow, m.Task, m.Attempt, m.Executor); break;
+            case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
+            case KeyYielded m: Work.Yielded(m.Workflow, m.Holder); break;
+            case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
+            case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;
+            case WorkflowRefused m: Work.BelowFloor(m.Workflow, m.From); break;
+            case WorkflowSetAside m: Work.SetAside(m.Workflow); break;
+            case MemoryFull { IsFull: true } m: Limits.MemoryFull(m.HeldBytes >> 20, m.Bytes >> 20); break;
+            case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;
+            case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;
+            case ManyWriters m: ManyWriters(m.Writers, m.Bucket); break;
+            case MembersCrowded m: MembersCrowded(m.Members, m.Most, m.Dead); break;
+            case HandoffWaits m: HandoffWaits(m.Buckets, m.For.ToString()); break;
+            case WorkflowEnded m: Work.Ended(m.State == WorkflowState.Succeeded ? LogLevel.Debug : LogLevel.Information, m.Workflow, m.State); break;
+            case CellsLost m: UnreplicatedData(m.Cells, m.Workflows); break;
+            case ClockIsOff { ByMs: 0 }: ClockRight(); break;
+            case ClockIsOff m: ClockOff(m.ByMs); break;
+            case RollbackDetected m: DiskSetBack(m.Teller); break;
+            case StampRefused m: StampRefused(m.By, m.AheadMs); break;
+            case UdpBroken m: UdpBroken(m.Name, m.Id, m.Way); break;
+            case UdpWorks m: UdpWorks(m.Name, m.Id); break;
+            case NoCommonVersion m: NoCommonVersion(m.Address, m.Theirs, m.Own); break;
+            default: Noticed(NoticeText.Of(notice)); break;
+        }
+    }
+
+    [LoggerMessage(1000, LogLevel.Information, "Node {Id} ({Name}) listens on ports {Grpc} (gRPC), {Http} (HTTP) and {Udp} (UDP); epoch {Epoch}, {Records} records recovered")]
+    public partial void Started(string id, string name, int grpc, int http, int udp, ulong epoch, long records);
+
+    [LoggerMessage(1001, LogLevel.Information, "{Notice}")]
+    public partial void Noticed(string notice);
+
+    [LoggerMessage(1002, LogLevel.Warning, "The log ended with an incomplete write: removed {Bytes} bytes at offset {Offset} of {File}")]
+    public partial void TornTail(long bytes, long offset, string? file);
+
+    [LoggerMessage(1003, LogLevel.Critical, "The node stops because of an error: {Reason}")]
+    public partial void Fatal(string reason, Exception failure);
+
+    [LoggerMessage(1004, LogLevel.Error, "The disk is full: this node accepts no writes. Free some space")]
+    public partial void DiskFull();
+
+    [LoggerMessage(1005, LogLevel.Information, "The disk has space again")]
+    public partial void DiskHasSpace();
+
+    [LoggerMessage(1006, LogLevel.Warning,
+        "OPEN: whoever reaches {Address} may do everything, in clear text. {Advice}")]
+    public partial void Insecure(string address, string advice);
+
+    [LoggerMessage(1007, LogLevel.Error, "{Buckets} buckets of the checkpoint are damaged. {Next}. The damaged file is kept")]
+    public partial void DamagedState(int buckets, string next);
+
+    [LoggerMessage(1009, LogLevel.Error, "Records {First} to {Last} of the log are damaged ({Bytes} bytes at offset {Offset} of {File}); possibly damaged: {Buckets}. {Next}. A copy of the file is kept")]
+    public partial void DamagedLog(long first, long last, long bytes, long offset, string file, string buckets, string next);
+
+    [LoggerMessage(1010, LogLevel.Warning, "{Buckets} buckets cannot be moved to {Node}: it is down. Start it, or run 'swim remove'")]
+    public partial void HandoffWaits(int buckets, string node);
+
+    [LoggerMessage(1014, LogLevel.Error, "The clock is off by {ByMs} ms: this node accepts no writes. Correct the clock")]
+    public partial void ClockOff(long byMs);
+
+    [LoggerMessage(1015, LogLevel.Information, "The clock is correct again")]
+    public partial void ClockRight();
+
+    [LoggerMessage(1016, LogLevel.Error, "Node {By} rejects writes of this node: their timestamps are {AheadMs} ms ahead of its clock. Check both clocks")]
+    public partial void StampRefused(NodeId by, long aheadMs);
+
+    [LoggerMessage(1017, LogLevel.Error, "Node {Teller} has writes of this node that are missing on this disk, as after a restore from a backup. This node gets a new writer ID and copies the missing data from the others")]
+    public partial void DiskSetBack(NodeId teller);
+
+    [LoggerMessage(1023, LogLevel.Information, "Membership packets are encrypted with key {Primary}; {Keys} keys can decrypt them")]
+    public partial void Sealing(int keys, string primary);
+
+    /// <summary>The keys were changed while the node ran.</summary>
+    public void KeysChanged(KeyRing ring, bool isSaved)
+    {
+        KeysChanged(ring.Keys.Count, ring.Primary.Fingerprint);
+        if (!isSaved) KeysNotSaved();
+    }
+
+    [LoggerMessage(1024, LogLevel.Information, "The keys were changed: membership packets are encrypted with key {Primary}; {Keys} keys can decrypt them")]
+    private partial void KeysChanged(int keys, string primary);
+
+    [LoggerMessage(1025, LogLevel.Warning, "The keys file cannot be written: after a restart this node has the old keys. Check the permissions of the file and its directory")]
+    private partial void KeysNotSaved();
+
+    [LoggerMessage(1026, LogLevel.Warning, "{Name} ({Member}) answers, but not over UDP: packets are lost in one direction or both. Check the firewall. Last answer by way of {Way}")]
+    private partial void UdpBroken(string name, NodeId member, ReachWay way);
+
+    [LoggerMessage(1027, LogLevel.Information, "{Name} ({Member}) answers over UDP again")]
+    private partial void UdpWorks(string name, NodeId member);
+
+    [LoggerMessage(1029, LogLevel.Warning,
+        "The member list cannot be saved: the disk is full. Free some space; until then, a restart finds the old list")]
+    public partial void MembersNotSaved();
+
+    [LoggerMessage(1030, LogLevel.Warning, "{Members} members are known, {Dead} of them dead; at {Most} new members are rejected. Take out those that will not return with 'swim remove'")]
+    private partial void MembersCrowded(int members, int most, int dead);
+
+    [LoggerMessage(1028, LogLevel.Error, "The node at {Address} uses version {Theirs} of the membership protocol, this node {Own}: they cannot communicate. Upgrade through a release that supports both")]
+    private partial void NoCommonVersion(string address, PacketVersions theirs, PacketVersions own);
+
+    [LoggerMessage(1008, LogLevel.Warning, "No space for a checkpoint: the log keeps growing. Free some space")]
+    public partial void CheckpointGivenUp();
+
+    [LoggerMessage(1133, LogLevel.Warning,
+        "Expired workflows cannot be deleted: a member has been unreachable for {LagSeconds} s. Start it, or run 'swim remove'")]
+    public partial void FloorLags(long lagSeconds);
+
+    [LoggerMessage(1134, LogLevel.Warning, "Bucket {Bucket} has {Writers} writer IDs; from 64 on, some owners reject new workflows there. Nodes restart often while a member is down: find out why")]
+    public partial void ManyWriters(int writers, int bucket);
+
+    [LoggerMessage(1020, LogLevel.Critical,
+        "This node was removed from the cluster (epoch {Epoch}). It rejoins empty; its old data is kept in aside-* files")]
+    public partial void Removed(ulong epoch);
+
+    [LoggerMessage(1021, LogLevel.Error,
+        "{Workflows} workflows have data ({Cells} cells) that only this node's aside-* files hold. Keep the data directory")]
+    public partial void UnreplicatedData(int cells, int workflows);
+
+    [LoggerMessage(1022, LogLevel.Error, "{Logs} quarantined logs (aside-* files) cannot be read. They are kept")]
+    public partial void AsideUnreadable(int logs);
+}

@@ -1,0 +1,44 @@
+using System.Globalization;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Ownership;
+
+namespace Swim.Node.Observability;
+
+/// <summary>What a core notified of, as a sentence for the log.</summary>
+internal static class NoticeText
+{
+    public static string Of(Notice notice) => notice switch
+    {
+        MemberJoined m => Text($"{m.Name} ({m.Id}) joined; epoch {m.Epoch}"),
+        MemberSuspected m => Text($"{m.Name} ({m.Id}) is suspected; incarnation {m.Incarnation}"),
+        MemberRefuted m => Text($"{m.Name} ({m.Id}) is alive; it was considered {m.Was.ToString().ToLowerInvariant()}; incarnation {m.Incarnation}"),
+        MemberDied m => Text($"{m.Name} ({m.Id}) is dead; incarnation {m.Incarnation}"),
+        MemberLeft m => $"{m.Name} ({m.Id}) left",
+        MemberForgotten m => Text($"{m.Name} ({m.Id}) was removed, up to epoch {m.Epoch}"),
+        MemberFlaps m => $"{m.Name} ({m.Id}) is flapping: no new tasks until 5 minutes after it was last dead",
+        MemberSteady m => $"{m.Name} ({m.Id}) gets new tasks again",
+        AccusationRefuted m =>
+            Text($"Another node reported this node as {m.Told.ToString().ToLowerInvariant()}; refuted with incarnation {m.Incarnation}"),
+        EpochAdopted m => Text($"This node continues with epoch {m.Epoch}: the others already know the one before"),
+        IdentityConflict m => $"Two nodes have the ID {m.Id}: {m.Address} and {m.OtherAddress}. Give one of them a new data directory",
+        VoteWithheld m => $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DoubtOf(m.Reason)}",
+        HearsNobody m => Text(
+            $"This node is isolated: it has received nothing for {m.For.TotalMilliseconds:0} ms. It reports no member as suspect for now"),
+        LoopWasLate m => Text($"This node was delayed by {m.By.TotalMilliseconds:0} ms: it is overloaded, or was suspended"),
+        ClocksJumped m => Text($"The clock of this machine was changed by {m.By.TotalMilliseconds:0} ms"),
+        InputRejected m => Text($"Rejected membership input: {m.Reason}, {m.Count} so far"),
+        _ => notice.ToString(),
+    };
+
+    /// <summary>Why a node that missed an answer doubts itself rather than the member.</summary>
+    public static string DoubtOf(DoubtReason reason) => reason switch
+    {
+        DoubtReason.RecentTraffic => "other messages from it arrived meanwhile",
+        DoubtReason.NacksMissing => "no other member confirmed that it is silent",
+        DoubtReason.HearsNobody => "no other member was heard from either",
+        _ => "several members failed in a row",
+    };
+
+    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,50 @@
+using Microsoft.Extensions.Logging;
+using Swim.Client.Handlers;
+using Swim.Core.Pools.Elastic;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The lines of the node's log about its elastic pools and MCP servers.</summary>
+internal sealed partial class PoolLog(ILogger logger)
+{
+    public void Exited(string worker, ExitReason reason, string how)
+    {
+        if (reason == ExitReason.Idle) Stopped(worker);
+        else if (reason == ExitReason.Crashed) Crashed(worker, how);
+        else Killed(worker, WordsOf(reason), how);
+    }
+
+    [LoggerMessage(1300, LogLevel.Information, "Worker {Worker} started as process {Process}")]
+    public partial void Started(string worker, int process);
+
+    [LoggerMessage(1304, LogLevel.Information, "{Worker}: {Line}")]
+    public partial void Printed(string worker, string line);
+
+    [LoggerMessage(1310, LogLevel.Information, "MCP server {Server} offers {Count} tools")]
+    public partial void Offers(string server, int count);
+
+    [LoggerMessage(1311, LogLevel.Warning, "MCP server {Server} is not available, trying again: {Reason}")]
+    public partial void Unavailable(string server, string reason);
+
+    [LoggerMessage(1312, LogLevel.Warning, "MCP server {Server}: the tool '{Tool}' {Problem}")]
+    public partial void ToolLimited(string server, string tool, string problem);
+
+    [LoggerMessage(1313, LogLevel.Warning, "MCP server {Server} does not list its tools, asking again; running calls go on: {Reason}")]
+    public partial void ListRefused(string server, string reason);
+
+    private static string WordsOf(ExitReason reason) => reason switch
+    {
+        ExitReason.Hung => "a handler ignored its cancel",
+        ExitReason.Silent => "it answered no pings",
+        _ => $"it did not connect to ${PoolVariables.Node} as ${PoolVariables.Id} within start_timeout",
+    };
+
+    [LoggerMessage(1301, LogLevel.Information, "Worker {Worker} was stopped: it is not needed")]
+    private partial void Stopped(string worker);
+
+    [LoggerMessage(1302, LogLevel.Warning, "Worker {Worker} failed: {Details}")]
+    private partial void Crashed(string worker, string details);
+
+    [LoggerMessage(1303, LogLevel.Warning, "Worker {Worker} was killed because {Reason}: {Details}")]
+    private partial void Killed(string worker, string reason, string details);
+}

@@ -1,0 +1,25 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The lines about TLS and its files. Both causes repeat quickly, so each is told once a minute.</summary>
+internal sealed partial class SecurityLog(ILogger logger)
+{
+    private readonly RecentNames _peers = new(), _files = new();
+
+    public void NoTrust(string peer, string why)
+    {
+        if (_peers.TryAdd(peer)) LogNoTrust(peer, why);
+    }
+
+    public void NotWritten(string file, Exception why)
+    {
+        if (_files.TryAdd(file)) LogNotWritten(file, why.Message);
+    }
+
+    [LoggerMessage(1400, LogLevel.Warning, "No trusted connection with {Peer}: {Reason}")]
+    private partial void LogNoTrust(string peer, string reason);
+
+    [LoggerMessage(1401, LogLevel.Error, "{File} cannot be written: {Reason}")]
+    private partial void LogNotWritten(string file, string reason);
+}

@@ -1,0 +1,73 @@
+using Swim.Core.Storage;
+using Swim.Node.Disk;
+
+namespace Swim.Node.Sealing;
+
+/// <summary>
+/// The file with a node's keys: a key in base64 on each line, the primary first; empty lines and those that begin with # count for nothing.
+/// Only its owner and group may read it, only its owner may write it.
+/// </summary>
+internal static class KeysFile
+{
+    private const int BytesMax = 64 * 1024;
+    private const UnixFileMode Forbidden = UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
+
+    /// <summary>Reads it; null when it cannot be used, and each fault says what to do, naming lines but never what stands in them.</summary>
+    public static KeyRing? TryRead(string path, ICollection<string> faults)
+    {
+        try
+        {
+            if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Forbidden) != 0)
+                faults.Add(
+                    $"'{path}' is accessible to other users. Run 'chmod 600' on it, and replace the keys if somebody may have read them.");
+            else if (new FileInfo(path).Length > BytesMax) faults.Add($"'{path}' has more than {BytesMax} bytes. It can hold {KeyRing.KeysMax} keys, one per line.");
+            else return Parse(path, File.ReadAllLines(path), faults);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            faults.Add($"'{path}' cannot be read: {failure.Message}");
+        }
+
+        return null;
+    }
+
+    /// <exception cref="IOException">With every fault.</exception>
+    public static KeyRing Read(string path)
+    {
+        var faults = new List<string>();
+        return TryRead(path, faults) ?? throw new IOException(string.Join(' ', faults));
+    }
+
+    /// <summary>Writes it anew, at once or not at all. Throws <see cref="IOException"/>, <see cref="DiskException"/> or <see cref="UnauthorizedAccessException"/> when it cannot.</summary>
+    public static void Write(string path, KeyRing ring)
+    {
+        // A link, as where a secret is mounted, stays one.
+        var target = new FileInfo(path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : path;
+        PrivateFile.Replace(target, string.Concat(ring.Keys.Select(static key => Convert.ToBase64String(key.Secret) + "\n")));
+    }
+
+    private static KeyRing? Parse(string path, string[] lines, ICollection<string> faults)
+    {
+        KeyRing? ring = null;
+        var faultsBefore = faults.Count;
+        for (var number = 1; number <= lines.Length; number++)
+        {
+            var text = lines[number - 1].Trim();
+            if (text.Length == 0 || text[0] == '#') continue;
+            if (EncryptionKey.TryParse(text, out var fault) is not { } key) faults.Add($"'{path}' line {number} {fault}: a key is {EncryptionKey.SecretBytes} random bytes in base64.");
+            else if (ring is null) ring = KeyRing.Of(key);
+            else if (WhyNot(ring.With(key, out ring)) is { } why) faults.Add($"'{path}' line {number} {why}");
+        }
+
+        if (ring is null && faults.Count == faultsBefore) faults.Add($"'{path}' has no key. Write one per line: {EncryptionKey.SecretBytes} random bytes in base64.");
+        return faults.Count == faultsBefore ? ring : null;
+    }
+
+    private static string? WhyNot(KeyChange change) => change switch
+    {
+        KeyChange.Done => null,
+        KeyChange.Nothing => "repeats a key. Delete the line.",
+        KeyChange.Full => $"is one key too many. A node can have {KeyRing.KeysMax} keys.",
+        _ => "has a key that packets could not tell from another one. Generate a new key.",
+    };
+}

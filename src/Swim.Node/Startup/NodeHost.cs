@@ -1,0 +1,381 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Security.Cryptography;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swim.Core.Execution;
+using Swim.Core.Kernel;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Core.Storage;
+using Swim.Node.Api;
+using Swim.Node.Api.Pages;
+using Swim.Node.Calls;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Grpc;
+using Swim.Node.Hosting;
+using Swim.Node.Hosting.Stalls;
+using Swim.Node.Http;
+using Swim.Node.Observability;
+using Swim.Node.Platform;
+using Swim.Node.Pools;
+using Swim.Node.Sealing;
+using Swim.Node.Security;
+using Swim.Node.Security.Access;
+using Swim.Node.Security.Joining;
+using Swim.Node.Serving;
+using Swim.Node.Startup;
+using Swim.Node.Transport;
+
+namespace Swim.Node;
+
+/// <summary>
+/// One node: its directory, its two loops, its ports. Several may live in one process, each with a directory of its own.
+/// </summary>
+public sealed class NodeHost : IAsyncDisposable
+{
+    private const int Http2PrefaceBytes = 24;
+    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly NodeOptions _options;
+    private readonly ILoggerFactory? _loggers;
+    private readonly Counters _counters = new();
+    private readonly PeerChannels _channels = new();
+    private readonly ConnectionPlaces _grpcPlaces;
+    private readonly PoolSupervisor _pools;
+    private LinuxDisk _disk = null!;
+    private DiskWriter _writer = null!;
+    private MembershipLoop _membership = null!;
+    private StateLoop _state = null!;
+    private Watchdog _watchdog = null!;
+    private PeerStreams _peers = null!;
+    private WebApplication _web = null!;
+    private NodeLog _log = null!;
+    private NodeMetrics _metrics = null!;
+    private MetricsPage _page = null!;
+    private ConnectionFaults _connectionFaults = null!;
+    private readonly CancellationTokenSource _stopping = new();
+    private NodeSecurity? _security;
+    private ulong _stateSince;
+    private int _isRemoved;
+    private int _isStopped;
+
+    private NodeHost(NodeOptions options, ILoggerFactory? loggers)
+    {
+        (_options, _loggers) = (options, loggers);
+        _grpcPlaces = new ConnectionPlaces(_counters, Http2PrefaceBytes);
+        _pools = new PoolSupervisor(new PoolFiles(options), OnFatal);
+    }
+
+    /// <summary>The node's identity.</summary>
+    public NodeId Id { get; private set; }
+
+    /// <summary>The name shown to people.</summary>
+    public string Name { get; private set; } = "";
+
+    /// <summary>The gRPC port in use.</summary>
+    public int GrpcPort { get; private set; }
+
+    /// <summary>The HTTP port in use.</summary>
+    public int HttpPort { get; private set; }
+
+    /// <summary>The UDP port in use.</summary>
+    public int UdpPort { get; private set; }
+
+    /// <summary>What the API is served from.</summary>
+    internal NodeParts Parts => _parts.Task.Result;
+
+    /// <summary>All that is served on the TCP ports.</summary>
+    internal IEnumerable<Endpoint> Endpoints => ((IEndpointRouteBuilder)_web).DataSources.SelectMany(static source => source.Endpoints);
+
+    /// <summary>True once the node has joined its cluster, or has nobody to join.</summary>
+    public bool IsReady => _membership.IsReady;
+
+    /// <summary>Among how many live members, itself one of them, this node serves and plans; 0 until it has exchanged state with all of them.</summary>
+    public int PlansAmong => _state.PlansAmong;
+
+    internal FaultLog Faults => _log.Faults;
+
+    /// <summary>Ends when the node has stopped; faults when it had to: a broken invariant or a disk that fails. The process must end then.</summary>
+    public Task Completion => _completion.Task;
+
+    /// <summary>
+    /// Starts a node. Throws <see cref="ArgumentException"/> with every fault of the options, <see cref="DiskException"/> when the
+    /// directory cannot be used, <see cref="IOException"/> when a port is taken.
+    /// </summary>
+    public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) =>
+        StartAsync(options, null, cancellation);
+
+    /// <summary>The same for a node that writes to the log of its application.</summary>
+    internal static async Task<NodeHost> StartAsync(NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation)
+    {
+        var faults = options.Validate().ToList();
+        if (faults.Count > 0) throw new ArgumentException(string.Join('\n', faults), nameof(options));
+        var host = new NodeHost(await Enrolment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
+        try
+        {
+            await host.StartAsync(cancellation).ConfigureAwait(false);
+        }
+        catch
+        {
+            // Free for the next try.
+            host._disk?.Dispose();
+            if (host._security is { } security) await security.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+
+        return host;
+    }
+
+    /// <summary>Says farewell, lets the log reach the disk, and closes everything. What runs here will be run again elsewhere.</summary>
+    public async Task StopAsync()
+    {
+        if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
+        var faults = _log.Faults;
+        faults.Try("Stopping the watchdog", _watchdog.Dispose);
+        await faults.TryDisposeAsync("Stopping the pools", _pools).ConfigureAwait(false);
+        await faults.TryAsync("Ending the open calls", _stopping.CancelAsync).ConfigureAwait(false);
+        faults.Try("Saying farewell", _membership.Farewell);
+        faults.Try("Stopping the state loop", _state.Dispose);
+        await faults.TryAsync("Closing the ports", () => _web.StopAsync(new CancellationTokenSource(2_000).Token)).ConfigureAwait(false);
+        await faults.TryDisposeAsync("Stopping TLS", _security).ConfigureAwait(false);
+        await faults.TryDisposeAsync("Closing the streams to peers", _peers).ConfigureAwait(false);
+        IDisposable[] owned = [_membership, _writer, _channels, _disk, _connectionFaults];
+        foreach (var one in owned) faults.Try($"Closing {one.GetType().Name}", one.Dispose);
+        await faults.TryDisposeAsync("Closing the web server", _web).ConfigureAwait(false);
+        faults.Try("Closing the metrics", _page.Dispose);
+        _completion.TrySetResult();
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
+
+    private async Task StartAsync(CancellationToken cancellation)
+    {
+        _ = WarmUp.BeginAsync();
+        _web = BuildWeb();
+        MeasureFromHere();
+        _disk = LinuxDisk.OpenDirectory(Path.GetFullPath(_options.DataDirectory));
+        _disk.OnSynced = _metrics.Log.Synced;
+        var identity = Identity.Open(_disk);
+        Id = identity.Id;
+        _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);
+        _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id);
+        _security = _options.HasTls ? new NodeSecurity(_options, Id, _counters, _log.Security) : null;
+        _channels.Tls = _security?.Tls;
+        var clusterId = Identity.ClusterIdOf(_options.Cluster);
+        var incidents = new Incidents(_disk, _log.Limits);
+        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders };
+        _state = new StateLoop(
+            Id, new ReplicaCore(settings, NewPrng()), new SchedulerCore(_options.Slots), _options, _counters, _metrics, _log, OnFatal);
+        var log = new LogOpening(_options, _disk, _state, _log, _metrics)
+            .Open(Id, hasOthers: identity.WasMember || _options.Seeds.Count > 0, out var report);
+        var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
+        _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
+        {
+            OnFlushed = _metrics.Log.Flushed,
+            OnCheckpointDue = _state.OnCheckpointDue,
+            OnPieceWritten = OnPieceWritten,
+        });
+        var udp = new UdpPort(IPAddress.Parse(_options.Bind), _options.UdpPort, _counters, _metrics.Peers);
+        UdpPort = udp.Port;
+        MapServices();
+        _connectionFaults = new ConnectionFaults(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
+        // Requests wait for the node until it has published itself: the ports must be known before.
+        await _web.StartAsync(cancellation).ConfigureAwait(false);
+        (GrpcPort, HttpPort) = WebHosting.PortsOf(_web);
+        StartLoops(identity, clusterId, udp, incidents);
+        _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
+        foreach (var offender in settings.Offenders) _log.Limits.SetAside(offender);
+        if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
+        _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
+    }
+
+    private void OnDeclaredLeft(ulong epoch)
+    {
+        if (Interlocked.Exchange(ref _isRemoved, 1) != 0) return;
+        QuarantinedLog.MarkRemoved(_disk, epoch);
+        if (_options.Tls == TlsMode.On)
+        {
+            OnFatal(new IOException(Enrolment.ShutOut));
+            return;
+        }
+
+        _log.Removed(epoch);
+        _completion.TrySetException(new RemovedFromClusterException(epoch));
+    }
+
+    private void OnRefused(string peer, RpcException refusal, ulong epoch)
+    {
+        if (_options.Tls == TlsMode.On && ApiErrors.CodeOf(refusal) == Denial.Removed.Code) OnDeclaredLeft(epoch);
+        else if (refusal.StatusCode == StatusCode.Unauthenticated) _log.Security.NoTrust(peer, $"it says: {refusal.Status.Detail}");
+    }
+
+    // Before anything can be counted.
+    private void MeasureFromHere()
+    {
+        _metrics = new NodeMetrics(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
+        _page = new MetricsPage(_metrics, () => _parts.Task.IsCompletedSuccessfully ? _parts.Task.Result : null, _options.Slots);
+    }
+
+    private void StartLoops(Identity identity, ulong clusterId, UdpPort udp, Incidents incidents)
+    {
+        var seal = SealOf(identity);
+        var meta = OwnMeta.Of(_options, GrpcPort, HttpPort, UdpPort) with { StateSince = _stateSince };
+        Name = meta.Name;
+        var setup = new MembershipSetup
+        {
+            Id = Id,
+            Epoch = identity.Epoch,
+            Meta = meta,
+            ClusterId = clusterId,
+            Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
+            Bootstrap = _options.Bootstrap,
+            WasMember = identity.WasMember,
+            Known = identity.Known,
+            Seal = seal,
+        };
+        var header = PeerStreams.IdentityOf(Id, clusterId);
+        var pulls = new PushPullClient(_channels, header, (peer, refusal) => OnRefused(peer, refusal, identity.Epoch));
+        _membership = new MembershipLoop(
+            new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, pulls, _options.Membership.ProtocolPeriod,
+            _disk, _counters, _metrics, _log, OnFatal);
+        _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost)
+        {
+            QueueBytesMax = Math.Min(PeerStream.UsualQueueBytes, _options.Memory.OfBuffer),
+            OnFault = fault => _log.Faults.Tell("Sending to a peer", fault),
+        };
+        _membership.Changed += _state.OnMembers;
+        _membership.Measured = _state.OnRoundTrip;
+        _membership.DeclaredLeft += OnDeclaredLeft;
+        _state.Removed += _membership.OnRemovals;
+        _state.LevelRaised += _membership.OnLevelRaised;
+        _state.AboutMembers += notice => _membership.Feed.Take([notice], HostClock.Now.WallMs);
+        _state.AllCovered += () => QuarantinedLog.Delete(_disk);
+        _watchdog = new Watchdog(_state, _membership, incidents, _log.Limits, _options.StallTimes, OnFatal);
+        _state.Start(_writer, _peers);
+        _membership.Start();
+        _watchdog.Start();
+        var parts = new NodeParts(_options, Id, Name, clusterId, HostClock.Now.Ticks, _membership, _state, _counters)
+        {
+            Stopping = _stopping.Token,
+            Watchdog = _watchdog,
+            Channels = _channels,
+            McpPools = _pools.McpPools,
+            Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), OnKeysChanged),
+            Security = _security,
+            Departure = new Departure(_state, _membership, StopAsync, _stopping.Token),
+        };
+        _security?.Start(_state, _membership, _channels, GrpcPort, OnFatal);
+        // Last: a call that waits for this would else be an input before the start.
+        _parts.SetResult(parts);
+    }
+
+    private void OnKeysChanged(KeyRing ring, bool isSaved)
+    {
+        _security?.Tls.OnKeys(ring);
+        _log.KeysChanged(ring, isSaved);
+    }
+
+    private AesGcmSeal? SealOf(Identity identity)
+    {
+        if (_options.KeysFile is not { } file) return null;
+        var ring = _security?.Tls.Trust.Ring ?? KeysFile.Read(file);
+        _log.Sealing(ring.Keys.Count, ring.Primary.Fingerprint);
+        return new AesGcmSeal(ring, _options.Cluster, Id, identity.Epoch);
+    }
+
+    private readonly TaskCompletionSource<NodeParts> _parts = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private WebApplication BuildWeb()
+    {
+        var builder = WebHosting.Create();
+        NodeLogging.Configure(builder.Logging, _options);
+        GrpcSetup.Add(builder.Services);
+        builder.Services.AddSingleton(_ => _parts.Task.Result);
+        builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcPlaces));
+        StandardServices.Add(builder.Services);
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            var bind = IPAddress.Parse(_options.Bind);
+            kestrel.Listen(bind, _options.GrpcPort, listen => Serve(listen, HttpProtocols.Http2, _grpcPlaces));
+            kestrel.Listen(bind, _options.HttpPort, listen => Serve(listen, HttpProtocols.Http1, new ConnectionPlaces(_counters, 1)));
+            // Our clients shake hands below their HTTP handler, which so says http.
+            kestrel.AllowAlternateSchemes = _options.HasTls;
+            kestrel.Limits.Http2.MaxStreamsPerConnection = 1_024;
+            kestrel.Limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
+            // Each message of gRPC and each route has a limit of its own, and an answer that says so.
+            kestrel.Limits.MaxRequestBodySize = null;
+        });
+        return builder.Build();
+    }
+
+    private void Serve(ListenOptions listen, HttpProtocols protocols, ConnectionPlaces places)
+    {
+        listen.Protocols = protocols;
+        listen.Use(next => connection => places.ServeAsync(connection, next));
+        if (_options.HasTls) new TlsPort(() => _security!, _counters).Serve(listen);
+    }
+
+    private void MapServices()
+    {
+        ServerRefusals.AddTo(_web.Services.GetRequiredService<DiagnosticListener>());
+        _web.Use(ConnectionPlaces.KeepPlaceAsync);
+        _web.Use(new ApiCallMeter(_metrics).InvokeAsync);
+        _web.Use(ErrorTrailer.InvokeAsync);
+        if (_security is not null) Guard(_security);
+        _web.Use(HttpFailures.InvokeAsync);
+        _web.Use(new HostGuard(_options).InvokeAsync);
+        _web.MapGrpcService<WorkflowsService>();
+        _web.MapGrpcService<ClusterService>();
+        _web.MapGrpcService<PeerService>();
+        _web.MapGrpcService<WorkersService>();
+        _web.MapGrpcService<SchedulesService>();
+        _web.MapGrpcService<NamespacesService>();
+        StandardServices.Map(_web);
+        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
+            .Map(_web, new(_options.HttpNamespace));
+    }
+
+    // Puts the gate before all that is added after it.
+    private void Guard(NodeSecurity security)
+    {
+        _web.Use(async (HttpContext http, RequestDelegate next) =>
+        {
+            await _parts.Task.ConfigureAwait(false);
+            await security.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
+        });
+        _web.MapGrpcService<JoinService>();
+        if (_options.Tls == TlsMode.On) new LoginPages(_parts.Task, security, _options.Clock).Map(_web);
+    }
+
+    private void OnFullChanged(bool isFull)
+    {
+        _metrics.Log.FullChanged(isFull);
+        _state.OnFullChanged(isFull);
+        if (isFull) _log.DiskFull();
+        else _log.DiskHasSpace();
+    }
+
+    private void OnPieceWritten(CheckpointStep step)
+    {
+        _metrics.Log.CheckpointStep(step);
+        if (step == CheckpointStep.GivenUp) _log.CheckpointGivenUp();
+        _state.OnPieceWritten(step);
+    }
+
+    private void OnFatal(Exception failure)
+    {
+        _log.Fatal(failure.Message, failure);
+        _completion.TrySetException(failure);
+    }
+
+    private static Prng NewPrng() => new(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
+}

@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using Swim.Core.Contract;
+using Swim.Core.Execution;
+using Swim.Core.Kernel;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+using Swim.Node.Documents;
+using Swim.Node.Grpc;
+using Swim.Node.Workers;
+using Swim.Node.Workers.Http;
+
+namespace Swim.Node.Startup;
+
+/// <summary>
+/// Runs one workflow on three cores in memory, without disk or network. The runtime compiles meanwhile what could not be compiled ahead,
+/// so the first real workflow does not wait for that.
+/// </summary>
+internal sealed class WarmUp
+{
+    private const int TimersMax = 1_000;
+
+    private const string Document = """
+        tasks:
+          - { id: a, tool: "builtin:delay", arguments: { ms: 1, value: 1 } }
+          - { id: b, tool: "builtin:echo", arguments: { value: "$OUTPUT[a]" } }
+        output: $OUTPUT[b]
+        """;
+
+    private static readonly Lazy<Task<V1.Workflow?>> Once = new(static () => Task.Run(new WarmUp().RunAsync));
+
+    private readonly Dictionary<NodeId, StateKernel> _kernels = new NodeId[] { new(1), new(2), new(3) }.ToDictionary(
+        static id => id,
+        static id => new StateKernel(id, new ReplicaCore(new ReplicaSettings(id, 1), new Prng(id.Value)), new SchedulerCore(4)));
+
+    private readonly PriorityQueue<(NodeId Node, NodeTimer Timer), long> _timers = new();
+    private long _ticks;
+    private Reply? _reply;
+
+    private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
+
+    /// <summary>Begins it, once in a process. Gives the workflow as it ended.</summary>
+    public static Task<V1.Workflow?> BeginAsync() => Once.Value;
+
+    private static async Task<AttemptOutcome> RunAsync(StartTask task)
+    {
+        var ended = new TaskCompletionSource<AttemptOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var pool = new WorkerPool(allowShell: false, new HttpAccess([]), (_, outcome) => ended.SetResult(outcome));
+        pool.Start(task);
+        return await ended.Task.ConfigureAwait(false);
+    }
+
+    private async Task<V1.Workflow?> RunAsync()
+    {
+        var meta = new MemberMeta("n", "h", 1, 2, 3, "", 4) { Level = LanguageLevel.Spoken };
+        var members =
+            _kernels.Keys.ToImmutableSortedDictionary(static id => id, id => new MemberRecord(id, 1, 0, MemberState.Alive, meta));
+        foreach (var kernel in _kernels.Values)
+        {
+            kernel.Start(Now);
+            kernel.OnMembers(Now, new MembersSnapshot(1, members, 1));
+        }
+
+        var definition = CanonicalWorkflow.Write(WorkflowDocument.Read(Document, "yaml", new ReaderOptions()).Definition!);
+        var id = WorkflowId.FromKey("default", "key", definition, []);
+        await AskAsync(new SubmitCommand(id, "default", "key", definition, default, AckLevel.K)).ConfigureAwait(false);
+        await AskAsync(new GetCommand("default", id, TimeSpan.FromSeconds(10))).ConfigureAwait(false);
+        return _reply is Shown shown ? ProtoMapping.ToProto(shown.View) : null;
+    }
+
+    // Through each node, so that it is forwarded too.
+    private async Task AskAsync(Command command)
+    {
+        _reply = null;
+        foreach (var kernel in _kernels.Values) kernel.OnCommand(Now, 1, command);
+        for (var timers = 0; timers < TimersMax; timers++)
+        {
+            while (await CarryAsync().ConfigureAwait(false)) continue;
+            if (_reply is not null || !_timers.TryDequeue(out var due, out _ticks)) return;
+            _kernels[due.Node].OnTimer(Now, due.Timer);
+        }
+    }
+
+    // One output of any core; false when there is none.
+    private async Task<bool> CarryAsync()
+    {
+        foreach (var (node, kernel) in _kernels)
+        {
+            if (!kernel.TryTake(out var output)) continue;
+            switch (output)
+            {
+                case Persist: kernel.OnPersisted(Now, kernel.Appended); break;
+                case SetTimer timer: _timers.Enqueue((node, timer.Timer), timer.DueTicks); break;
+                case StartTask task: kernel.OnTaskFinished(Now, task.Attempt, await RunAsync(task).ConfigureAwait(false)); break;
+                case Answer answer: _reply = answer.Reply; break;
+                case SendToPeer send when PeerCodec.TryDecode(PeerCodec.Encode(send.Message), out var message):
+                    _kernels[send.To].OnMessage(Now, node, message!);
+                    break;
+            }
+
+            return true;
+        }
+
+        return false;
+    }
+}

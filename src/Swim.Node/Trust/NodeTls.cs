@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.Security;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Swim.Client.Security;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Observability;
+using Swim.Node.Sealing;
+
+namespace Swim.Node.Trust;
+
+/// <summary>What is known of a connection that came by TLS.</summary>
+internal sealed class TlsLink
+{
+    /// <summary>The caller's certificate as it was judged in the handshake; null if it showed none.</summary>
+    public NodeProof? Proof { get; set; }
+}
+
+/// <summary>The handshakes of one node, both ways, with the certificates of the moment.</summary>
+internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, SecurityLog log)
+{
+    private readonly Lock _lock = new();
+    private volatile NodeTrust _trust = new(keys, self, options);
+
+    /// <summary>There are new certificates. Never raised twice at once.</summary>
+    public event Action? Renewed;
+
+    public NodeTrust Trust => _trust;
+
+    public void OnKeys(KeyRing ring)
+    {
+        lock (_lock)
+        {
+            _trust = new NodeTrust(ring, self, options);
+            Renewed?.Invoke();
+        }
+    }
+
+    public void RenewIfDue()
+    {
+        lock (_lock)
+        {
+            if (_trust.IsDue(options.Clock.GetUtcNow())) OnKeys(_trust.Ring);
+        }
+    }
+
+    /// <summary>Connects to another node; in the clear only while TLS is just offered and the other has none.</summary>
+    public async ValueTask<Stream> ConnectAsync(DnsEndPoint target, CancellationToken cancel)
+    {
+        var trust = _trust;
+        var dial = new TlsDial(trust.Primary.Key.Fingerprint, trust.Trusts, options.Clock.GetUtcNow()) { Own = trust.Certificate };
+        try
+        {
+            return await dial.ConnectAsync(target, cancel).ConfigureAwait(false);
+        }
+        catch (HandshakeException failure)
+        {
+            if (failure.HasCertificate || options.Tls == TlsMode.On)
+                log.NoTrust($"{new HostPort(target.Host, target.Port)}", failure.Message);
+            if (options.Tls == TlsMode.On) throw;
+            return await TlsDial.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>How to answer a handshake. A certificate is asked for, not demanded: clients have none.</summary>
+    public SslServerAuthenticationOptions Answer(TlsHandshakeCallbackContext hello, bool asksForCertificate)
+    {
+        var (trust, link) = (_trust, new TlsLink());
+        hello.Connection.Features.Set(link);
+        return new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = trust.CertificateFor(hello.ClientHelloInfo.ServerName),
+            ClientCertificateRequired = asksForCertificate,
+            CertificateChainPolicy = NodeProof.OfflinePolicy(),
+            AllowTlsResume = false,
+#pragma warning disable CA5359 // TLS 1.3 cannot tell a caller why it is refused. So the handshake passes, and the gate refuses its calls.
+            RemoteCertificateValidationCallback = (_, leaf, _, _) =>
+            {
+                link.Proof = leaf is null ? null : NodeProof.Of(leaf, trust.Trusts, options.Clock.GetUtcNow());
+                if (link.Proof is { Node: not "", Fault: { } fault }) log.NoTrust($"node {link.Proof.Node}", $"its certificate {fault}");
+                return true;
+            },
+#pragma warning restore CA5359
+        };
+    }
+}

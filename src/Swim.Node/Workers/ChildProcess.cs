@@ -1,0 +1,123 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text;
+using Swim.Core.Pools.Files;
+using Swim.Node.Platform;
+
+namespace Swim.Node.Workers;
+
+/// <summary>A program that runs beside the node. All that it starts ends with it, and it ends with the node's process.</summary>
+internal sealed class ChildProcess : IAsyncDisposable
+{
+    private const int LineLengthMax = 2_048;
+    private const int TailLengthMax = 1_024;
+
+    // Something that could not be killed may keep the pipes open.
+    private static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(1);
+
+    private readonly ulong _mark = ProcessMark.Next();
+    private readonly Process _process;
+    private readonly Action<string> _onLine;
+    private readonly Task _printed;
+    private readonly Lock _lock = new();
+    private string _tail = "";
+
+    /// <summary>Starts it. Throws <see cref="IOException"/> with the reason where that is not possible.</summary>
+    /// <param name="program">What to start.</param>
+    /// <param name="inherits">Which of the node's variables it gets.</param>
+    /// <param name="onLine">Gets what it prints.</param>
+    /// <param name="keepsOutput">True where the caller reads <see cref="Output"/> itself.</param>
+    public ChildProcess(ProgramSettings program, Func<string, bool> inherits, Action<string> onLine, bool keepsOutput)
+    {
+        (_process, _onLine) = (Start(StartOf(program, inherits)), onLine);
+        _printed = Task.WhenAll(ReadAsync(_process.StandardError), keepsOutput ? Task.CompletedTask : ReadAsync(_process.StandardOutput));
+        Ended = EndAsync();
+    }
+
+    public int Id => _process.Id;
+
+    public Stream Input => _process.StandardInput.BaseStream;
+
+    public Stream Output => _process.StandardOutput.BaseStream;
+
+    /// <summary>Its exit code and the last that it printed, once it has ended.</summary>
+    public Task<string> Ended { get; }
+
+    public void Terminate()
+    {
+        if (!_process.HasExited) ProcessMark.Terminate(Id);
+    }
+
+    public void Kill() => ShellTool.Kill(_process, _mark);
+
+    public async Task<bool> EndsWithinAsync(TimeSpan time) => await Task.WhenAny(Ended, Task.Delay(time)).ConfigureAwait(false) == Ended;
+
+    /// <summary>Kills it if it still runs.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (!Ended.IsCompleted) Kill();
+        if (!await EndsWithinAsync(2 * OutputPatience).ConfigureAwait(false)) return;
+        // The process does not close streams that it has handed out.
+        foreach (var owned in new IDisposable[] { Input, Output, _process.StandardError, _process }) owned.Dispose();
+    }
+
+    private static ProcessStartInfo StartOf(ProgramSettings program, Func<string, bool> inherits)
+    {
+        var variables = new ProcessStartInfo().Environment.Where(pair => inherits(pair.Key))
+            .ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "");
+        foreach (var (name, value) in program.Variables) variables[name] = value;
+        if (!Directory.Exists(program.Folder)) throw new IOException($"there is no directory '{program.Folder}': correct 'cwd'.");
+        var file = ShellCommand.FindProgram(program.Argv[0], program.Folder, variables.GetValueOrDefault("PATH", "/usr/bin:/bin"))
+            ?? throw NotStarted(ProgramFile.WhyNotFound(program.Argv[0], program.Folder));
+        return ShellCommand.StartOf(file, [.. program.Argv], variables, program.Folder);
+    }
+
+    private static IOException NotStarted(string why) => new(why.Replace("'argv'", "'command'", StringComparison.Ordinal));
+
+    private Process Start(ProcessStartInfo start)
+    {
+        ShellGuard.Watch(start);
+        try
+        {
+            return ProgramStart.Start(start, _mark);
+        }
+        catch (Win32Exception fault)
+        {
+            throw NotStarted(ProgramFile.WhyNotStarted(start.FileName, fault));
+        }
+    }
+
+    private async Task<string> EndAsync()
+    {
+        await _process.WaitForExitAsync().ConfigureAwait(false);
+        Kill();
+        await _printed.WaitAsync(OutputPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_lock) return $"exit code {_process.ExitCode}{(_tail.Length > 0 ? ", last output: " : "")}{_tail.Trim()}";
+    }
+
+    // ReadLine would hold a line of any length.
+    private async Task ReadAsync(StreamReader output)
+    {
+        await Task.Yield();
+        var (buffer, line) = (new char[LineLengthMax], new StringBuilder());
+        while (await output.ReadAsync(buffer).ConfigureAwait(false) is > 0 and var length)
+        {
+            foreach (var unit in buffer.AsSpan(0, length))
+            {
+                line.Append(char.IsControl(unit) ? ' ' : unit);
+                if (unit == '\n' || line.Length == LineLengthMax) Flush(line);
+            }
+        }
+
+        Flush(line);
+    }
+
+    private void Flush(StringBuilder line)
+    {
+        var text = line.ToString().TrimEnd();
+        line.Clear();
+        if (text.Length == 0) return;
+        lock (_lock) _tail = $"{_tail} {text}" is var all && all.Length > TailLengthMax ? all[^TailLengthMax..] : all;
+        _onLine(text);
+    }
+}

@@ -1,0 +1,71 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Swim.Core.Tests.Tidy;
+
+/// <summary>
+/// The sources of one project, compiled against all that the running tests have, and the order of its folders. The tests of the node
+/// link this file: only they have the node's references.
+/// </summary>
+internal sealed class Layers(string project, string[] order)
+{
+    private const string ImplicitUsings = """
+        global using System;
+        global using System.Collections.Generic;
+        global using System.IO;
+        global using System.Linq;
+        global using System.Net.Http;
+        global using System.Threading;
+        global using System.Threading.Tasks;
+        """;
+
+    // Source generators do not run here, so their partial methods have no body and assign nothing.
+    private static readonly string[] OfGenerators = ["CS8795", "CS0165", "CS0170"];
+
+    // Under the name of the tests, so that it sees the internals that they see. Sources go before the built types of the same name.
+    private readonly CSharpCompilation _compilation = CSharpCompilation.Create(
+        typeof(Layers).Assembly.GetName().Name,
+        [
+            CSharpSyntaxTree.ParseText(ImplicitUsings),
+            .. Repository.Files(project, ".cs").Select(static file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file)),
+        ],
+        ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
+            .Where(static path => path != typeof(Layers).Assembly.Location)
+            .Select(static path => MetadataReference.CreateFromFile(path)),
+        new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true));
+
+    public IEnumerable<string> Folders => Repository.Files(project, ".cs").Select(FolderOf).Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>Each use of a later folder, and each error of the compiler: a name that it cannot resolve could hide such a use.</summary>
+    public IEnumerable<string> Faults() => _compilation.SyntaxTrees.SelectMany(tree => FaultsIn(_compilation.GetSemanticModel(tree)));
+
+    /// <summary>The faults that one more file would have.</summary>
+    public IEnumerable<string> FaultsOf(string file, string text)
+    {
+        var tree = CSharpSyntaxTree.ParseText(text, path: $"{project}/{file}");
+        return FaultsIn(_compilation.AddSyntaxTrees(tree).GetSemanticModel(tree));
+    }
+
+    private IEnumerable<string> FaultsIn(SemanticModel model)
+    {
+        var file = model.SyntaxTree.FilePath;
+        var errors = model.GetDiagnostics().Where(static one => one.Severity == DiagnosticSeverity.Error && !OfGenerators.Contains(one.Id));
+        var uses = FilesUsedBy(model).Distinct().Where(used => PlaceOf(file) < PlaceOf(used));
+        return [.. errors.Select(static error => error.ToString()), .. uses.Select(used => $"{file} uses {used}")];
+    }
+
+    private static IEnumerable<string> FilesUsedBy(SemanticModel model) =>
+        from node in model.SyntaxTree.GetRoot().DescendantNodes()
+        where node is SimpleNameSyntax or ImplicitObjectCreationExpressionSyntax
+        let symbol = model.GetSymbolInfo(node).Symbol
+        where symbol is not null and not INamespaceSymbol
+        let type = symbol as INamedTypeSymbol ?? symbol.ContainingType
+        where type is { IsAnonymousType: false, IsTupleType: false }
+        from place in type.DeclaringSyntaxReferences
+        select place.SyntaxTree.FilePath;
+
+    private int PlaceOf(string file) => Array.IndexOf(order, FolderOf(file));
+
+    private static string FolderOf(string file) => file.Split('/')[2];
+}
