@@ -30,7 +30,7 @@ internal sealed class StateLoop : IDisposable
     private readonly StateKernel _kernel;
     private readonly ReplicaCore _replica;
     private readonly SchedulerCore _scheduler;
-    private readonly WorkerPool _workers;
+    private readonly ToolRunner _tools;
     private readonly ConcurrentDictionary<long, TaskCompletionSource<Reply>> _commands = new();
     private readonly Admission _admission;
     private readonly long _framesBytesMax;
@@ -60,7 +60,7 @@ internal sealed class StateLoop : IDisposable
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
-        _workers = new WorkerPool(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
+        _tools = new ToolRunner(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
         {
             ChecksGrants = options.Tls == TlsMode.On,
             Secrets = new SecretStore(options.Secrets),
@@ -71,7 +71,7 @@ internal sealed class StateLoop : IDisposable
             _kernel.OnWorker(now, connection, input);
             done();
         }))
-        { Secrets = _workers.Secrets };
+        { Secrets = _tools.Secrets };
     }
 
     /// <summary>For the watchdog.</summary>
@@ -125,7 +125,7 @@ internal sealed class StateLoop : IDisposable
     public void OnFullChanged(bool isFull)
     {
         _isDiskFull = isFull;
-        // Drain sees it, after whatever input is next.
+        // CarryOutputs sees it, after whatever input is next.
         Post(static _ => { });
     }
 
@@ -236,7 +236,7 @@ internal sealed class StateLoop : IDisposable
         {
             Interlocked.Add(ref _framesBytes, -bytes);
             _kernel.OnMessage(now, from, message);
-            Drain();
+            CarryOutputs();
         });
         if (!isTaken) Interlocked.Add(ref _framesBytes, -bytes);
         return isTaken;
@@ -297,7 +297,7 @@ internal sealed class StateLoop : IDisposable
     {
         // First the loop: an attempt that ends because this node does is not one that was cancelled.
         _loop.Dispose();
-        _workers.Dispose();
+        _tools.Dispose();
     }
 
     // Nothing is begun for callers that gave up while their command waited.
@@ -305,7 +305,7 @@ internal sealed class StateLoop : IDisposable
     {
         if (!_commands.ContainsKey(id)) return;
         _kernel.OnCommand(now, id, command);
-        Drain();
+        CarryOutputs();
     }
 
     private void Tell(Command command, Reply reply)
@@ -314,12 +314,16 @@ internal sealed class StateLoop : IDisposable
         if (command is CancelCommand cancel && reply is CancelAccepted accepted) _log.Work.CancelAsked(cancel.Id, accepted.State);
     }
 
-    private void Post(Action<Now> input) => _loop.Post(now => { input(now); Drain(); });
+    private void Post(Action<Now> input) => _loop.Post(now =>
+    {
+        input(now);
+        CarryOutputs();
+    });
 
     private void OnTimer(Now now, NodeTimer timer)
     {
         _kernel.OnTimer(now, timer);
-        Drain();
+        CarryOutputs();
     }
 
     // All that came before it has been handed to the writer: outputs never wait in the kernel.
@@ -327,7 +331,7 @@ internal sealed class StateLoop : IDisposable
 
     private StateSnapshot Look() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with { Flapping = _flapping.Count };
 
-    private void Drain()
+    private void CarryOutputs()
     {
         if (_loop.IsAbandoned) return;
         // Not in its turn among the inputs: those before it would go on filling the writer's queue, and the loop would wait for that.
@@ -355,24 +359,50 @@ internal sealed class StateLoop : IDisposable
     {
         switch (output)
         {
-            case Persist persist: Append(persist); break;
-            case Core.Api.OffenderDeleted deleted: OffenderDeleted?.Invoke(deleted.Id); break;
-            case SendToPeer send: _peers!.Send(send.To, send.Message); break;
-            case SetTimer timer: _loop.SetTimer(timer.Timer, timer.DueTicks); break;
-            case StartTask task: _workers.Start(task); break;
-            case WorkerOutput said: Connections.Send(said); break;
-            case FollowClockStep: HostClock.FollowStep(); break;
-            case StopTask task: _workers.Stop(task.Attempt); break;
-            case RemovalsChanged changed: _removals = changed.Removals; Removed?.Invoke(changed.Removals); break;
-            case LevelRaised raised: LevelRaised?.Invoke(raised.Level); break;
-            case AsideCovered: AllCovered?.Invoke(); break;
-            case Answer answer: if (_commands.TryGetValue(answer.CommandId, out var waiting)) waiting.TrySetResult(answer.Reply); break;
+            case Persist persist:
+                Append(persist);
+                break;
+            case Core.Api.OffenderDeleted deleted:
+                OffenderDeleted?.Invoke(deleted.Id);
+                break;
+            case SendToPeer send:
+                _peers!.Send(send.To, send.Message);
+                break;
+            case SetTimer timer:
+                _loop.SetTimer(timer.Timer, timer.DueTicks);
+                break;
+            case StartTask task:
+                _tools.Start(task);
+                break;
+            case WorkerOutput said:
+                Connections.Send(said);
+                break;
+            case FollowClockStep:
+                HostClock.FollowStep();
+                break;
+            case StopTask task:
+                _tools.Stop(task.Attempt);
+                break;
+            case RemovalsChanged changed:
+                _removals = changed.Removals;
+                Removed?.Invoke(changed.Removals);
+                break;
+            case LevelRaised raised:
+                LevelRaised?.Invoke(raised.Level);
+                break;
+            case AsideCovered:
+                AllCovered?.Invoke();
+                break;
+            case Answer answer:
+                if (_commands.TryGetValue(answer.CommandId, out var waiting)) waiting.TrySetResult(answer.Reply);
+                break;
             case Notice notice:
                 _metrics.Tasks.On(notice);
                 _log.Notice(notice);
                 if (notice is ClockIsOff or StampRefused or MemberFlaps or MemberSteady) AboutMembers?.Invoke(notice);
                 break;
-            default: break;
+            default:
+                throw new InvariantException($"the host can do what the kernel asks, and {output.GetType().Name} it cannot");
         }
     }
 }

@@ -46,8 +46,8 @@ internal sealed class WarmUp
     private static async Task<AttemptOutcome> RunAsync(StartTask task)
     {
         var ended = new TaskCompletionSource<AttemptOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var pool = new WorkerPool(allowShell: false, new HttpAccess([]), (_, outcome) => ended.SetResult(outcome));
-        pool.Start(task);
+        using var tools = new ToolRunner(allowShell: false, new HttpAccess([]), (_, outcome) => ended.SetResult(outcome));
+        tools.Start(task);
         return await ended.Task.ConfigureAwait(false);
     }
 

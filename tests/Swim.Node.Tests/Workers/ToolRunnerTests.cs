@@ -12,14 +12,14 @@ using Xunit;
 
 namespace Swim.Node.Tests.Workers;
 
-public sealed class WorkerPoolTests : IDisposable
+public sealed class ToolRunnerTests : IDisposable
 {
     private readonly Channel<(AttemptId Attempt, AttemptOutcome Outcome)> _ended = Channel.CreateUnbounded<(AttemptId, AttemptOutcome)>();
-    private readonly WorkerPool _pool;
+    private readonly ToolRunner _tools;
 
-    public WorkerPoolTests() => _pool = new WorkerPool(allowShell: true, new HttpAccess([]), (attempt, outcome) => _ended.Writer.TryWrite((attempt, outcome)));
+    public ToolRunnerTests() => _tools = new ToolRunner(allowShell: true, new HttpAccess([]), (attempt, outcome) => _ended.Writer.TryWrite((attempt, outcome)));
 
-    public void Dispose() => _pool.Dispose();
+    public void Dispose() => _tools.Dispose();
 
     [Fact]
     public async Task A_result_comes_back_under_its_attempt()
@@ -72,9 +72,9 @@ public sealed class WorkerPoolTests : IDisposable
     public async Task A_stopped_attempt_ends_as_stopped(string tool, string arguments)
     {
         Start(1, tool, arguments, timeoutMs: 600_000);
-        _pool.Stop(Id(1));
+        _tools.Stop(Id(1));
         Assert.Equal(AttemptOutcomeKind.Stopped, (await NextAsync()).Outcome.Kind);
-        _pool.Stop(Id(1));
+        _tools.Stop(Id(1));
     }
 
     [Fact]
@@ -95,8 +95,8 @@ public sealed class WorkerPoolTests : IDisposable
     [Fact]
     public async Task Shell_is_refused_where_it_is_switched_off()
     {
-        using var pool = new WorkerPool(allowShell: false, new HttpAccess([]), (attempt, outcome) => _ended.Writer.TryWrite((attempt, outcome)));
-        pool.Start(new StartTask(Id(1), ToolCatalog.Shell, """{"argv":["true"]}"""u8.ToArray(), TimeSpan.FromSeconds(30)));
+        using var tools = new ToolRunner(allowShell: false, new HttpAccess([]), (attempt, outcome) => _ended.Writer.TryWrite((attempt, outcome)));
+        tools.Start(new StartTask(Id(1), ToolCatalog.Shell, """{"argv":["true"]}"""u8.ToArray(), TimeSpan.FromSeconds(30)));
         var (_, outcome) = await NextAsync();
         Assert.Equal(ToolFailureCode.ToolUnavailable, outcome.Failure.Code);
         Assert.Contains("--allow-shell", outcome.Failure.Message, StringComparison.Ordinal);
@@ -113,8 +113,8 @@ public sealed class WorkerPoolTests : IDisposable
             using var registration = context.RequestAborted.Register(gone.SetResult);
             await gone.Task;
         });
-        using var pool = new WorkerPool(allowShell: false, new HttpAccess([IPNetwork.Parse("127.0.0.0/8")]), (attempt, outcome) => _ended.Writer.TryWrite((attempt, outcome)));
-        pool.Start(new StartTask(Id(1), ToolCatalog.HttpGet, Encoding.UTF8.GetBytes($$"""{"url":"{{server.Url()}}"}"""), TimeSpan.FromMilliseconds(300)));
+        using var tools = new ToolRunner(allowShell: false, new HttpAccess([IPNetwork.Parse("127.0.0.0/8")]), (attempt, outcome) => _ended.Writer.TryWrite((attempt, outcome)));
+        tools.Start(new StartTask(Id(1), ToolCatalog.HttpGet, Encoding.UTF8.GetBytes($$"""{"url":"{{server.Url()}}"}"""), TimeSpan.FromMilliseconds(300)));
         var (_, outcome) = await NextAsync();
         Assert.Equal((AttemptOutcomeKind.Failed, ToolFailureCode.Timeout, true), (outcome.Kind, outcome.Failure.Code, outcome.Failure.Retryable));
     }
@@ -123,14 +123,14 @@ public sealed class WorkerPoolTests : IDisposable
     public async Task Disposing_stops_what_runs()
     {
         Start(1, ToolCatalog.Shell, """{"argv":["sleep","600"]}""", timeoutMs: 600_000);
-        _pool.Dispose();
+        _tools.Dispose();
         Assert.Equal(AttemptOutcomeKind.Stopped, (await NextAsync()).Outcome.Kind);
     }
 
     private static AttemptId Id(int task) => new(new WorkflowId(1, 2), task, 0, 1, 9);
 
     private void Start(int task, string tool, string arguments, int timeoutMs = 30_000) =>
-        _pool.Start(new StartTask(Id(task), tool, Encoding.UTF8.GetBytes(arguments), TimeSpan.FromMilliseconds(timeoutMs)));
+        _tools.Start(new StartTask(Id(task), tool, Encoding.UTF8.GetBytes(arguments), TimeSpan.FromMilliseconds(timeoutMs)));
 
     private async Task<(AttemptId Attempt, AttemptOutcome Outcome)> NextAsync()
     {
