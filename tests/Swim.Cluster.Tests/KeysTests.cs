@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using Google.Protobuf;
 using Swim.Client;
-using Swim.Node.Sealing;
 using Swim.Node.Transport.Sealing;
 using Swim.V1;
 using Xunit;

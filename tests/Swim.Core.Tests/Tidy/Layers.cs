@@ -8,7 +8,10 @@ namespace Swim.Core.Tests.Tidy;
 /// The sources of one project, compiled against all that the running tests have, and the order of its folders. The tests of the node
 /// link this file: only they have the node's references.
 /// </summary>
-internal sealed class Layers(string project, string[] order)
+/// <param name="project">Its path.</param>
+/// <param name="order">Its folders, the lowest first.</param>
+/// <param name="hasProtos">True to refer to the built project as well, for the types that are generated. Sources go first.</param>
+internal sealed class Layers(string project, string[] order, bool hasProtos = false)
 {
     private const string ImplicitUsings = """
         global using System;
@@ -23,7 +26,7 @@ internal sealed class Layers(string project, string[] order)
     // Source generators do not run here, so their partial methods have no body and assign nothing.
     private static readonly string[] OfGenerators = ["CS8795", "CS0165", "CS0170"];
 
-    // Under the name of the tests, so that it sees the internals that they see. Sources go before the built types of the same name.
+    // Under the name of the tests, so that it sees the internals that they see.
     private readonly CSharpCompilation _compilation = CSharpCompilation.Create(
         typeof(Layers).Assembly.GetName().Name,
         [
@@ -32,6 +35,7 @@ internal sealed class Layers(string project, string[] order)
         ],
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(static path => path != typeof(Layers).Assembly.Location)
+            .Where(path => hasProtos || Path.GetFileNameWithoutExtension(path) != Path.GetFileName(project))
             .Select(static path => MetadataReference.CreateFromFile(path)),
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true));
 

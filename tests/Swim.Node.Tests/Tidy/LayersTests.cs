@@ -13,7 +13,7 @@ public sealed partial class LayersTests
         "Transport", "Workers", "Hosting", "Calls", "Http", "Security", "Serving", "Grpc", "Mcp", "Pools", "Api", "Startup", "Embedding",
     ];
 
-    private static readonly Layers Node = new("src/Swim.Node", Order);
+    private static readonly Layers Node = new("src/Swim.Node", Order, hasProtos: true);
 
     [Fact]
     public void Every_folder_has_its_place_in_the_order() => Assert.Equal(Order.Order(StringComparer.Ordinal), Node.Folders);
