@@ -60,7 +60,9 @@ internal sealed class StateLoop : IDisposable
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
-        _tools = new ToolRunner(options.AllowShell, new HttpAccess(options.HttpAllow), (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
+        _tools = new ToolRunner(
+            options.AllowShell, new HttpAccess(options.HttpAllow),
+            (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
         {
             ChecksGrants = options.Tls == TlsMode.On,
             Secrets = new SecretStore(options.Secrets),

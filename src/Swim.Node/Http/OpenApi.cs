@@ -62,7 +62,8 @@ internal sealed class OpenApi
 
     private JsonObject OperationOf(HttpRoute route)
     {
-        var operation = new JsonObject { ["operationId"] = route.Rule.Name, ["summary"] = route.Summary, ["parameters"] = ParametersOf(route) };
+        var operation = new JsonObject { ["operationId"] = route.Rule.Name, ["summary"] = route.Summary };
+        operation["parameters"] = ParametersOf(route);
         if (route.TakesDocument) operation["requestBody"] = BodyOf(route.Request!);
         operation["responses"] = ResponsesOf(route);
         return operation;

@@ -16,8 +16,8 @@ internal static class ValueRules
     /// <summary>The rest of a sentence that begins with the value's name; null where it breaks none of them.</summary>
     public static string? BrokenBy(SchemaValue value, JsonObject schema) => TypeFault(value, schema) ?? value switch
     {
-        { Node: JsonArray items } => SizeFault(items.Count, schema, "Items", "elements"),
-        { Node: JsonObject members } => SizeFault(members.Count, schema, "Properties", "members"),
+        { Node: JsonArray items } => SizeFault(items.Count, items.Count, schema, "Items", "elements"),
+        { Node: JsonObject members } => SizeFault(members.Count, members.Count, schema, "Properties", "members"),
         { IsLiteral: true } => ChoiceFault(value.Node, schema) ?? RangeFault(NumberOf(value.Node), schema) ?? TextFault(value, schema),
         _ => null,
     };
@@ -68,18 +68,19 @@ internal static class ValueRules
         return isExact && number >= NumberOf(schema["exclusiveMaximum"]) ? $"must be less than {schema["exclusiveMaximum"]}." : null;
     }
 
-    private static string? SizeFault(int size, JsonObject schema, string keyword, string units)
+    private static string? SizeFault(int least, int most, JsonObject schema, string keyword, string units)
     {
         var (min, max) = (schema["min" + keyword], schema["max" + keyword]);
-        if (size < NumberOf(min)) return $"has too few {units}: give at least {min}.";
-        return size > NumberOf(max) ? $"has too many {units}: give at most {max}." : null;
+        if (most < NumberOf(min)) return $"has too few {units}: give at least {min}.";
+        return least > NumberOf(max) ? $"has too many {units}: give at most {max}." : null;
     }
 
     private static string? TextFault(SchemaValue value, JsonObject schema)
     {
         if (TextOf(value.Node) is not { } text) return null;
         if (TextOf(schema["pattern"]) is { } pattern && !MayMatch(text, pattern)) return $"must match {DocumentPath.Shorten(pattern)}.";
-        return SizeFault(text.EnumerateRunes().Count(), schema, "Length", "characters");
+        // The standard counts code points. Some validators count a letter with its accents as one.
+        return SizeFault(new StringInfo(text).LengthInTextElements, text.EnumerateRunes().Count(), schema, "Length", "characters");
     }
 
     // The dialects of regular expressions disagree beyond ASCII, and on classes within classes.

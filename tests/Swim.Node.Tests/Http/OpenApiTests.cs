@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.OpenApi;
 using Xunit;
 
 namespace Swim.Node.Tests.Http;
@@ -17,6 +18,20 @@ public sealed partial class OpenApiTests(LiveNode node) : IClassFixture<LiveNode
             .SelectMany(static endpoint => endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods
                 .Where(static method => method != "HEAD").Select(method => $"{method} {endpoint.RoutePattern.RawText}"));
         Assert.Equal(served.Order(StringComparer.Ordinal), described.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task An_established_reader_finds_no_fault_in_it()
+    {
+        var text = await node.Http.GetStringAsync("/openapi.json");
+        var (document, diagnostic) = OpenApiDocument.Parse(text, "json");
+        Assert.Equal(OpenApiSpecVersion.OpenApi3_1, diagnostic!.SpecificationVersion);
+        Assert.Empty(diagnostic.Errors.Concat(diagnostic.Warnings));
+        Assert.Empty(document!.Validate(ValidationRuleSet.GetDefaultRuleSet()));
+        Assert.Equal(Operations(JsonNode.Parse(text)!).Count(), document!.Paths.Sum(static path => path.Value.Operations!.Count));
+
+        var broken = text.Replace("\"/livez\"", "\"livez\"", StringComparison.Ordinal);
+        Assert.NotEmpty(OpenApiDocument.Parse(broken, "json").Diagnostic!.Errors);
     }
 
     [Fact]

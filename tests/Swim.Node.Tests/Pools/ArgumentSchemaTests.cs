@@ -21,6 +21,8 @@ public sealed class ArgumentSchemaTests
     [InlineData("{ enum: [red, green] }", "'gr$INPUT.rest'", "gren", "Did you mean 'green'?")]
     [InlineData("{ minimum: 1, exclusiveMaximum: 5 }", "1", "5", "less than 5")]
     [InlineData("{ maxLength: 1 }", "😀", "ab", "too many characters")]
+    [InlineData("{ maxLength: 1 }", "e\u0301", "e\u0301e", "too many characters")]
+    [InlineData("{ minLength: 2 }", "e\u0301", "😀", "too few characters")]
     [InlineData("{ pattern: '^a+$' }", "'a$OUTPUT[t]'", "b", "must match ^a+$")]
     [InlineData("{ items: { type: number }, minItems: 2 }", "[1, $INPUT]", "[$INPUT, a]", "'x[1]' must be a number")]
     [InlineData("{ prefixItems: [{ type: string }], items: false }", "[a]", "[a, b]", "'x[1]' is not allowed")]
