@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -13,15 +14,10 @@ namespace Swim.Core.Tests.Tidy;
 /// <param name="hasProtos">True to refer to the built project as well, for the types that are generated. Sources go first.</param>
 internal sealed class Layers(string project, string[] order, bool hasProtos = false)
 {
-    private const string ImplicitUsings = """
-        global using System;
-        global using System.Collections.Generic;
-        global using System.IO;
-        global using System.Linq;
-        global using System.Net.Http;
-        global using System.Threading;
-        global using System.Threading.Tasks;
-        """;
+    private static readonly string[] ImplicitUsings =
+    [
+        "System", "System.Collections.Generic", "System.IO", "System.Linq", "System.Net.Http", "System.Threading", "System.Threading.Tasks",
+    ];
 
     // Source generators do not run here, so their partial methods have no body and assign nothing.
     private static readonly string[] OfGenerators = ["CS8795", "CS0165", "CS0170"];
@@ -30,7 +26,7 @@ internal sealed class Layers(string project, string[] order, bool hasProtos = fa
     private readonly CSharpCompilation _compilation = CSharpCompilation.Create(
         typeof(Layers).Assembly.GetName().Name,
         [
-            CSharpSyntaxTree.ParseText(ImplicitUsings),
+            CSharpSyntaxTree.ParseText(GlobalUsingsOf(project)),
             .. Repository.Files(project, ".cs").Select(static file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file)),
         ],
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
@@ -68,6 +64,13 @@ internal sealed class Layers(string project, string[] order, bool hasProtos = fa
         where type is { IsAnonymousType: false, IsTupleType: false }
         from place in type.DeclaringSyntaxReferences
         select place.SyntaxTree.FilePath;
+
+    private static string GlobalUsingsOf(string project)
+    {
+        var settings = XDocument.Parse(Repository.Read(Repository.Files(project, ".csproj").Single()));
+        var removed = settings.Descendants("Using").SelectMany(static one => one.Attribute("Remove")?.Value.Split(';') ?? []);
+        return string.Concat(ImplicitUsings.Except(removed).Select(static name => $"global using {name};"));
+    }
 
     private int PlaceOf(string file) => Array.IndexOf(order, FolderOf(file));
 
