@@ -1,0 +1,91 @@
+using Grpc.Core;
+using Swim.Core.Membership;
+using Swim.Core.Pools;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Documents;
+using Swim.Node.Schemas;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Compares the tasks of a submitted document with what workers serve.</summary>
+internal sealed class PoolCheck(NodeParts parts)
+{
+    private const int NamedMax = 20;
+    private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(2);
+
+    private IEnumerable<WorkerGroup> Groups =>
+        parts.State.Pools.GroupsOn(node => parts.Membership.Members.Members.GetValueOrDefault(node) is { IsLive: true });
+
+    /// <summary>Reads a document by the rules of this cluster. One with unknown tasks is read again, for their places.</summary>
+    public async Task<WorkflowReading> ReadAsync(
+        string document, string format, IReadOnlyDictionary<string, string>? included, ReaderOptions options, CancellationToken cancel)
+    {
+        options = options with
+        {
+            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
+            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
+            IsServed = IsServed,
+            SchemaFaults = new ArgumentCheck(Groups).FaultsIn,
+        };
+        var reading = WorkflowDocument.Read(document, format, options, included);
+        if (!reading.TryGet(out var definition)) return reading;
+        var unknown = await UnknownAsync(definition, cancel).ConfigureAwait(false);
+        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown }, included);
+    }
+
+    /// <summary>What its tasks would wait for, and what is probably a slip.</summary>
+    public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
+        NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
+            .Select(static missing => $"{missing} A task will wait.")
+            .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
+
+    // True where a worker has the tool, or had it a moment ago.
+    private bool IsServed(string tool) => Groups.Any(group => group.Has(tool));
+
+    /// <summary>
+    /// The tools that their pools do not have, and those of unknown MCP servers, each with its message. Before one is refused, all
+    /// reachable nodes are asked: a new version may have connected to one of them just now.
+    /// </summary>
+    private async Task<Dictionary<string, string>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
+    {
+        var doubted = NeedsOf(definition).DistinctBy(static need => need.Tool)
+            .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)))
+            .Take(NamedMax).ToList();
+        if (doubted.Count == 0) return [];
+        var asked = parts.Membership.Members.Members.Values.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
+        var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
+        var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
+        return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => one.Why.Length > 0).ToDictionary();
+    }
+
+    // Empty where its task may wait.
+    private static string WhyUnknown(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
+    {
+        var pool = pools[need.Pool];
+        if (WorkerTool.IsMcp(need.Pool) && !pool.Any()) return PoolWords.UnknownServer(need, pools.Select(static known => known.Key));
+        return Lacks(pool, need) ? PoolWords.Unknown(need, pool.SelectMany(static group => group.Tasks)) : "";
+    }
+
+    private static bool Lacks(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>
+        pool.Any(static group => group.Workers > 0) && !pool.Any(group => group.Tasks.Contains(need.Tool[(need.Pool.Length + 1)..]));
+
+    private static IEnumerable<TaskNeed> NeedsOf(WorkflowDefinition definition) =>
+        definition.Level == 0 ? [] : definition.AllTasks.Select(static task => task.Need).Where(static need => need.IsForWorker).Distinct();
+
+    private async Task<IEnumerable<V1.WorkerGroup>> AskAsync(MemberRecord member, CancellationToken cancel)
+    {
+        var client = new V1.Workers.WorkersClient(parts.Channels.To(member.Meta.GrpcAddress));
+        try
+        {
+            using var call =
+                client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + AskPatience, cancel);
+            return (await call.ConfigureAwait(false)).Groups;
+        }
+        catch (RpcException)
+        {
+            // Only those count that can be reached.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Security.Access;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Checks the workflows that the handlers of one worker return, as a submission is checked.</summary>
+internal sealed class ReturnedWorkflows(NodeParts parts, ApiCall? worker)
+{
+    private readonly WorkflowCompiler _compiler = new(parts);
+    private bool _hasLevel;
+
+    public async Task<ResultInput> ReadAsync(string token, V1.ChildWorkflow child, CancellationToken cancel)
+    {
+        var (output, fault) = await EncodeAsync(child, cancel).ConfigureAwait(false);
+        var failure = fault is null
+            ? await RaiseLevelAsync(cancel).ConfigureAwait(false)
+            : ToolOutcome.Failed(ReturnedWorkflow.Invalid, $"The workflow that the handler returned is not valid: {fault}").Failure;
+        return failure is null
+            ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
+            : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
+    }
+
+    private async Task<(byte[] Output, string? Fault)> EncodeAsync(V1.ChildWorkflow child, CancellationToken cancel)
+    {
+        const int BytesMax = WorkflowLimits.ResultBytesMax;
+        try
+        {
+            var source = new WorkflowSource(child.Document, "", null, child.InputJson);
+            var compiled = await _compiler.CompileAsync(source, Admit, cancel).ConfigureAwait(false);
+            var output = ReturnedWorkflow.Encode(compiled.Definition, compiled.Input);
+            return (output, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
+        }
+        catch (RpcException refusal)
+        {
+            return ([], refusal.Status.Detail.Replace('\n', ' '));
+        }
+    }
+
+    // The planner asks for the submitter's grants. Those alone would let a worker do whatever any submitter may.
+    private WorkflowDefinition Admit(WorkflowDefinition definition)
+    {
+        if (worker is null || GuardedTools.LackedByWorker(worker.Grants, definition).FirstOrDefault() is not { } grant) return definition;
+        var denial = worker.Lacks($"the grant {grant} for the worker");
+        parts.Security!.Gate.NoteRefusal(worker, denial);
+        throw denial.ToException();
+    }
+
+    // The parent may be of a lower level.
+    private async Task<TaskFailure?> RaiseLevelAsync(CancellationToken cancel)
+    {
+        var reply = _hasLevel ? null : await parts.State.AskAsync(new RaiseLevelCommand(TaskFlow.Level), cancel).ConfigureAwait(false);
+        _hasLevel |= reply is LevelAccepted;
+        var refusal = reply as Refused;
+        return _hasLevel ? null : new TaskFailure(refusal?.Code ?? "BUSY", refusal?.Message ?? "The node is busy.", true);
+    }
+}

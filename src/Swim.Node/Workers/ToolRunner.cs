@@ -1,0 +1,158 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Observability;
+using Swim.Node.Platform;
+using Swim.Node.Secrets;
+using Swim.Node.Workers.Http;
+
+namespace Swim.Node.Workers;
+
+/// <summary>
+/// Runs attempts: each ends exactly once, with a result, a failure, or stopped. The scheduling core bounds how many run at once.
+/// </summary>
+internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<AttemptId, AttemptOutcome> onEnded, WorkLog? log = null, TaskMetrics? metrics = null) : IDisposable
+{
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
+    private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
+    private readonly HttpTool _http = new(httpAccess);
+
+    // Addresses are judged when a connection is opened, so each rule needs a sender of its own.
+    private readonly HttpTool _publicHttp = new(new HttpAccess([]) { Advice = "submit with a token that has the grant http:private" });
+
+    /// <summary>True: only tasks with the grant reach the inner addresses that this node allows.</summary>
+    public bool ChecksGrants { get; init; }
+
+    /// <summary>Told what a program writes while it runs: attempt, stream, whole lines.</summary>
+    public Action<AttemptId, string, string>? OnOutput { get; init; }
+
+    public SecretStore Secrets { get; init; } = new(null);
+
+    /// <summary>Starts an attempt and returns at once.</summary>
+    public void Start(StartTask task)
+    {
+        var run = new Run();
+        metrics?.Started();
+        log?.Begun(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, task.Tool);
+        _running[task.Attempt] = run;
+        run.Ended = Task.Run(() => RunAsync(task, run.Stop.Token));
+    }
+
+    /// <summary>Stops an attempt if it still runs.</summary>
+    public void Stop(AttemptId attempt)
+    {
+        // Off this thread: killing a program's process tree takes its time.
+        if (_running.TryGetValue(attempt, out var run)) _ = run.Stop.CancelAsync();
+    }
+
+    /// <summary>Stops all attempts and waits a moment for their programs to be gone.</summary>
+    public void Dispose()
+    {
+        var runs = _running.Values;
+        foreach (var run in runs) _ = run.Stop.CancelAsync();
+        Task.WhenAll(runs.Select(run => run.Ended)).Wait(StopPatience);
+        _http.Dispose();
+        _publicHttp.Dispose();
+    }
+
+    private async Task RunAsync(StartTask task, CancellationToken stop)
+    {
+        var started = HostClock.Now;
+        var written = OutputTail.Empty;
+        var (kind, outcome) = await EndAsync(task, tail => written = tail, stop).ConfigureAwait(false);
+        _running.TryRemove(task.Attempt, out _);
+        var took = HostClock.Now.Since(started.Ticks);
+        metrics?.Ended(task.Tool, kind, took);
+        log?.Finished(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, kind, outcome.Failure?.Code ?? "", (long)took.TotalMilliseconds);
+        onEnded(task.Attempt, new AttemptOutcome(
+            kind, outcome.IsSuccess || written.IsEmpty ? outcome.OutputJson : written.Encode(), outcome.Failure ?? TaskFailure.None, started.WallMs, WallMsAfter(started)));
+    }
+
+    // What a program needs to have its effect once only: the key is the same for every attempt of the task.
+    private static JsonObject WithAttempt(JsonObject arguments, StartTask task)
+    {
+        var attempt = task.Attempt;
+        if (!arguments.ContainsKey("env")) arguments["env"] = new JsonObject();
+        if (arguments["env"] is not JsonObject environment) return arguments;
+        environment.TryAdd("SWIM_WORKFLOW_ID", attempt.Workflow.ToString());
+        environment.TryAdd("SWIM_IDEMPOTENCY_KEY", KeyOf(task));
+        environment.TryAdd("SWIM_ATTEMPT", attempt.Attempt.ToString(CultureInfo.InvariantCulture));
+        return arguments;
+    }
+
+    private static string KeyOf(StartTask task) => task.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture);
+
+    private HttpTool HttpFor(StartTask task) => ChecksGrants && !task.HasPrivateHttp ? _publicHttp : _http;
+
+    // A wall clock that is set meanwhile does not change how long an attempt took.
+    private static long WallMsAfter(Now started) => started.WallMs + (long)Math.Round(HostClock.Now.Since(started.Ticks).TotalMilliseconds);
+
+    // The timer behind Task.Delay counts in the kernel's ticks and may fire some ms early; nobody who asked for 100 ms wants 96.
+    private static async Task WaitAsync(TimeSpan delay, CancellationToken cancellation)
+    {
+        var due = HostClock.Now.After(delay);
+        while (due - HostClock.Now.Ticks is > 0 and var left) await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(TimeSpan.FromTicks(left).TotalMilliseconds)), cancellation).ConfigureAwait(false);
+    }
+
+    private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> EndAsync(
+        StartTask task, Action<OutputTail> onWritten, CancellationToken stop)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var mask = SecretMask.None;
+        try
+        {
+            timeout.CancelAfter(task.Timeout);
+            (var arguments, mask, var missing) = Secrets.Fill(task.Arguments, task.Call);
+            if (missing is not null)
+                return (AttemptOutcomeKind.Failed, ToolOutcome.Failed(missing.Code, missing.Message, missing.Retryable));
+            task = task with { Arguments = arguments };
+            var outcome = mask.Guard(await RunToolAsync(task, mask, onWritten, timeout.Token).ConfigureAwait(false));
+            return (outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return (AttemptOutcomeKind.Stopped, ToolOutcome.Failed(ToolFailureCode.Cancelled, "Stopped on request."));
+        }
+        catch (OperationCanceledException)
+        {
+            return (AttemptOutcomeKind.Failed, ToolOutcome.Failed(ToolFailureCode.Timeout, $"The attempt ran longer than {task.Timeout.TotalMilliseconds} ms: raise 'timeout_ms' of the task if it needs more.", retryable: true));
+        }
+#pragma warning disable CA1031 // Whatever a tool throws is that attempt's failure, never the node's.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            return (AttemptOutcomeKind.Failed, ToolOutcome.Failed("TOOL_CRASHED", mask.Hide(failure.Message), retryable: true));
+        }
+    }
+
+    private async Task<ToolOutcome> RunToolAsync(
+        StartTask task, SecretMask mask, Action<OutputTail> onWritten, CancellationToken cancellation)
+    {
+        if (!CanonicalJson.TryRead(task.Arguments.Span, out var arguments) || arguments is not JsonObject fields)
+            return ToolOutcome.Failed(ToolFailureCode.InvalidArgument, $"{task.Tool}: the arguments are not a JSON object.");
+        if (task.Tool == ToolCatalog.Shell)
+        {
+            void OnLines(string stream, string text) => OnOutput?.Invoke(task.Attempt, stream, text);
+            return allowShell
+                ? await ShellTool.RunAsync(WithAttempt(fields, task), mask, onWritten, OnLines, cancellation).ConfigureAwait(false)
+                : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
+        }
+        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
+            return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), task.Attempt.Attempt, cancellation).ConfigureAwait(false);
+        var outcome = BuiltinTools.Run(task.Tool, fields);
+        await WaitAsync(outcome.Delay, cancellation).ConfigureAwait(false);
+        return outcome;
+    }
+
+    private sealed class Run
+    {
+        // Never disposed: a stop may come while the attempt ends, and without a timer there is nothing to free.
+        public CancellationTokenSource Stop { get; } = new();
+
+        public Task Ended { get; set; } = Task.CompletedTask;
+    }
+}
