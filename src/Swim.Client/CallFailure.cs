@@ -39,7 +39,10 @@ internal static class CallFailure
         if (ErrorOf(failure) is { } error)
         {
             var after = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
-            return new SwimException(failure.StatusCode, error.Code, error.Message, error.Retryable, after, failure);
+            return new SwimException(failure.StatusCode, error.Code, error.Message, error.Retryable, after, failure)
+            {
+                Holder = error.HasHolder ? error.Holder : null,
+            };
         }
 
         if (CausesOf(failure).OfType<HandshakeException>().FirstOrDefault() is { } handshake)

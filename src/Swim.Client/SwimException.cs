@@ -20,4 +20,7 @@ public sealed class SwimException : Exception
 
     /// <summary>How long to wait before that; zero when not said.</summary>
     public TimeSpan RetryAfter { get; }
+
+    /// <summary>With <c>KEY_TAKEN</c>, the ID of the workflow that has the key. Null else, and from a node older than 0.4.</summary>
+    public string? Holder { get; init; }
 }

@@ -31,22 +31,28 @@ public static class PoolWords
     }
 
     /// <summary>That a pool has <paramref name="tools"/>, and not the one that is needed.</summary>
-    public static string Unknown(TaskNeed need, IEnumerable<string> tools)
+    public static string Unknown(TaskNeed need, IEnumerable<string> tools) => NoSuchTool(need, tools).ToString();
+
+    /// <summary>The same, with what was probably meant.</summary>
+    public static Wording NoSuchTool(TaskNeed need, IEnumerable<string> tools)
     {
         var prefix = need.Pool + ":";
         var names = tools.Select(tool => tool.Split(':')[^1]).Distinct().Order(StringComparer.Ordinal).ToList();
         var wrong = need.Tool[prefix.Length..];
         var known = string.Join(", ", names.Take(NamedMax)) + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "");
         var meant = NearestName.Of(wrong, names) is { } nearest ? prefix + nearest : "";
-        return $"No worker of the pool '{need.Pool}' has the task '{wrong}'; they have {known}.{NearestName.Asking(meant)}";
+        return new Wording($"No worker of the pool '{need.Pool}' has the task '{wrong}'; they have {known}.", meant);
     }
 
     /// <summary>That an MCP server is needed which is none of <paramref name="pools"/>.</summary>
-    public static string UnknownServer(TaskNeed need, IEnumerable<string> pools)
+    public static string UnknownServer(TaskNeed need, IEnumerable<string> pools) => NoSuchServer(need, pools).ToString();
+
+    /// <summary>The same, with what was probably meant.</summary>
+    public static Wording NoSuchServer(TaskNeed need, IEnumerable<string> pools)
     {
         var servers = pools.Where(WorkerTool.IsMcp).Select(ServerOf).Order(StringComparer.Ordinal).ToList();
         var known = servers.Count == 0 ? ": start one with --mcp-servers" : $"; they have {string.Join(", ", servers.Take(NamedMax))}";
-        return $"No reachable node has the MCP server '{ServerOf(need.Pool)}'{known}.{NearestName.Suggest(ServerOf(need.Pool), servers)}";
+        return $"No reachable node has the MCP server '{ServerOf(need.Pool)}'{known}." + Wording.Near(ServerOf(need.Pool), servers);
     }
 
     private static string ServerOf(string pool) => pool[WorkerTool.McpPrefix.Length..];

@@ -21,6 +21,9 @@ public sealed record ReaderOptions
     /// <summary>Tools that no worker of their pool has, each with the message that refuses it. Default none.</summary>
     public IReadOnlyDictionary<string, string> UnknownTools { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>What each of the <see cref="UnknownTools"/> probably means, where its message asks for something.</summary>
+    public IReadOnlyDictionary<string, string> MeantTools { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
     /// <summary>What is wrong with the arguments of a worker's tool, given in their stored form. Default nothing.</summary>
     public Func<string, JsonObject, IReadOnlyList<SchemaFault>> SchemaFaults { get; init; } = static (_, _) => [];
 

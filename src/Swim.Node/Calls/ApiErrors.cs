@@ -13,19 +13,23 @@ internal static class ApiErrors
 
     private const string Pushback = "grpc-retry-pushback-ms";
 
-    public static RpcException Of(StatusCode status, string code, string message, bool retryable = false, TimeSpan retryAfter = default)
+    public static RpcException Of(StatusCode status, string code, string message, bool retryable = false, TimeSpan retryAfter = default) =>
+        Of(status, new() { Code = code, Message = message, Retryable = retryable, RetryAfterMs = (long)retryAfter.TotalMilliseconds });
+
+    private static RpcException Of(StatusCode status, V1.Error error)
     {
-        var error = new V1.Error { Code = code, Message = message, Retryable = retryable, RetryAfterMs = (long)retryAfter.TotalMilliseconds };
         var trailers = new Metadata { { Trailer, error.ToByteArray() } };
         // Stock clients with a retry policy wait for as long by themselves.
         if (error.RetryAfterMs > 0) trailers.Add(Pushback, error.RetryAfterMs.ToString(CultureInfo.InvariantCulture));
-        return new RpcException(new Status(status, message), trailers);
+        return new RpcException(new Status(status, error.Message), trailers);
     }
 
     public static RpcException Invalid(string message) => Of(StatusCode.InvalidArgument, "INVALID_ARGUMENT", message);
 
     public static RpcException Of(Refused refused) => refused.Reason switch
     {
+        _ when refused.Holder is { } holder =>
+            Of(StatusCode.AlreadyExists, new V1.Error { Code = refused.Code, Message = refused.Message, Holder = holder.ToString() }),
         RefusalReason.NotFound => Of(StatusCode.NotFound, refused.Code, refused.Message),
         RefusalReason.AlreadyExists => Of(StatusCode.AlreadyExists, refused.Code, refused.Message),
         RefusalReason.FailedPrecondition => Of(StatusCode.FailedPrecondition, refused.Code, refused.Message),

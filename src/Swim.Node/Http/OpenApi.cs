@@ -160,12 +160,14 @@ internal sealed class OpenApi
             ["retryable"] = Property("boolean", "True if the same request may succeed later or on another node."),
             ["retry_after_ms"] = new JsonObject { ["type"] = "string", ["format"] = "int64", ["pattern"] = "^-?[0-9]+$" },
         };
+        var required = new JsonArray([.. properties.Select(static property => (JsonNode)property.Key)]);
+        properties["holder"] = Property("string", "Only with KEY_TAKEN: the ID of the workflow that has the key.");
         return new JsonObject
         {
             ["type"] = "object",
             ["description"] = "Why a request failed (RFC 9457), with the fields of the gRPC Error.",
             ["properties"] = properties,
-            ["required"] = new JsonArray([.. properties.Select(static property => (JsonNode)property.Key)]),
+            ["required"] = required,
         };
     }
 

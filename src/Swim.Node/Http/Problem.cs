@@ -54,17 +54,22 @@ internal sealed record Problem(int Status, V1.Error Error)
     };
 
     /// <summary>On one line.</summary>
-    public string Text() => new JsonObject
+    public string Text()
     {
-        ["type"] = "about:blank",
-        ["title"] = ReasonPhrases.GetReasonPhrase(Status),
-        ["status"] = Status,
-        ["detail"] = Error.Message,
-        ["code"] = Error.Code,
-        ["message"] = Error.Message,
-        ["retryable"] = Error.Retryable,
-        ["retry_after_ms"] = Error.RetryAfterMs.ToString(CultureInfo.InvariantCulture),
-    }.ToJsonString(Plain);
+        var json = new JsonObject
+        {
+            ["type"] = "about:blank",
+            ["title"] = ReasonPhrases.GetReasonPhrase(Status),
+            ["status"] = Status,
+            ["detail"] = Error.Message,
+            ["code"] = Error.Code,
+            ["message"] = Error.Message,
+            ["retryable"] = Error.Retryable,
+            ["retry_after_ms"] = Error.RetryAfterMs.ToString(CultureInfo.InvariantCulture),
+        };
+        if (Error.HasHolder) json["holder"] = Error.Holder;
+        return json.ToJsonString(Plain);
+    }
 
     /// <summary>The whole answer; nothing of it may have been sent.</summary>
     public async Task WriteAsync(HttpContext context)

@@ -35,7 +35,7 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
 
     private static SchemaFault Unknown(SchemaValue value, string name, List<string> known) => value.Member(name).Fault(known.Count == 0
         ? "is unknown: remove it."
-        : $"is unknown; there are {ValueRules.ListOf(known)}.{NearestName.Suggest(name, known)}");
+        : $"is unknown; there are {ValueRules.ListOf(known)}." + Wording.Near(name, known));
 
     private IEnumerable<SchemaFault> Check(SchemaValue value, JsonNode? node, int depth)
     {

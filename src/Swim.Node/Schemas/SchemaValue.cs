@@ -44,5 +44,5 @@ internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> steps)
 
     public SchemaValue Item(int index) => new(node![index], steps.Add(index));
 
-    public SchemaFault Fault(string predicate) => new(steps, $"{Name} {predicate}");
+    public SchemaFault Fault(Wording predicate) => new(steps, $"{Name} {predicate}") { Suggestion = predicate.Meant };
 }

@@ -14,13 +14,20 @@ internal static class ValueRules
     private static readonly string[] Types = ["object", "array", "string", "number", "integer", "boolean", "null"];
 
     /// <summary>The rest of a sentence that begins with the value's name; null where it breaks none of them.</summary>
-    public static string? BrokenBy(SchemaValue value, JsonObject schema) => TypeFault(value, schema) ?? value switch
+    public static Wording? BrokenBy(SchemaValue value, JsonObject schema)
     {
-        { Node: JsonArray items } => SizeFault(items.Count, items.Count, schema, "Items", "elements"),
-        { Node: JsonObject members } => SizeFault(members.Count, members.Count, schema, "Properties", "members"),
-        { IsLiteral: true } => ChoiceFault(value.Node, schema) ?? RangeFault(NumberOf(value.Node), schema) ?? TextFault(value, schema),
-        _ => null,
-    };
+        var fault = TypeFault(value, schema);
+        if (fault is null && value is { IsLiteral: true, Node: null or JsonValue } && ChoiceFault(value.Node, schema) is { } choice)
+            return choice;
+        fault ??= value switch
+        {
+            { Node: JsonArray items } => SizeFault(items.Count, items.Count, schema, "Items", "elements"),
+            { Node: JsonObject members } => SizeFault(members.Count, members.Count, schema, "Properties", "members"),
+            { IsLiteral: true } => RangeFault(NumberOf(value.Node), schema) ?? TextFault(value, schema),
+            _ => null,
+        };
+        return fault is null ? null : new Wording(fault);
+    }
 
     public static string? TextOf(JsonNode? node) => node?.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : null;
 
@@ -50,12 +57,12 @@ internal static class ValueRules
         _ => $"a {type}",
     };
 
-    private static string? ChoiceFault(JsonNode? value, JsonObject schema)
+    private static Wording? ChoiceFault(JsonNode? value, JsonObject schema)
     {
         var choices = schema.TryGetPropertyValue("const", out var only) ? [only] : (schema["enum"] as JsonArray)?.ToList();
         if (choices is null || choices.Exists(choice => JsonNode.DeepEquals(choice, value))) return null;
-        var meant = TextOf(value) is { } wrong ? NearestName.Suggest(wrong, choices.Select(TextOf).OfType<string>()) : "";
-        return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}.{meant}";
+        var meant = TextOf(value) is { } wrong ? Wording.Near(wrong, choices.Select(TextOf).OfType<string>()) : "";
+        return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}." + meant;
     }
 
     // Rounding can make two numbers equal, but it cannot change their order.

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Swim.Core.Membership;
 using Swim.Core.Pools;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Documents;
 using Swim.Node.Schemas;
@@ -31,7 +32,13 @@ internal sealed class PoolCheck(NodeParts parts)
         var reading = WorkflowDocument.Read(document, format, options, included);
         if (!reading.TryGet(out var definition)) return reading;
         var unknown = await UnknownAsync(definition, cancel).ConfigureAwait(false);
-        return unknown.Count == 0 ? reading : WorkflowDocument.Read(document, format, options with { UnknownTools = unknown }, included);
+        if (unknown.Count == 0) return reading;
+        options = options with
+        {
+            UnknownTools = unknown.ToDictionary(static one => one.Key, static one => one.Value.ToString()),
+            MeantTools = unknown.ToDictionary(static one => one.Key, static one => one.Value.Meant),
+        };
+        return WorkflowDocument.Read(document, format, options, included);
     }
 
     /// <summary>What its tasks would wait for, and what is probably a slip.</summary>
@@ -47,7 +54,7 @@ internal sealed class PoolCheck(NodeParts parts)
     /// The tools that their pools do not have, and those of unknown MCP servers, each with its message. Before one is refused, all
     /// reachable nodes are asked: a new version may have connected to one of them just now.
     /// </summary>
-    private async Task<Dictionary<string, string>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
+    private async Task<Dictionary<string, Wording>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
     {
         var doubted = NeedsOf(definition).DistinctBy(static need => need.Tool)
             .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)))
@@ -56,15 +63,15 @@ internal sealed class PoolCheck(NodeParts parts)
         var asked = parts.Membership.Members.Members.Values.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
         var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
         var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
-        return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => one.Why.Length > 0).ToDictionary();
+        return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => !one.Why.IsEmpty).ToDictionary();
     }
 
     // Empty where its task may wait.
-    private static string WhyUnknown(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
+    private static Wording WhyUnknown(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
     {
         var pool = pools[need.Pool];
-        if (WorkerTool.IsMcp(need.Pool) && !pool.Any()) return PoolWords.UnknownServer(need, pools.Select(static known => known.Key));
-        return Lacks(pool, need) ? PoolWords.Unknown(need, pool.SelectMany(static group => group.Tasks)) : "";
+        if (WorkerTool.IsMcp(need.Pool) && !pool.Any()) return PoolWords.NoSuchServer(need, pools.Select(static known => known.Key));
+        return Lacks(pool, need) ? PoolWords.NoSuchTool(need, pool.SelectMany(static group => group.Tasks)) : "";
     }
 
     private static bool Lacks(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>

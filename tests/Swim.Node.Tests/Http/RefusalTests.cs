@@ -123,6 +123,7 @@ public sealed class RefusalTests(LiveNode node) : IClassFixture<LiveNode>
         using var first = await node.PostAsync("/v1/workflows", LiveNode.Document("one", 1), headers: ("Idempotency-Key", "conflict"));
         using var second = await node.PostAsync("/v1/workflows", LiveNode.Document("two", 2), headers: ("Idempotency-Key", "conflict"));
         await AssertProblemAsync(second, 409, "KEY_TAKEN", "idempotency key");
+        Assert.Contains($"\"holder\":\"{first.Headers.Location!.OriginalString[^32..]}\"", await second.Content.ReadAsStringAsync());
         // The other tests look for changes.
         await node.GetAsync(first.Headers.Location + "?wait_ms=30000");
     }

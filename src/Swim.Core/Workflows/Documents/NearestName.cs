@@ -35,6 +35,7 @@ public static class NearestName
     public static string Asking(string meant) => meant.Length > 0 ? Opening + meant + Closing : "";
 
     /// <summary>The word that <see cref="Suggest"/> put into a message; empty when there is none.</summary>
+    [Obsolete("Use DocumentError.Suggestion, or build the message from a Wording.")]
     public static string SuggestedIn(string message)
     {
         var start = message.LastIndexOf(Opening, StringComparison.Ordinal);

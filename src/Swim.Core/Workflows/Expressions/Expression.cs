@@ -24,6 +24,13 @@ internal sealed class Expression
     /// <summary>The expression, or null and a sentence that says what is wrong and where.</summary>
     public static Expression? Parse(string text, out string fault)
     {
+        var expression = Read(text, out var why);
+        fault = why.ToString();
+        return expression;
+    }
+
+    internal static Expression? Read(string text, out Wording fault)
+    {
         fault = "";
         try
         {
@@ -33,7 +40,7 @@ internal sealed class Expression
         }
         catch (ExpressionException refusal)
         {
-            fault = refusal.Message;
+            fault = refusal.Fault;
             return null;
         }
     }

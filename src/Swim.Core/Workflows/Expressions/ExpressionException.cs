@@ -1,10 +1,14 @@
+using Swim.Core.Workflows.Documents;
+
 namespace Swim.Core.Workflows.Expressions;
 
 /// <summary>Ends parsing or evaluating at once. It is thrown at most once a call and never leaves <see cref="Expression"/>.</summary>
-internal sealed class ExpressionException(string message) : Exception(message)
+internal sealed class ExpressionException(Wording fault) : Exception(fault.ToString())
 {
-    /// <summary>A fault at an index of the text. A hint is a sentence that begins with a space.</summary>
-    public static ExpressionException At(int index, string cause, string hint = "") => new(Sentence(index, cause, hint));
+    public Wording Fault => fault;
 
-    public static string Sentence(int index, string cause, string hint) => $"{cause} (character {index + 1}).{hint}";
+    /// <summary>A fault at an index of the text. A hint begins with a space.</summary>
+    public static ExpressionException At(int index, string cause, Wording? hint = null) => new(Sentence(index, cause, hint ?? ""));
+
+    public static Wording Sentence(int index, string cause, Wording hint) => $"{cause} (character {index + 1})." + hint;
 }

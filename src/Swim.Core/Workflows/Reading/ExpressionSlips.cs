@@ -21,9 +21,9 @@ internal sealed partial class ExpressionSlips(string text)
     private readonly List<Token> _tokens = Lexer.Read(text);
 
     /// <summary>Comparisons whose result is always the same. <c>$STATE[a] != ''</c> is a way to wait for a task's end.</summary>
-    public IEnumerable<string> Faults() => StateTests().Select(static test => test.State).Except([.. States, ""]).Select(NoState)
+    public IEnumerable<Wording> Faults() => StateTests().Select(static test => test.State).Except([.. States, ""]).Select(NoState)
         .Concat(Comparisons().Where(static one => HasVariable(one.Left) && one.Right.Kind is TokenKind.String or TokenKind.Number)
-            .Select(static one => InQuotes(one.Left)));
+            .Select(static one => new Wording(InQuotes(one.Left))));
 
     /// <summary>Strings that hold a variable. They may be meant as text.</summary>
     public IEnumerable<string> Doubts() => _tokens.Where(HasVariable).Select(InQuotes);
@@ -51,8 +51,8 @@ internal sealed partial class ExpressionSlips(string text)
     private static string InQuotes(Token token) =>
         $"{DocumentPath.Shorten(token.Text)} is text, since a variable in quotes is not replaced: write it outside the quotes.";
 
-    private static string NoState(string word) =>
-        $"$STATE is never '{DocumentPath.Shorten(word)}': it is one of {string.Join(", ", States)}.{NearestName.Suggest(word, States)}";
+    private static Wording NoState(string word) =>
+        $"$STATE is never '{DocumentPath.Shorten(word)}': it is one of {string.Join(", ", States)}." + Wording.Near(word, States);
 
     [GeneratedRegex(@"\$(?:(?:OUTPUT|STATE)\[|(?:INPUT|RUN|ITEM|INDEX|ERROR|RESULTS|GROUP)\b)", RegexOptions.CultureInvariant)]
     private static partial Regex Variable();

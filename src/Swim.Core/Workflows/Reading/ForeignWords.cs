@@ -13,7 +13,7 @@ internal static class ForeignWords
     private const string Attempts = " Write max_attempts, which includes the first attempt: one more than the retries.";
     private const string InMilliseconds = " A plain number means milliseconds; 30s works too.";
 
-    private static readonly Dictionary<string, string> OfTask = Table(
+    private static readonly Dictionary<string, Wording> OfTask = Table(
         ("depends_on", "", "needs need dependencies dependency depends deps after requires require upstream previous parents run_after"),
         ("id", "", "name task_id key label task title ref task_reference_name"),
         ("tool", "", "uses use type action operator function handler activity plugin kind"),
@@ -37,7 +37,7 @@ internal static class ForeignWords
         ("", Shell, "command commands cmd script bash shell exec entrypoint"),
         ("", InArguments, "env environment argv stdin cwd workdir working_directory url method headers body value values"));
 
-    private static readonly Dictionary<string, string> OfWorkflow = Table(
+    private static readonly Dictionary<string, Wording> OfWorkflow = Table(
         ("tasks", "", "steps jobs activities nodes actions dag states task operations"),
         ("output", "", "outputs result results return returns output_parameters"),
         ("name", "", "id title label workflow dag_id workflow_name"),
@@ -52,24 +52,24 @@ internal static class ForeignWords
         ("", Submission, "input inputs params parameters variables vars env arguments"),
         ("", Schedule, "on schedule cron trigger triggers every start_date"));
 
-    private static readonly Dictionary<string, string> OfRetry = Table(
+    private static readonly Dictionary<string, Wording> OfRetry = Table(
         ("", Attempts, "max_retries retries limit retry"),
         ("max_attempts", "", "attempts maximum_attempts max count times"),
         ("backoff_ms", InMilliseconds, "delay interval backoff wait initial_interval retry_delay delay_ms"),
         ("max_backoff_ms", InMilliseconds, "max_delay max_interval maximum_interval max_backoff"));
 
-    private static readonly Dictionary<string, string> OfErrorHandling = Table(
+    private static readonly Dictionary<string, Wording> OfErrorHandling = Table(
         ("", " Write max_retries, which excludes the first attempt: one less than the attempts.", "max_attempts attempts maximum_attempts"),
         ("max_retries", "", "retries limit retry max count times"),
         ("backoff_ms", InMilliseconds, "delay interval backoff wait initial_interval retry_delay delay_ms"));
 
-    private static readonly Dictionary<string, string> OfScheduling = Table(
+    private static readonly Dictionary<string, Wording> OfScheduling = Table(
         ("affinity", "", "affinity_key sticky"),
         ("max", "", "limit max_runs"),
         ("", " Write on_limit: cancel_running.", "cancel_in_progress"));
 
     /// <summary>What to write in place of <paramref name="word"/>, to stand behind a message; null where it is no known word.</summary>
-    public static string? Advice(string what, string word) =>
+    public static Wording? Advice(string what, string word) =>
         (what switch
         {
             "A task" or "defaults" => OfTask,
@@ -80,19 +80,20 @@ internal static class ForeignWords
         }).GetValueOrDefault(word.ToLowerInvariant().Replace('-', '_'));
 
     /// <summary>The same for the value of a field, given by its letters alone.</summary>
-    public static string? ValueAdvice(string field, string letters) => (field, letters.ToLowerInvariant()) switch
+    public static Wording? ValueAdvice(string field, string letters) => (field, letters.ToLowerInvariant()) switch
     {
-        ("complete", "any" or "one" or "race" or "fastest") => NearestName.Asking("first"),
-        ("complete", "quorum") => NearestName.Asking("majority"),
-        ("run_if", "always" or "always()" or "done") => NearestName.Asking("all_done"),
-        ("run_if", "failure" or "failure()" or "failed" or "onfailure" or "onefailed") => NearestName.Asking("any_failed"),
-        ("run_if", "success" or "success()" or "allsuccess") => NearestName.Asking("all_succeeded"),
-        ("run_if", "onesuccess") => NearestName.Asking("any_succeeded"),
+        ("complete", "any" or "one" or "race" or "fastest") => Wording.Asking("first"),
+        ("complete", "quorum") => Wording.Asking("majority"),
+        ("run_if", "always" or "always()" or "done") => Wording.Asking("all_done"),
+        ("run_if", "failure" or "failure()" or "failed" or "onfailure" or "onefailed") => Wording.Asking("any_failed"),
+        ("run_if", "success" or "success()" or "allsuccess") => Wording.Asking("all_succeeded"),
+        ("run_if", "onesuccess") => Wording.Asking("any_succeeded"),
         _ => null,
     };
 
-    private static Dictionary<string, string> Table(params (string Ours, string Note, string Theirs)[] rows) =>
+    private static Dictionary<string, Wording> Table(params (string Ours, string Note, string Theirs)[] rows) =>
         (from row in rows
          from word in row.Theirs.Split(' ')
-         select (word, Advice: row.Note + NearestName.Asking(row.Ours))).ToDictionary(row => row.word, row => row.Advice, StringComparer.Ordinal);
+         select (word, Advice: new Wording(row.Note, row.Ours)))
+        .ToDictionary(row => row.word, row => row.Advice, StringComparer.Ordinal);
 }

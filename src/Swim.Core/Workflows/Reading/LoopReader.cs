@@ -60,7 +60,7 @@ internal sealed class LoopReader(ReadingContext context, List<TaskWait> waits)
         foreach (var member in unknown.TakeWhile(_ => !context.IsFull))
         {
             var name = DocumentPath.Shorten(member.Name);
-            context.Invalid(place.NameOf(member), $"The matrix has no list '{name}'.{NearestName.Suggest(name, axes)}");
+            context.Invalid(place.NameOf(member), $"The matrix has no list '{name}'." + Wording.Near(name, axes));
         }
 
         return context.With(Scope.Expressions, () => ReferenceScan.Read(context, place, waits));

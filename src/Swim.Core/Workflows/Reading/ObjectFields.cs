@@ -69,9 +69,9 @@ internal sealed class ObjectFields
     }
 
     /// <summary>Reports those of the fields that are there. <paramref name="why"/> follows the name.</summary>
-    public void Refuse(IEnumerable<string> names, string why)
+    public void Refuse(IEnumerable<string> names, Wording why)
     {
-        foreach (var name in names.Where(Has)) _context.Invalid(_fields[name], $"'{name}' {why}");
+        foreach (var name in names.Where(Has)) _context.Invalid(_fields[name], $"'{name}' " + why);
     }
 
     /// <summary>The one of the fields that is there; null for none. Further ones are reported.</summary>
@@ -117,8 +117,8 @@ internal sealed class ObjectFields
         if (letters.All(char.IsAsciiLetter) && Enum.TryParse<T>(letters, ignoreCase: true, out var choice)) return choice;
         var found = field.Kind == DocumentKind.Text ? $"'{DocumentPath.Shorten(field.Node.Value)}'" : field.Node.Describe();
         var words = Enum.GetValues<T>().Select(EnumName.Lower);
-        var meant = ForeignWords.ValueAdvice(name, letters) ?? NearestName.Suggest(field.Node.Value, words);
-        _context.Invalid(field, $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{others}.{meant}");
+        var meant = ForeignWords.ValueAdvice(name, letters) ?? Wording.Near(field.Node.Value, words);
+        _context.Invalid(field, $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{others}." + meant);
         return null;
     }
 
@@ -185,13 +185,15 @@ internal sealed class ObjectFields
         if (_context.Options.IsStored && name.StartsWith('$')) _fields[name] = Place.Member(member);
         if (!known.Contains(name) && _context.Options.IsStored) return;
         if (!known.Contains(name))
-            _context.Invalid(Place.NameOf(member), $"{what} has no field '{DocumentPath.Shorten(member.Name)}'.{Hint(what, name, known)}");
+            _context.Invalid(
+                Place.NameOf(member), $"{what} has no field '{DocumentPath.Shorten(member.Name)}'." + Hint(what, name, known));
         else if (!_fields.TryAdd(name, Place.Member(member)))
             _context.Invalid(Place.NameOf(member), $"'{DocumentPath.Shorten(member.Name)}' is another spelling of '{name}', which is also here: remove one.");
     }
 
-    private static string Hint(string what, string wrong, IReadOnlyList<string> known) =>
-        ForeignWords.Advice(what, wrong) ?? (NearestName.Suggest(wrong, known) is { Length: > 0 } meant ? meant : $" Remove it; the fields are {string.Join(", ", known)}.");
+    private static Wording Hint(string what, string wrong, IReadOnlyList<string> known) =>
+        ForeignWords.Advice(what, wrong)
+        ?? (Wording.Near(wrong, known) is { IsEmpty: false } meant ? meant : $" Remove it; the fields are {string.Join(", ", known)}.");
 
     // YAML takes "id:a" for text, and so it does where the space after the colon is no ordinary one.
     private static string HowToBeAnObject(DocumentNode node)

@@ -11,7 +11,7 @@ internal static class PathFault
     /// One or two sentences about <paramref name="reference"/>, which leads no further than <paramref name="end"/>. It stands in
     /// the string <paramref name="written"/>.
     /// </summary>
-    public static string Describe(string written, ValueReference reference, PathEnd end)
+    public static Wording Describe(string written, ValueReference reference, PathEnd end)
     {
         var says = $"{(reference.IsInput ? "The input has no value" : "There is never a value")} at {reference.ToShown()}";
         var step = reference.Steps[end.Steps];
@@ -20,13 +20,13 @@ internal static class PathFault
         if (end.Shape.Names.Where(name => IsBegunBy(step, name)).MaxBy(static name => name.Length) is { } begun)
             return $"{says}. {Join(sound with { Steps = [.. sound.Steps, begun] }, tail[(begun.Length + 1)..])}";
         var names = end.Shape.Names.Take(NamesShownMax + 1).ToList();
-        if (names.Count > 0) return $"{says}: {sound.ToShown()} has {ListOf(names)}.{Advice(step, end.Shape)}";
+        if (names.Count > 0) return $"{says}: {sound.ToShown()} has {ListOf(names)}." + Advice(step, end.Shape);
         var mayBeText = end.Shape.Kind is not ("a list" or "an object") && written.Contains(tail, StringComparison.Ordinal);
         return $"{says}: {sound.ToShown()} is {end.Shape.Kind}. {(mayBeText ? Join(sound, tail) : "Correct the path.")}";
     }
 
-    private static string Advice(string step, ValueShape shape) =>
-        step == "json" && shape.Names.Contains("stdout") ? " Add 'output: json' to that task." : NearestName.Suggest(step, shape.Names);
+    private static Wording Advice(string step, ValueShape shape) =>
+        step == "json" && shape.Names.Contains("stdout") ? " Add 'output: json' to that task." : Wording.Near(step, shape.Names);
 
     // "stdout-1" and "stdout件" begin with a name that is there; "stdoutt" is a slip.
     private static bool IsBegunBy(string step, string name) =>

@@ -81,13 +81,18 @@ internal sealed class ReadingContext(ReaderOptions options)
         return false;
     }
 
-    public void Invalid(PlacedNode at, string message) => Report(DocumentErrorCode.InvalidArgument, at, message);
+    public void Invalid(PlacedNode at, Wording message) => Report(DocumentErrorCode.InvalidArgument, at, message);
+
+    /// <summary>For a message that is whole already, with the question for its <paramref name="suggestion"/>.</summary>
+    public void Invalid(PlacedNode at, string message, string suggestion) =>
+        Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, at.Line, at.Column, at.Path) { Suggestion = suggestion });
 
     /// <summary>Refuses a part of the language that this version does not run; <paramref name="instead"/> says what to write in its place.</summary>
     public void Unimplemented(PlacedNode at, string what, string instead) =>
         Report(DocumentErrorCode.Unimplemented, at, $"{what} is not supported by this version: {instead}.");
 
-    public void Report(string code, PlacedNode at, string message) => Report(new DocumentError(code, message, at.Line, at.Column, at.Path));
+    public void Report(string code, PlacedNode at, Wording message) =>
+        Report(new DocumentError(code, message.ToString(), at.Line, at.Column, at.Path) { Suggestion = message.Meant });
 
     // Each task reads the defaults anew.
     public void Report(DocumentError error)

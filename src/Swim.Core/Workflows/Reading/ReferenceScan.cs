@@ -35,10 +35,10 @@ internal static class ReferenceScan
     public static void ReadExpression(ReadingContext context, PlacedNode place, string text, List<TaskWait> found)
     {
         context.Need(TaskFlow.Level);
-        var expression = Expression.Parse(text, out var fault);
-        if (expression is null) context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {fault}");
+        var expression = Expression.Read(text, out var fault);
+        if (expression is null) context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': " + fault);
         else if (!context.Options.IsStored && new ExpressionSlips(text).Faults().FirstOrDefault() is { } slip)
-            context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': {slip}");
+            context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': " + slip);
         if (expression is not null && !context.Options.IsStored && LocalTimeFields.AreNamedIn(text)) context.NeedOfMembers(RunZone.Level);
         foreach (var (name, task) in expression?.Variables ?? [])
         {

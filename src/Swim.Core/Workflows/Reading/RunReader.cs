@@ -36,8 +36,11 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, usual);
         context.Need(inner.Level);
         foreach (var error in inner.Errors)
-            context.Report(
-                isFile ? new DocumentError(error.Code, $"In {inner.File}, {error}", place.Line, place.Column, place.Path) : error);
+        {
+            var inFile = error with { Message = $"In {inner.File}, {error}", Line = place.Line, Column = place.Column, Path = place.Path };
+            context.Report(isFile ? inFile : error);
+        }
+
         return body;
     }
 

@@ -26,16 +26,17 @@ internal static class Scopes
     private static readonly string[] Everywhere = [Variables.Input, Variables.Output, Variables.State, Variables.Run];
 
     /// <summary>Why a variable cannot be used here; null where it can.</summary>
-    public static string? WhyNot(this Scope scope, string name) => name switch
+    public static Wording? WhyNot(this Scope scope, string name) => name switch
     {
-        Variables.Item or Variables.Index =>
-            scope.HasFlag(Scope.Item) ? null : $"${name} has a value only in the tasks of a 'foreach' or 'matrix': move it there.",
-        Variables.Error => scope.HasFlag(Scope.Error) ? null : "$ERROR has a value only in 'finally' and 'on_failure': use $STATE[task].",
-        Variables.Results or Variables.Group =>
-            scope.HasFlag(Scope.Results) ? null : $"${name} has a value only in 'aggregate' and 'fallback': use $OUTPUT[task].",
+        Variables.Item or Variables.Index => scope.HasFlag(Scope.Item) ? null
+            : new($"${name} has a value only in the tasks of a 'foreach' or 'matrix': move it there."),
+        Variables.Error =>
+            scope.HasFlag(Scope.Error) ? null : new("$ERROR has a value only in 'finally' and 'on_failure': use $STATE[task]."),
+        Variables.Results or Variables.Group => scope.HasFlag(Scope.Results) ? null
+            : new($"${name} has a value only in 'aggregate' and 'fallback': use $OUTPUT[task]."),
         "SECRET" => "An expression cannot read a secret: write $SECRET[name] outside ${{ }}, in the arguments of a tool.",
         _ when Everywhere.Contains(name) => null,
         _ => $"There is no variable ${DocumentPath.Shorten(name)}."
-            + NearestName.Suggest("$" + name, Everywhere.Concat(Scoped).Select(static known => "$" + known)),
+            + Wording.Near("$" + name, Everywhere.Concat(Scoped).Select(static known => "$" + known)),
     };
 }

@@ -76,7 +76,8 @@ internal sealed class TaskLinker
         var how = wait.IsReference ? "refers to" : "names";
         _context.Invalid(
             wait.Place,
-            $"This {how} the task '{DocumentPath.Shorten(wait.Id)}', which is not in the document: correct the id or add the task.{Advice(wait)}");
+            $"This {how} the task '{DocumentPath.Shorten(wait.Id)}', which is not in the document: correct the id or add the task."
+            + Advice(wait));
         return null;
     }
 
@@ -85,8 +86,8 @@ internal sealed class TaskLinker
             ? NearestName.Of(wait.Id, _indexes.Keys)
             : null;
 
-    private string Advice(TaskWait wait) => (wait.IsReference ? PathInside(wait.Id) : null)
-        ?? NearestName.Asking(wait.Near ?? Nearest(wait.Id) ?? "");
+    private Wording Advice(
+        TaskWait wait) => Wording.Asking((wait.IsReference ? PathInside(wait.Id) : null) ?? wait.Near ?? Nearest(wait.Id));
 
     // A text may name the same wrong task a million times, and that is one error.
     private string? Nearest(string id) =>
@@ -97,7 +98,7 @@ internal sealed class TaskLinker
     {
         for (var dot = id.LastIndexOf('.'); dot > 0; dot = id.LastIndexOf('.', dot - 1))
         {
-            if (_indexes.ContainsKey(id[..dot])) return $" Did you mean '{ValueReference.OutputMarker}{id[..dot]}]{id[dot..]}'?";
+            if (_indexes.ContainsKey(id[..dot])) return $"{ValueReference.OutputMarker}{id[..dot]}]{id[dot..]}";
         }
         return null;
     }

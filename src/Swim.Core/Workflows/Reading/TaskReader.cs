@@ -88,7 +88,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 
     private static void RefuseMisplaced(string? action, ObjectFields fields)
     {
-        if (action != "run") fields.Refuse(["input"], "goes with 'run'. Did you mean 'arguments'?");
+        if (action != "run") fields.Refuse(["input"], new Wording("goes with 'run'.", "arguments"));
         if (action is "run" or "wait_for") fields.Refuse(["output"], "goes with 'tasks', or with a loop: remove it.");
         if (action is not (null or "tool") || fields.PlaceOf("tool").Node.Value == ControlTools.Fail)
             fields.Refuse(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");
@@ -97,8 +97,9 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         if (action == "wait_for") fields.Refuse(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
         else if (action != "run" && fields.Has("until"))
             fields.Refuse(["timeout"], "does not limit 'until': set 'max_rounds', or put the task in a group ('tasks') with this timeout.");
-        else if (action != "run") fields.Refuse(["timeout"], "limits a workflow or a group, not an attempt. Did you mean 'timeout_ms'?");
-        fields.Refuse(["max_concurrency"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks'. Did you mean 'concurrency'?");
+        else if (action != "run")
+            fields.Refuse(["timeout"], new Wording("limits a workflow or a group, not an attempt.", "timeout_ms"));
+        fields.Refuse(["max_concurrency"], new Wording("goes with 'foreach', 'matrix', 'replicas' or 'tasks'.", "concurrency"));
         fields.Refuse(
             ["complete", "aggregate", "fallback"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks': add one, or remove it.");
     }

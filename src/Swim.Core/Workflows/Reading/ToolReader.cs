@@ -25,7 +25,7 @@ internal sealed class ToolReader(ReadingContext context)
         context.Need(TaskFlow.Level);
         arguments["output"] = "json";
         if (!format.Equals("json", StringComparison.OrdinalIgnoreCase))
-            context.Invalid(fields.PlaceOf("output"), $"'output' cannot be '{DocumentPath.Shorten(format)}'. Did you mean 'json'?");
+            context.Invalid(fields.PlaceOf("output"), new Wording($"'output' cannot be '{DocumentPath.Shorten(format)}'.", "json"));
     }
 
     private JsonObject ReadArguments(ObjectFields fields, List<TaskWait> waits)
@@ -61,7 +61,8 @@ internal sealed class ToolReader(ReadingContext context)
     private void AcceptForWorker(ObjectFields fields, PlacedNode field, string tool, JsonObject arguments)
     {
         context.Need(WorkerTool.Level);
-        if (context.Options.UnknownTools.TryGetValue(tool, out var message)) context.Invalid(field, message);
+        if (context.Options.UnknownTools.TryGetValue(tool, out var message))
+            context.Invalid(field, message, context.Options.MeantTools.GetValueOrDefault(tool, ""));
         else CheckBySchema(fields, tool, arguments);
     }
 
@@ -71,7 +72,7 @@ internal sealed class ToolReader(ReadingContext context)
         if (place.Kind != DocumentKind.Map) return;
         var task = fields.TryGet("id", out var id) ? id.Node.Value : "";
         foreach (var fault in context.Options.SchemaFaults(tool, arguments))
-            context.Invalid(fault.PlaceIn(place), $"Task '{DocumentPath.Shorten(task)}', {tool}: {fault.Message}");
+            context.Invalid(fault.PlaceIn(place), $"Task '{DocumentPath.Shorten(task)}', {tool}: {fault.Message}", fault.Suggestion);
     }
 
     private void RefuseTool(PlacedNode field, string tool)
@@ -82,7 +83,8 @@ internal sealed class ToolReader(ReadingContext context)
             context.Invalid(field, $"'{DocumentPath.Shorten(tool)}' cannot be the tool of an MCP server: write mcp/SERVER:TOOL.");
         else
             context.Invalid(
-                field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}.{ToolCatalog.Suggest(tool)}");
+                field, $"There is no tool '{DocumentPath.Shorten(tool)}'; there are {string.Join(", ", ToolCatalog.Names)}."
+                + ToolCatalog.Near(tool));
     }
 
     private void CheckArguments(ObjectFields fields, ToolSignature signature, JsonObject arguments)
@@ -94,7 +96,7 @@ internal sealed class ToolReader(ReadingContext context)
         // A document that was accepted is run, whatever its addresses are.
         if (!context.Options.IsStored) faults = faults.Concat(signature.CheckAddresses(arguments));
         foreach (var fault in faults)
-            context.Invalid(given ? PlaceOf(field, fault) : fields.Place, fault.Message);
+            context.Invalid(given ? PlaceOf(field, fault) : fields.Place, fault.Message, fault.Suggestion);
     }
 
     private static PlacedNode PlaceOf(PlacedNode arguments, ArgumentFault fault)

@@ -92,10 +92,12 @@ public static class ToolCatalog
         && Find(meant + tool[pool.Length..]) is not null;
 
     /// <summary>What somebody who wrote <paramref name="tool"/> probably meant, as a sentence; may be empty.</summary>
-    public static string Suggest(string tool)
+    public static string Suggest(string tool) => Near(tool).ToString();
+
+    internal static Wording Near(string tool)
     {
         var name = tool[(tool.IndexOf(':', StringComparison.Ordinal) + 1)..];
         var sameName = Names.FirstOrDefault(known => known.EndsWith(":" + name, StringComparison.Ordinal));
-        return NearestName.Suggest(sameName ?? tool, Names);
+        return Wording.Near(sameName ?? tool, Names);
     }
 }

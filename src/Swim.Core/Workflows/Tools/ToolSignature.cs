@@ -13,7 +13,11 @@ public sealed record ToolParameter(string Name, ArgumentType Type, bool IsRequir
 /// <param name="Parameter">Its name; null when one is missing.</param>
 /// <param name="Inner">The element's index or the member's name inside it; null when the argument itself is meant.</param>
 /// <param name="Message">What is wrong and what to do.</param>
-public sealed record ArgumentFault(string? Parameter, string? Inner, string Message);
+public sealed record ArgumentFault(string? Parameter, string? Inner, string Message)
+{
+    /// <summary>What was probably meant, which <see cref="Message"/> ends by asking for; empty where nothing is near.</summary>
+    public string Suggestion { get; init; } = "";
+}
 
 /// <summary>The arguments a tool takes; checked at submission as far as they are known, and again before it runs.</summary>
 /// <param name="Tool">Its full name, <c>server:name</c>.</param>
@@ -62,7 +66,7 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
         foreach (var (name, value) in arguments)
         {
             var parameter = Parameters.FirstOrDefault(parameter => parameter.Name == name);
-            if (parameter is null) yield return new ArgumentFault(name, null, Unknown(name));
+            if (parameter is null) yield return Unknown(name);
             else if (ArgumentTypes.Check(parameter, value, allowReferences, written?[name]) is { } fault) yield return fault with { Message = $"{Tool}: {fault.Message}" };
         }
         foreach (var parameter in Parameters)
@@ -72,9 +76,11 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
         }
     }
 
-    private string Unknown(string name)
+    private ArgumentFault Unknown(string name)
     {
         var names = Parameters.Select(parameter => parameter.Name);
-        return $"{Tool} has no argument '{DocumentPath.Shorten(name)}'; it takes {string.Join(", ", names)}.{NearestName.Suggest(name, names)}";
+        var why = $"{Tool} has no argument '{DocumentPath.Shorten(name)}'; it takes {string.Join(", ", names)}."
+            + Wording.Near(name, names);
+        return new ArgumentFault(name, null, why.ToString()) { Suggestion = why.Meant };
     }
 }

@@ -6,14 +6,14 @@ namespace Swim.Core.Workflows.Expressions.Syntax;
 internal static class Hints
 {
     /// <summary>A sentence that begins with a space, or nothing.</summary>
-    public static string For(string written) => written.ToLowerInvariant() switch
+    public static Wording For(string written) => written.ToLowerInvariant() switch
     {
-        "and" or "&" => NearestName.Asking("&&"),
-        "or" or "|" => NearestName.Asking("||"),
-        "not" => NearestName.Asking("!"),
-        "=" or "===" or "is" => NearestName.Asking("=="),
-        "!==" or "<>" => NearestName.Asking("!="),
-        "none" or "nil" => NearestName.Asking("null"),
+        "and" or "&" => Wording.Asking("&&"),
+        "or" or "|" => Wording.Asking("||"),
+        "not" => Wording.Asking("!"),
+        "=" or "===" or "is" => Wording.Asking("=="),
+        "!==" or "<>" => Wording.Asking("!="),
+        "none" or "nil" => Wording.Asking("null"),
         "if" or "else" => " Write condition ? a : b.",
         "??" => " Write default(value, fallback).",
         "${{" => " This is an expression already: leave out ${{ and }}.",
@@ -33,15 +33,15 @@ internal static class Hints
         _ => null,
     };
 
-    public static string ForFunction(string name, IEnumerable<string> known) => name.ToLowerInvariant() switch
+    public static Wording ForFunction(string name, IEnumerable<string> known) => name.ToLowerInvariant() switch
     {
-        "len" or "length" or "count" => NearestName.Asking("size"),
-        "fromjson" => NearestName.Asking("json"),
-        "tojson" or "tostring" => NearestName.Asking("text"),
+        "len" or "length" or "count" => Wording.Asking("size"),
+        "fromjson" => Wording.Asking("json"),
+        "tojson" or "tostring" => Wording.Asking("text"),
         "now" => " An expression has no clock.",
         "uint" or "bytes" or "type" => " This part of CEL is left out.",
         "not" or "if" => For(name),
-        _ when known.Contains("math." + name) => NearestName.Asking("math." + name),
-        _ => NearestName.Suggest(name, known),
+        _ when known.Contains("math." + name) => Wording.Asking("math." + name),
+        _ => Wording.Near(name, known),
     };
 }

@@ -56,7 +56,7 @@ internal static class Lexer
         var end = Skip(text, at + 1, IsOfWord);
         var name = text[at..end];
         if (name.Any(char.IsAsciiLetterLower))
-            throw ExpressionException.At(at, "A variable is written in capitals", NearestName.Asking(name.ToUpperInvariant()));
+            throw ExpressionException.At(at, "A variable is written in capitals", Wording.Asking(name.ToUpperInvariant()));
         if (name is not ("$OUTPUT" or "$STATE" or "$SECRET")) return end;
         var close = text.AsSpan(end) is ['[', ..] ? text.IndexOf(']', end) : -1;
         if (close < 0 || !TaskId.IsValid(text[(end + 1)..close]))

@@ -42,14 +42,14 @@ internal sealed class Names
     {
         var word = tokens.Peek(-1);
         var isAfterHyphen = tokens.Peek(-2).Text == "-" && tokens.Peek(-2).At == word.At - 1 && tokens.Peek(-4).Text == ".";
-        string[] hints =
+        Wording[] hints =
         [
             isAfterHyphen ? $" A field with a hyphen stands in brackets: ['{tokens.Peek(-3).Text}-{word.Text}']." : "",
             Hints.For(word.Text),
-            NearestName.Asking(Hints.Variable(word.Text, tokens.Next.Text == "." ? tokens.Peek(1).Text : "") ?? ""),
-            NearestName.Suggest(word.Text, [.. _locals, "true", "false", "null"]),
+            Wording.Asking(Hints.Variable(word.Text, tokens.Next.Text == "." ? tokens.Peek(1).Text : "")),
+            Wording.Near(word.Text, [.. _locals, "true", "false", "null"]),
             " A string stands in quotes, and a variable begins with $.",
         ];
-        return word.Fault($"The name {word.Shown} is unknown", hints.First(hint => hint.Length > 0));
+        return word.Fault($"The name {word.Shown} is unknown", hints.First(static hint => !hint.IsEmpty));
     }
 }

@@ -17,5 +17,5 @@ internal readonly record struct Token(TokenKind Kind, string Text, int At)
 {
     public string Shown => Kind == TokenKind.End ? "the end" : $"'{DocumentPath.Shorten(Text)}'";
 
-    public ExpressionException Fault(string cause, string hint = "") => ExpressionException.At(At, cause, hint);
+    public ExpressionException Fault(string cause, Wording? hint = null) => ExpressionException.At(At, cause, hint);
 }

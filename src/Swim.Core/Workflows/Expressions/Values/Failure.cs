@@ -28,5 +28,6 @@ internal sealed class Failure(Func<string> cause) : Value
 
     public static Failure IsNot(string text, string what) => new(() => $"'{DocumentPath.Shorten(text)}' is not {what}");
 
-    public string Sentence() => At is { } at ? ExpressionException.Sentence(at, cause(), Hint?.Invoke() ?? "") : cause() + ".";
+    public string Sentence() =>
+        At is { } at ? ExpressionException.Sentence(at, cause(), Hint?.Invoke() ?? "").ToString() : cause() + ".";
 }
