@@ -1,0 +1,108 @@
+#!/usr/bin/env bash
+# Checks every shell, Python and JavaScript file that is not in eng/lint/exempt.txt: with ShellCheck, Ruff and ESLint, and outside of tests/
+# also with mypy and tsc. Installs a tool when there is a file for it; one that cannot be had is a failure. Exits 0 only if all held.
+set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/foreign.sh"
+cd "$ROOT"
+
+readonly LINT=eng/lint
+readonly EXEMPT=$LINT/exempt.txt MODULES=$LINT/node_modules
+# Those of Debian 12. The other tools have their versions in package-lock.json.
+declare -rA DEBIAN_VERSION=([shellcheck]=0.9.0 [mypy]=1.0.1)
+shell=() python=() python_sources=() javascript=() javascript_sources=() failed=()
+
+# language_of FILE: by the end of its name, or else by its first line.
+language_of() {
+  local first=''
+  case "$1" in
+    *.sh | *.bash) echo shell ;;
+    *.py) echo python ;;
+    *.js | *.mjs | *.cjs) echo javascript ;;
+    *)
+      read -r -n 100 first <"$1" || true
+      case "$first" in
+        '#!'*[/\ ]sh | '#!'*[/\ ]sh\ * | '#!'*bash*) echo shell ;;
+        '#!'*python*) echo python ;;
+        '#!'*node*) echo javascript ;;
+      esac
+      ;;
+  esac
+}
+
+# Files that are not committed yet count too.
+find_files() {
+  local file files
+  files="$(git -c core.quotePath=false ls-files --cached --others --exclude-standard | grep -vxFf "$EXEMPT" | grep -v '\.cs$')"
+  while read -r file; do
+    [[ -f $file ]] || continue
+    case "$(language_of "$file")" in
+      shell) shell+=("$file") ;;
+      python)
+        python+=("$file")
+        [[ $file == tests/* ]] || python_sources+=("$file")
+        ;;
+      javascript)
+        javascript+=("$file")
+        [[ $file == tests/* ]] || javascript_sources+=("$file")
+        ;;
+    esac
+  done <<<"$files"
+}
+
+# Or a new file of the same name would be exempt.
+check_exempt() {
+  local file
+  while read -r file; do
+    [[ ! -f $file ]] || continue
+    echo "$EXEMPT: $file is gone: remove its line" >&2
+    failed+=("$EXEMPT")
+  done <"$EXEMPT"
+}
+
+need_debian_tool() {
+  command -v "$1" >/dev/null || install_packages "$1" || return
+  [[ "$("$1" --version)" == *" ${DEBIAN_VERSION[$1]}"* ]] || echo "lint: this $1 is not CI's ${DEBIAN_VERSION[$1]}: findings may differ" >&2
+}
+
+need_modules() {
+  need_clients node || return
+  [[ $MODULES/.package-lock.json -nt $LINT/package-lock.json ]] || npm ci --prefix "$LINT" --ignore-scripts --no-audit --no-fund --loglevel error
+}
+
+run_shellcheck() { need_debian_tool shellcheck && shellcheck "$@"; }
+run_ruff() { need_modules && node "$LINT/ruff.js" "$@"; }
+# ESLint only warns of a file that it ignores.
+run_eslint() { need_modules && "$MODULES/.bin/eslint" --config "$LINT/eslint.config.js" --max-warnings 0 "$@"; }
+
+# One at a time: scripts in different folders may have the same name.
+run_mypy() {
+  need_debian_tool mypy || return
+  printf '%s\0' "$@" | xargs -0 -n 1 mypy --strict --follow-imports silent --ignore-missing-imports --cache-dir artifacts/mypy
+}
+
+# A library that a source imports belongs into eng/lint/package.json, for its types.
+run_tsc() {
+  need_modules || return
+  "$MODULES/.bin/tsc" --allowJs --checkJs --noEmit --strict --skipLibCheck --module nodenext --moduleDetection force \
+    --baseUrl "$MODULES" --typeRoots "$MODULES/@types" --types node "$@"
+}
+
+# lint TOOL FILE...: the other tools run whatever this one finds.
+lint() {
+  echo "lint: $1, files: $(($# - 1))"
+  (($# == 1)) || "run_$1" "${@:2}" || failed+=("$1")
+}
+
+check_exempt
+find_files
+lint shellcheck "${shell[@]}"
+lint ruff "${python[@]}"
+lint mypy "${python_sources[@]}"
+lint eslint "${javascript[@]}"
+lint tsc "${javascript_sources[@]}"
+if ((${#failed[@]} > 0)); then
+  echo "lint: FAILED: ${failed[*]}" >&2
+  exit 1
+fi
+echo "lint: ok; $(wc -l <"$EXEMPT") files of $EXEMPT were not checked"
