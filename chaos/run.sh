@@ -3,13 +3,13 @@
 # node, and had its effect once.
 #   chaos/run.sh SCENARIO [--seconds N] [--seed N] [--without-sync]
 #   chaos/run.sh --all [--seconds N]    all of them; exits 0 only if each was run and held
-#   chaos/run.sh upgrade|to-tls --older FOLDER [--seconds N] [--seed N]
+#   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER [--seconds N] [--seed N]
 # SCENARIO: kill | kill-loop | restart-all | pause | power-loss | disk-full | partition-symmetric | partition-majority
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). kill-loop and power-loss go
 # through few rounds below 4 and through many above. --seed: of what is chosen at random. --without-sync: from the start of the
 # load on no sync of a node does anything (strace): power-loss, alone, must fail. It needs root, ext4 and loop devices, disk-full root
-# and tmpfs, partition-* root and `ip`: what they make of that they remove again. --older: the folder with the swim.dll of an earlier
-# version, from which `upgrade` goes to this one node by node. The last line of standard output is one JSON object.
+# and tmpfs, partition-* root and `ip`: what they make of that they remove again. --older: an earlier version, as a commit to build or
+# a folder with its swim.dll; `upgrade` goes from it to this one node by node, and back. The last line of standard output is one JSON object.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
 source "$ROOT/eng/cluster.sh"
@@ -35,7 +35,11 @@ while (($# > 0)); do
     --seconds) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || usage; PHASE=$2; shift ;;
     --seed) [[ ${2:-} =~ ^[0-9]{1,9}$ ]] || usage; SEED=$2; shift ;;
     --without-sync) WITHOUT_SYNC=1 ;;
-    --older) [[ -f ${2:-}/swim.dll ]] || { echo "--older: no swim.dll in '${2:-}'" >&2; exit 2; }; OLDER="$(cd "$2" && pwd)"; shift ;;
+    --older)
+      [[ -n ${2:-} ]] || usage
+      OLDER=$2
+      shift
+      ;;
     upgrade | to-tls) CHOSEN+=("$1") ;;
     *) [[ " ${SCENARIOS[*]} " == *" $1 "* ]] || usage; CHOSEN+=("$1") ;;
   esac
@@ -44,6 +48,12 @@ done
 ((${#CHOSEN[@]} > 0)) || usage
 if [[ ${CHOSEN[*]} == @(upgrade|to-tls) && -z $OLDER || ${CHOSEN[*]} != @(upgrade|to-tls) && -n $OLDER ]]; then usage; fi
 if ((WITHOUT_SYNC)) && [[ ${CHOSEN[*]} != power-loss ]]; then usage; fi
+if [[ -d $OLDER ]]; then
+  [[ -f $OLDER/swim.dll ]] || { echo "--older: no swim.dll in '$OLDER'" >&2; exit 2; }
+  OLDER="$(cd "$OLDER" && pwd)"
+elif [[ -n $OLDER ]]; then
+  OLDER="$(eng/older.sh "$OLDER")"
+fi
 
 # --- The network of partition-*: a namespace for each node with a leg on the peers' bridge and one on the clients'.
 network_up() {
@@ -110,15 +120,17 @@ start_cluster() {
   # The first seed founds the cluster; the others find it.
   for name in "${NODES[@]}"; do start_member "$name"; done
   for name in "${NODES[@]}"; do wait_member "$name"; done
-  for name in "${NODES[@]}"; do all_see "$name" alive >/dev/null; done
+  all_are_alive
 }
 
-# all_see NAME STATE [NODE...]: ms until each of the nodes (default: all) sees the member so.
+# all_see NAME[,NAME...] STATE [NODE...]: ms until each of the nodes (default: all) sees those members so.
 all_see() {
   local name="$1" state="$2"
   shift 2
   chaos detect "$(servers "${@:-${NODES[@]}}")" "$name" "$state" $PATIENCE_SECONDS || { say "not all nodes see $name $state"; return 1; }
 }
+
+all_are_alive() { all_see "$(IFS=,; echo "${NODES[*]}")" alive >/dev/null; }
 
 start_load() {
   dotnet "$CHAOS" load "$(servers "${NODES[@]}")" "$WORK/history" "$WORK/sink" $RATE $CONSISTENCY &
@@ -259,7 +271,6 @@ cleanup() {
 }
 
 run_scenario() {
-  local name
   WORK="$(mktemp -d)"
   mkdir "$WORK/sink"
   : >"$WORK/history"
@@ -270,7 +281,7 @@ run_scenario() {
   start_cluster
   start_load
   "fault_${1//-/_}"
-  for name in "${NODES[@]}"; do all_see "$name" alive >/dev/null; done
+  all_are_alive
   stop_load
   say "checking"
   # Where the check fails the comparison is still worth having; it keeps the failure.

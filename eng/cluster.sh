@@ -8,11 +8,13 @@ readonly PATIENCE_SECONDS=600
 
 # until_holds WHAT COMMAND...: until the command succeeds.
 until_holds() {
-  local what="$1" end=$((SECONDS + PATIENCE_SECONDS))
+  local what="$1" end=$((SECONDS + PATIENCE_SECONDS)) tenths=0
   shift
   until "$@"; do
     ((SECONDS < end)) || { echo "not within $PATIENCE_SECONDS s: $what" >&2; return 1; }
-    sleep 0.1
+    # Most commands start a program: asked without a rest, they take a whole processor.
+    tenths=$((tenths < 5 ? tenths + 1 : 5))
+    sleep "0.$tenths"
   done
 }
 

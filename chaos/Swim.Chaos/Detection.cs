@@ -4,13 +4,13 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Chaos;
 
-/// <summary>How long until every server sees a member in a state.</summary>
+/// <summary>How long until every server sees some members in a state.</summary>
 internal static class Detection
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The time from now on, or null when it took longer than <paramref name="patience"/>.</summary>
-    public static async Task<TimeSpan?> OfAsync(IReadOnlyList<ServerAddress> servers, string name, string state, TimeSpan patience)
+    public static async Task<TimeSpan?> OfAsync(IReadOnlyList<ServerAddress> servers, string[] names, string state, TimeSpan patience)
     {
         var watch = Stopwatch.StartNew();
         var clients = servers.Select(static server => new SwimClient(new SwimClientOptions { Servers = [server] })).ToList();
@@ -18,7 +18,7 @@ internal static class Detection
         {
             foreach (var client in clients)
             {
-                while (!await SeesAsync(client, name, state).ConfigureAwait(false))
+                while (!await SeesAsync(client, names, state).ConfigureAwait(false))
                 {
                     if (watch.Elapsed > patience) return null;
                     await Task.Delay(Period).ConfigureAwait(false);
@@ -33,12 +33,13 @@ internal static class Detection
         }
     }
 
-    private static async Task<bool> SeesAsync(SwimClient client, string name, string state)
+    private static async Task<bool> SeesAsync(SwimClient client, string[] names, string state)
     {
         try
         {
             var members = (await client.MembersAsync().ConfigureAwait(false)).Members;
-            return members.Any(member => member.Name == name && string.Equals(member.State.ToString(), state, StringComparison.OrdinalIgnoreCase));
+            var inState = members.Where(member => string.Equals(member.State.ToString(), state, StringComparison.OrdinalIgnoreCase));
+            return names.All(name => inState.Any(member => member.Name == name));
         }
         catch (SwimException)
         {

@@ -77,7 +77,7 @@ fault_disk_full() {
   start_member "$GOES"
   wait_member "$GOES"
   # Gossip goes on: the others see it, and it sees them.
-  for name in "${NODES[@]}"; do all_see "$name" alive >/dev/null; done
+  all_are_alive
   until_holds "$FULL refuses a small workflow, too" refuses "$WORK/small.yaml" || { say "it said: $ANSWER"; return 1; }
   until_holds "/readyz of $FULL is still 503" answers_ready 503
   # Nobody waits for it: others plan what it did.
