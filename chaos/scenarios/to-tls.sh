@@ -7,11 +7,8 @@ prepare_to_tls() {
 
 # all_run_with PROGRAM [OPTION...]: restarts one node after the other with these options more.
 all_run_with() {
-  local name NODE_ARGS=("${NODE_ARGS[@]}" "${@:2}")
-  for name in "${NODES[@]}"; do
-    run_with "$1" "$name"
-    more_acks "$RATE"
-  done
+  local NODE_ARGS=("${NODE_ARGS[@]}" "${@:2}")
+  roll "$1" "${NODES[@]}"
 }
 
 # clients_use TOKEN: the load and the checks go on with that token; with an empty one in the clear.

@@ -1,8 +1,9 @@
-# Sourced by chaos/run.sh: work that the older version begins and that stays open through `upgrade`. A schedule in a named zone fires all
-# the time, and a workflow stands in a loop and at a wait. Both are in a namespace of their own, apart from the load.
+# Sourced by chaos/run.sh: work that stays open through `upgrade`, in a namespace of its own, apart from the load. A schedule in a named
+# zone fires all the time. Each version begins a workflow with a loop and a wait, which moves on in a mixed cluster and under the other
+# version, and ends when its own version is back.
 
 readonly OPEN_ZONE=Asia/Kathmandu OPEN_PERIOD=2
-OPEN_FLOW=''
+OLDER_FLOW='' NEWER_FLOW=''
 
 older() { dotnet "$OLDER/swim.dll" "$@"; }
 
@@ -46,30 +47,67 @@ output: "${{ 'sums ' + $OUTPUT[each].join(',') + ' and ' + text($OUTPUT[last]) }
 YAML
 }
 
-send() { until_holds "$1 takes the event $2" at "$1" swim signal "$OPEN_FLOW" "$2" --payload "$3" --key "$2" >&2; }
+# send NODE FLOW EVENT PAYLOAD
+send() { until_holds "$1 takes the event $3" at "$1" swim signal "$2" "$3" --payload "$4" --key "$3" >&2; }
+has_ended_item() { [[ "$(at "$1" swim get "$2" 2>&1)" =~ "$3 of 3 ended"|each\ +SUCCEEDED ]]; }
+
+# advance NODE FLOW ITEM: lets the loop take that item, and returns when it has.
+advance() {
+  send "$1" "$2" "go-$3" "${3}0"
+  until_holds "the loop of $2 has ended item $3" has_ended_item "$@"
+}
+
+# end_flow NODE FLOW
+end_flow() {
+  send "$1" "$2" end 7
+  has_ended_well "$@"
+}
+
+has_ended_well() {
+  if [[ "$(at "$1" swim get "$2" --wait --timeout "${PATIENCE_SECONDS}s")" == *'sums 11,22,33 and 7'* ]]; then return; fi
+  say "$1 does not give the right output of the loop and the wait of $2"
+  return 1
+}
 
 begin_open_work() {
-  if ! older_has backfill schedule; then say "the older version has no schedules: only the load is checked"; return; fi
   write_open_work
   # Only this hour and the next of that zone have ticks, so a node that misreads the zone has none.
   local hour=$((10#$(TZ=$OPEN_ZONE date +%H)))
   until_holds "the schedule is saved" at n0 older schedule create ticks "$WORK/tick.yaml" --zone $OPEN_ZONE --overlap allow \
     --catch-up all --cron "*/$OPEN_PERIOD * $hour,$(((hour + 1) % 24)) * * *" >&2
-  OPEN_FLOW="$(until_holds "the loop is stored" at n1 older submit "$WORK/flow.yaml" --key loop)"
-  send n2 go-1 10
+  OLDER_FLOW="$(until_holds "the loop is stored" at n1 older submit "$WORK/flow.yaml" --key loop)"
+  advance n2 "$OLDER_FLOW" 1
   more_runs 2
 }
 
 # While both versions are members; NODE runs the newer.
-use_open_work() {
-  if [[ -z $OPEN_FLOW ]]; then return; fi
-  send "$1" go-2 20
+work_on_the_way_up() {
+  advance "$1" "$OLDER_FLOW" 2
   more_runs 2
   if older_has --count-for-overlap schedule trigger; then return; fi
   [[ "$(at "$1" swim schedule trigger ticks --count-for-overlap 2>&1)" == *MEMBER_TOO_OLD* ]] ||
     { say "a trigger that counts was not refused beside older members"; return 1; }
   [[ "$(at "$1" swim schedule create other "$WORK/tick.yaml" --cron @yearly 2>&1)" == *MEMBER_TOO_OLD* ]] ||
     { say "a document that names the local time was not refused beside older members"; return 1; }
+}
+
+work_when_upgraded() {
+  advance n4 "$OLDER_FLOW" 3
+  NEWER_FLOW="$(until_holds "the second loop is stored" at n2 swim submit "$WORK/flow.yaml" --key second-loop)"
+  advance n0 "$NEWER_FLOW" 1
+  more_runs 2
+}
+
+# While both versions are members again; NODE runs the older.
+work_on_the_way_back() {
+  advance "$1" "$NEWER_FLOW" 2
+  more_runs 2
+}
+
+work_when_back() {
+  end_flow n3 "$OLDER_FLOW"
+  advance n2 "$NEWER_FLOW" 3
+  more_runs 2
 }
 
 # listed STATE...: the IDs of the schedule's runs in those states, or of all.
@@ -92,11 +130,8 @@ check_ticks() {
 }
 
 end_open_work() {
-  if [[ -z $OPEN_FLOW ]]; then return; fi
-  send n4 go-3 30
-  send n3 end 7
-  [[ "$(at n2 swim get "$OPEN_FLOW" --wait --timeout "${PATIENCE_SECONDS}s")" == *'sums 11,22,33 and 7'* ]] ||
-    { say "the loop and the wait have not ended with the right output"; return 1; }
+  end_flow n4 "$NEWER_FLOW"
+  has_ended_well n2 "$OLDER_FLOW"
   more_runs 3
   until_holds "the schedule is paused" at n1 swim schedule pause ticks >/dev/null
   until_holds "all runs of the schedule have succeeded" all_have_succeeded

@@ -1,6 +1,6 @@
-# Sourced by chaos/run.sh: a cluster of an older version is upgraded to this one under load, node by node. The first upgrade is undone and
-# done again: that works as long as nobody uses what only the new version has. If the older version has schedules, one of them, a
-# loop and a wait stay open all the while (upgrade-open-work.sh).
+# Sourced by chaos/run.sh: a cluster of an older version is upgraded to this one under load, node by node, goes back the same way, and
+# is upgraded again. Going back works as long as nobody uses what only the new version has. If the older version has schedules, one of
+# them, loops and waits stay open all the while (upgrade-open-work.sh).
 
 readonly NEWER="$NODE_PROGRAM"
 
@@ -19,16 +19,32 @@ run_with() {
   say "$name runs $(dotnet "$NODE_PROGRAM" --version)"
 }
 
-fault_upgrade() {
+# roll PROGRAM NODE...: one after the other, with load between them.
+roll() {
   local name
-  begin_open_work
-  run_with "$NEWER" n3
-  load_goes_on
-  use_open_work n3
-  run_with "$OLDER/swim.dll" n3
-  for name in "${NODES[@]}"; do
-    run_with "$NEWER" "$name"
+  for name in "${@:2}"; do
+    run_with "$1" "$name"
     more_acks "$RATE"
   done
-  end_open_work
+}
+
+fault_upgrade() {
+  local open_work=true
+  if ! older_has backfill schedule; then
+    say "the older version has no schedules: only the load is checked"
+    open_work=false
+  fi
+  if $open_work; then begin_open_work; fi
+  roll "$NEWER" n3 n0
+  load_goes_on
+  if $open_work; then work_on_the_way_up n3; fi
+  roll "$NEWER" n1 n2 n4
+  if $open_work; then work_when_upgraded; fi
+  roll "$OLDER/swim.dll" n1 n4 n0
+  load_goes_on
+  if $open_work; then work_on_the_way_back n1; fi
+  roll "$OLDER/swim.dll" n2 n3
+  if $open_work; then work_when_back; fi
+  roll "$NEWER" "${NODES[@]}"
+  if $open_work; then end_open_work; fi
 }
