@@ -134,11 +134,12 @@ internal static partial class MergeReports
     private static TaskMerge? Merge(string task, int generation, List<Run> all)
     {
         // One attempt may have stood with two ends: it failed on one side, and was cancelled on the other.
+        // Or with two results: each side met a wait with another event.
         var stood = all.Where(static run => run.HasStood).Select(static run => run.Identity).ToHashSet();
         var runs = all.Where(run => run.HasStood || !stood.Contains(run.Identity))
             .OrderBy(static run => run.Told.IsSuccess ? 0 : IsSkip(run.Told) ? 2 : 1).ThenBy(static run => run.Told.Timestamp)
             .ThenBy(static run => run.Told.CommittedBy).ThenBy(static run => run.Told.Attempt).ThenBy(static run => run.Told.Executor)
-            .DistinctBy(static run => (run.Identity, run.HasStood ? run.Told.Timestamp : default)).ToList();
+            .DistinctBy(static run => (run.Identity, run.Told.ResultHash, run.HasStood ? run.Told.Timestamp : default)).ToList();
         var told = runs.Where(run => run.HasStood || run.Told.IsSuccess || IsContested(runs, run)).Select(static run => run.Told).ToList();
         if (told.Count < 2) return null;
         return new TaskMerge(task, generation, Why(told[0], told[1]), IsSameResult(told), [.. told.Take(MergeReport.NamedMax)]);
