@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
@@ -64,6 +65,9 @@ public sealed class Simulator
 
     /// <summary>The machines that were removed as members; one that runs again since has come back.</summary>
     internal SortedSet<int> Removed { get; } = [];
+
+    /// <summary>The faults that have befallen it so far.</summary>
+    internal List<Fault> Faults { get; } = [];
 
     /// <summary>True once <see cref="Heal"/> ended all faults.</summary>
     public bool IsHealed { get; private set; }

@@ -34,7 +34,7 @@ internal sealed class CreditsDoNotWanderChecker(Workload work) : TaskChecker(wor
         _credits += more;
         if (Time > _lastSubmission + RestAfter && Time > _lastStart + RestAfter)
             Break($"n{from} grants n{to} a credit, and no task is left");
-        if (_credits > Anyhow + (PerTaskMax * _tasks)) Break($"{_credits} credits were granted for {_tasks} tasks");
+        if (_credits > Math.Max(Anyhow, PerTaskMax * _tasks)) Break($"{_credits} credits were granted for {_tasks} tasks");
     }
 
     protected override void OnStarted(Started started) => (_tasks, _lastStart) = (_tasks + 1, Time);

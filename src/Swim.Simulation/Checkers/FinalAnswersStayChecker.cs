@@ -1,20 +1,21 @@
+using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Network;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// An end of a task that a client was shown is the one that stands after the heal, or the merge report tells of it. Where <paramref name="mayChange"/>
-/// is false, since nothing was cut and nobody died, it stands.
+/// A finished workflow that a client was shown is the one that stands after the heal: its state and output, and those of each task. A
+/// retry by hand may change it. So may a merge, but only after a fault that lets two nodes decide differently, and only if it is reported.
 /// </summary>
-internal sealed class FinalAnswersStayChecker(Workload work, bool mayChange) : IChecker
+internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
 {
-    private Owners? _owners;
-
     /// <inheritdoc/>
     public string Name => "FinalAnswersStay";
 
@@ -22,41 +23,63 @@ internal sealed class FinalAnswersStayChecker(Workload work, bool mayChange) : I
     public bool IsEventual => true;
 
     /// <inheritdoc/>
-    public string? FindViolation(Simulator cluster)
-    {
-        _owners ??= cluster.Owners;
-        var stands = new SortedDictionary<WorkflowId, WorkflowView>();
-        foreach (var submission in work.Acked)
-        {
-            if (_owners.Of(submission.Id).First().Replica?.Peek(submission.Id) is { } view && view.State.IsTerminal()) stands[submission.Id] = view;
-        }
+    public string? FindViolation(Simulator cluster) => FindChange(work.Seen.Select(static seen => seen.View));
 
-        return work.Seen.Select(seen => stands.TryGetValue(seen.Of.Id, out var view) ? Check(seen.View, view) : null).FirstOrDefault(static wrong => wrong is not null);
-    }
-
-    private string? Check(WorkflowView shown, WorkflowView stands)
+    /// <summary>The first of these answers that does not stand and has no excuse, in words; null for none.</summary>
+    public string? FindChange(IEnumerable<WorkflowView> answers)
     {
-        if (!shown.State.IsTerminal()) return null;
-        for (var task = 0; task < shown.Tasks.Count; task++)
+        var acked = work.Acked.Select(static submission => submission.Id).ToHashSet();
+        var mayMerge = work.Cluster.Faults.Exists(Divides);
+        foreach (var shown in answers.Where(view => view.State.IsTerminal() && acked.Contains(view.Id)).GroupBy(static view => view.Id))
         {
-            var (before, after) = (shown.Tasks[task], stands.Tasks[task]);
-            if (before.State == after.State || (mayChange && IsExplained(shown, stands, task))) continue;
-            return $"{before.Id} of {stands.Id} was shown to a client as {before.State} ({before.Failure?.Code}) and is {after.State}";
+            var owner = work.Cluster.Owners.Of(shown.Key).FirstOrDefault(static node => node.IsUp)?.Replica;
+            if (owner?.Peek(shown.Key) is not { } stands || !stands.State.IsTerminal()) continue;
+            var cells = owner.Find(shown.Key)!;
+            var change = shown.Select(view => Compare(view, stands, cells, mayMerge)).FirstOrDefault(static wrong => wrong is not null);
+            if (change is not null) return change;
         }
 
         return null;
     }
 
+    // A node that is frozen for long is taken for dead, and its tasks run again. That changes nothing where they give the same each time.
+    private bool Divides(Fault fault) => fault switch
+    {
+        AbsentFault or JoinFault or WeightFault or SlowDiskFault or MendFault or CutFault { OnlyPackets: true } => false,
+        WeatherFault { Conditions.LostPerMille: 0, Manner: StreamManner.Breaks } => false,
+        PauseFault or SlowLoopFault => work.ResultsDependOnExecutor,
+        _ => true,
+    };
+
+    private static string? Compare(WorkflowView shown, WorkflowView stands, WorkflowCells cells, bool mayMerge)
+    {
+        if (mayMerge && stands.SupersededBy is not null) return null;
+        var changed = Enumerable.Range(0, shown.Tasks.Count).Where(task => EndOf(shown.Tasks[task]) != EndOf(stands.Tasks[task])).ToList();
+        foreach (var task in changed.Where(task => !IsExplained(shown, stands, cells, task, mayMerge)))
+        {
+            var (before, after) = (shown.Tasks[task], stands.Tasks[task]);
+            return $"{before.Id} of {stands.Id} was shown to a client as {EndOf(before)} ({before.Failure?.Code}) and is {EndOf(after)}";
+        }
+
+        return changed.Count > 0 || EndOf(shown) == EndOf(stands) ? null
+            : $"{stands.Id} was shown to a client as {EndOf(shown)} and is {EndOf(stands)}, though no task has changed";
+    }
+
+    private static string EndOf(TaskView task) => $"{task.State} {Encoding.UTF8.GetString(task.Output.Span)}";
+
+    private static string EndOf(WorkflowView workflow) => $"{workflow.State} {Encoding.UTF8.GetString(workflow.Output.Span)}";
+
     // A skip, and what 'on_winner_change' makes of a retry by hand, may follow from a task before it.
-    private bool IsExplained(WorkflowView shown, WorkflowView stands, int task)
+    private static bool IsExplained(WorkflowView shown, WorkflowView stands, WorkflowCells cells, int task, bool mayMerge)
     {
         var (before, after) = (shown.Tasks[task], stands.Tasks[task]);
-        var cells = Owners.Cells(_owners!.Of(stands.Id).First(), stands.Id)!;
-        if (stands.SupersededBy is not null || IsReported(stands, task) || IsRetried(task)) return true;
+        if (HasCause(task)) return true;
         var causes = Before(cells.Definition!, task);
         return before.State == TaskState.Skipped || after.State == TaskState.Skipped
-            ? causes.Any(other => IsReported(stands, other) || IsRetried(other))
+            ? causes.Any(HasCause)
             : after.Generation > before.Generation && cells.Run!.Comparisons is not null && causes.Any(IsRetried);
+
+        bool HasCause(int one) => IsRetried(one) || (mayMerge && IsReported(stands, one));
 
         // Who retries by hand asks for another end.
         bool IsRetried(int one) => cells.OfTask(CellKind.Reopened, one).Any(cell => (int)cell.Key.Subkey.B > shown.Tasks[one].Generation);

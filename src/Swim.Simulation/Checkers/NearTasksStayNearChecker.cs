@@ -11,6 +11,8 @@ namespace Swim.Simulation.Checkers;
 internal sealed class NearTasksStayNearChecker(Workload work) : TaskChecker(work), IWatcher
 {
     private const int PercentMax = 2;
+
+    // Among the first hundred tasks, a few are more than that share.
     private const int Anyhow = 5;
     private static readonly TimeSpan Around = FreeSlotsAreUsedChecker.FreeMax / 2;
     private static readonly ulong Place = StableHash.Of(ScheduledRuns.Affinity, StableHash.Of("default"));
@@ -45,7 +47,9 @@ internal sealed class NearTasksStayNearChecker(Workload work) : TaskChecker(work
         var home = Cluster.Nodes[Cluster.World.IndexOf(executor.Replica!.Placement!.Map.Next(Place, static _ => true))];
         var nearer = Cluster.Nodes.Where(node => Distance(home, node) < Distance(home, executor));
         _far += nearer.Any(node => CouldHaveTaken(node, started)) ? 1 : 0;
-        if (_far > Anyhow + (++_judged * PercentMax / 100)) Break($"{_far} of {_judged} tasks passed an idle node, the last {started}");
+        _judged++;
+        if (_far > Math.Max(Anyhow, _judged * PercentMax / 100))
+            Break($"{_far} of {_judged} tasks passed an idle node, the last {started}");
     }
 
     // In one idle time, a node could have taken as many tasks as it has free slots.

@@ -48,7 +48,7 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
         _firstRecord.TryAdd(node, work.Cluster.Elapsed);
-        if (!_waitsSince.TryGetValue(node, out var since) || work.Cluster.Elapsed - since >= Wait) return;
+        if (!_waitsSince.TryGetValue(node, out var since) || (_hasAsked.Contains(node) && work.Cluster.Elapsed - since >= Wait)) return;
         if (work.Cluster.Nodes[node].Replica?.Placement is not { } placement || !HasOwnWrite(record)) return;
         // One that has nobody to ask begins alone: the start is over.
         if (!placement.LivePeers.Any()) _waitsSince.Remove(node);

@@ -1,9 +1,10 @@
 using Swim.Simulation.Workers;
+using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
 /// <summary>No two workers run attempts of one task at once where its workflow asks for a majority.</summary>
-internal sealed class OneMajorityWorkerChecker(Simulator simulator) : IChecker, IObserver
+internal sealed class OneMajorityWorkerChecker(Workload work) : IChecker, IObserver
 {
     private string? _violation;
 
@@ -19,9 +20,9 @@ internal sealed class OneMajorityWorkerChecker(Simulator simulator) : IChecker, 
     /// <inheritdoc/>
     public void OnAssigned(SimAttempt attempt)
     {
-        if (attempt.LeaseUntilUnixMs == 0) return;
-        var others = simulator.Workers.SelectMany(static worker => worker.Running).Where(other => other != attempt);
+        if (work.Find(attempt.Id.Workflow) is not { IsMajority: true }) return;
+        var others = work.Cluster.Workers.SelectMany(static worker => worker.Running).Where(other => other != attempt);
         if (others.FirstOrDefault(other => (other.Id.Workflow, other.Id.Task) == (attempt.Id.Workflow, attempt.Id.Task)) is { } running)
-            _violation ??= $"{attempt.Id} begins at {simulator.Elapsed}, while attempt {running.Id.Attempt} runs";
+            _violation ??= $"{attempt.Id} begins at {work.Cluster.Elapsed}, while attempt {running.Id.Attempt} runs";
     }
 }

@@ -25,7 +25,7 @@ internal static class Promises
         new NewOwnersAskFirstChecker(work),
         new TerminalStickyChecker(work),
         new OutcomeMovesUpOnlyChecker(work),
-        new FinalAnswersStayChecker(work, mayChange: true),
+        new FinalAnswersStayChecker(work),
         new InputsAreWinnersOrFlaggedChecker(work),
         new DepsSatisfiedChecker(work),
         new NoDotReuseChecker(work.Cluster),
@@ -76,7 +76,7 @@ internal static class Promises
 
     /// <summary>All, and those that hold while nodes stand still and nothing else happens.</summary>
     public static IReadOnlyList<IChecker> WhileSilent(Workload? asked) =>
-        asked is { } work ? [.. All(work).Where(static checker => checker is not FinalAnswersStayChecker), new FinalAnswersStayChecker(work, mayChange: false), new AtMostOnceChecker(work)] : [];
+        asked is { } work ? [.. All(work), new AtMostOnceChecker(work)] : [];
 
     /// <summary>All, and those that hold while nodes understand different levels of the workflow language.</summary>
     public static IReadOnlyList<IChecker> OfLevels(Workload? asked) =>
@@ -118,6 +118,7 @@ internal static class Promises
         new EqualViewsChecker(),
         new CrashedFoundByAllChecker(),
         new EventuallyTerminalChecker(work),
+        new FinalAnswersStayChecker(work),
         new DepsSatisfiedChecker(work),
         new NoDotReuseChecker(work.Cluster),
     ];

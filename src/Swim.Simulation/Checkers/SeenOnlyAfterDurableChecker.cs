@@ -6,7 +6,7 @@ using Swim.Core.Replication.Push;
 
 namespace Swim.Simulation.Checkers;
 
-/// <summary>No node pushes or acknowledges a write before the record that holds it is on its disk.</summary>
+/// <summary>No node sends or acknowledges a write before the record that holds it is on its disk.</summary>
 internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
 {
     private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
@@ -45,8 +45,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
     public void OnSent(int from, int to, PeerMessage message)
     {
         if (_violation is not null || _undurable[from].Count == 0) return;
-        if (Frames.OfNews(message).Any(frame => frame.Cells.Any(cell => IsUndurable(from, frame.Bucket, cell.Dot))))
-            _violation = $"n{from} pushed a write to n{to} that was not on its disk";
+        if (Frames.Of(message).Any(frame => frame.Cells.Any(cell => IsUndurable(from, frame.Bucket, cell.Dot))))
+            _violation = $"n{from} sent a write to n{to} that was not on its disk";
         else if (message is PushAck ack && ack.SeenUpTo > 0 && IsUndurable(from, ack.Bucket, new Dot(ack.Writer, ack.SeenUpTo)))
             _violation = $"n{from} acknowledged write {ack.SeenUpTo} of bucket {ack.Bucket} to n{to} before it was on its disk";
     }

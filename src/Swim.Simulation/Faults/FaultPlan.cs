@@ -69,6 +69,13 @@ public sealed class FaultPlan
     /// <summary>Puts everything planned into the cluster's time. Call once, at the start of the run.</summary>
     public void Arm(Simulator cluster)
     {
-        foreach (var (at, fault) in _entries.SelectMany(static entry => entry)) cluster.Post(EventKind.Fault, -1, at, () => fault.Befall(cluster));
+        foreach (var (at, fault) in _entries.SelectMany(static entry => entry))
+        {
+            cluster.Post(EventKind.Fault, -1, at, () =>
+            {
+                cluster.Faults.Add(fault);
+                fault.Befall(cluster);
+            });
+        }
     }
 }

@@ -14,6 +14,15 @@ internal static class FlipsScenario
     /// <summary>As on the command line: the same through every fault, where ends of attempts may be lost with their executors.</summary>
     public static Scenario Mixed { get; } = new("flips-mixed", "tasks with results that depend on who ran them, through every fault", PlanMixed);
 
+    /// <summary>As on the command line: the same while nodes are frozen, with clients that read each second.</summary>
+    public static Scenario Silent { get; } = new("flips-silent", "the same while nodes stand still: each change is reported", PlanSilent);
+
+    private static ScenarioPlan PlanSilent(Prng prng, int nodes)
+    {
+        var silent = SilentScenario.Scenario.Plan(prng, nodes);
+        return silent with { Work = silent.Work! with { TellsWhoRan = true }, Checkers = static work => Promises.OfFlips(work!) };
+    }
+
     private static ScenarioPlan PlanMixed(Prng prng, int nodes) => new()
     {
         Faults = FaultMix.Draw(prng, nodes, TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(34)),

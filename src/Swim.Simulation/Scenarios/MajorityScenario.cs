@@ -19,6 +19,33 @@ internal static class MajorityScenario
     /// <summary>The same with one clock wrong, as on the command line.</summary>
     public static Scenario Clock { get; } = new("majority-clock", "the same with one clock that is an hour behind or seconds ahead when its node starts again", PlanWithClock);
 
+    /// <summary>A planner and an executor whose clocks differ lose the voters together, as on the command line.</summary>
+    public static Scenario Skew { get; } = new("majority-skew", "two nodes with clocks 400 ms apart are cut off together", PlanWithSkew);
+
+    // Tasks outlast their leases, and the other side has free slots to start them again at once.
+    private static ScenarioPlan PlanWithSkew(Prng prng, int nodes)
+    {
+        var order = prng.Order(nodes);
+        var faults = new FaultPlan().Add(TimeSpan.Zero, new ClockFault(order[0], 0.2 * Second));
+        if (nodes > 2)
+        {
+            faults.Add(TimeSpan.Zero, new ClockFault(order[1], -0.2 * Second));
+            faults.Split(10 * Second, 15 * Second, order[..2], order[2..]);
+        }
+
+        return new ScenarioPlan
+        {
+            Faults = faults,
+            Work = new WorkloadPlan(3 * nodes, 5 * Second, 9 * Second) { Rewrite = static (_, _) => LongMajorityTask() },
+            HealAt = 26 * Second,
+            Checkers = Promises.All,
+        };
+    }
+
+    private static ExpectedRun LongMajorityTask() => new(
+        """{"consistency":"majority","tasks":[{"arguments":{"ms":18000,"value":0},"id":"t","tool":"builtin:delay"}]}"""u8.ToArray(),
+        [new ExpectedTask("t", TaskState.Succeeded, "0", [])]);
+
     private static ScenarioPlan PlanWithClock(Prng prng, int nodes)
     {
         var plan = Plan(prng, nodes);

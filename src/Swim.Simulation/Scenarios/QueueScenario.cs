@@ -32,6 +32,7 @@ internal static class QueueScenario
             new EventuallyTerminalChecker(work!),
             new OneVisibleResultChecker(work!),
             new OutputsAreRightChecker(work!),
+            new FinalAnswersStayChecker(work!),
         ],
     };
 }

@@ -28,7 +28,7 @@ internal static class ScheduleScenarios
     }
 
     private static ScenarioPlan Mixed(Prng prng, int nodes) =>
-        PlanOf(new Troubles(prng, nodes).Mix(15 * Second, 50 * Second), 0) with { HealAt = 50 * Second, Within = 120 * Second };
+        PlanOf(new Troubles(prng, nodes).Mix(15 * Second, 50 * Second), 0) with { HealAt = 50 * Second };
 
     // Tombstones are dropped only after a grace period in which all nodes were heard.
     private static ScenarioPlan Forget(Prng prng, int nodes)
@@ -50,7 +50,9 @@ internal static class ScheduleScenarios
             Work = new WorkloadPlan(neighbours, 3 * Second, 8 * Second, 1) { Buckets = ScheduleClient.BucketCount },
             Clients = work => ScheduleClient.Start(ledger = new ScheduleLedger(work.Cluster, troubles)),
             HealAt = TimeSpan.FromMilliseconds(troubles.EndMs),
-            Within = 60 * Second,
+
+            // Small clusters have fewer slots than the schedules ask for: the last runs wait for minutes.
+            Within = 300 * Second,
             Checkers = work => CheckersOf(work!, ledger!),
         };
     }
@@ -64,6 +66,7 @@ internal static class ScheduleScenarios
             new OneRunForATickChecker(ledger),
             new OnlyDueTicksRunChecker(ledger),
             new NoTickIsLostChecker(ledger),
+            new ScheduledRunsEndChecker(ledger),
             new TicksAreOnTimeChecker(ledger),
             new OverlapPolicyHoldsChecker(ledger),
             new SchedulesSurviveChecker(ledger),

@@ -100,7 +100,13 @@ internal static class SchedulingScenarios
         Work = plan,
         HealAt = plan.Until,
         Checkers = work =>
-            [.. own(work!), new CreditsWithinSlotsChecker(), new EventuallyTerminalChecker(work!), new OutputsAreRightChecker(work!)],
+        [
+            .. own(work!),
+            new CreditsWithinSlotsChecker(),
+            new EventuallyTerminalChecker(work!),
+            new OutputsAreRightChecker(work!),
+            new FinalAnswersStayChecker(work!),
+        ],
     };
 
     private static TimeSpan At(double seconds) => TimeSpan.FromSeconds(seconds);

@@ -27,7 +27,7 @@ internal static class WorkersScenario
             .Add(prng.Between(At(5), At(30)), new WorkerFault(prng.Next(Workers), IsKilled: false, prng.Between(At(0), At(20)))),
         Work = new WorkloadPlan(20 + prng.Next(30), At(3), At(32)) { UsesWorkers = true, DelayMsMax = 3_000, MajorityPerMille = 200 },
         HealAt = At(34),
-        Checkers = static work => [.. Promises.All(work), new OneMajorityWorkerChecker(work!.Cluster)],
+        Checkers = static work => [.. Promises.All(work), new OneMajorityWorkerChecker(work!)],
     };
 
     private static ScenarioPlan PlanMoves(Prng prng, int nodes)

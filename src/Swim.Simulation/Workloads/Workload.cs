@@ -128,6 +128,9 @@ public sealed class Workload
     /// <summary>The runs that clients wished for, each once, in the order of their ids.</summary>
     public IEnumerable<WorkflowId> Runs => _expected.Keys;
 
+    /// <summary>True where two attempts of a task may end differently.</summary>
+    internal bool ResultsDependOnExecutor => _plan.TellsWhoRan || _submissions.Exists(static one => one.Expected.Flow is not null);
+
     /// <summary>Whom it asks.</summary>
     internal Simulator Cluster => _cluster;
 

@@ -1,0 +1,55 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Scenarios;
+using Swim.Simulation.Workloads;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Checkers;
+
+/// <summary>After a run that kept every promise, the checker is given other answers, or loses an excuse.</summary>
+public sealed class FinalAnswersStayTests
+{
+    private static readonly byte[] Other = "\"other\""u8.ToArray();
+
+    [Fact]
+    public void Another_output_or_state_is_seen_unless_a_partition_caused_it_and_it_is_reported()
+    {
+        var work = Run("flips", 1);
+        var checker = new FinalAnswersStayChecker(work);
+        var stand = work.Acked.Select(one => work.Cluster.Owners.Of(one.Id).First().Replica!.Peek(one.Id)!).ToList();
+        Assert.Null(checker.FindChange(stand));
+
+        var plain = stand.First(static view => view is { Merges: null, State: WorkflowState.Succeeded });
+        Assert.Contains("SUCCEEDED \"OTHER\"", checker.FindChange([WithOtherOutput(plain, plain.Tasks[0].Id)])?.ToUpperInvariant());
+        Assert.NotNull(checker.FindChange([plain with { Output = Other }]));
+        Assert.NotNull(checker.FindChange([plain with { State = WorkflowState.Failed }]));
+
+        var merged = stand.First(static view => view is { SupersededBy: null, Merges.Tasks: [{ IsSameResult: false }, ..] });
+        var lost = WithOtherOutput(merged, merged.Merges!.Tasks[0].Task);
+        Assert.Null(checker.FindChange([lost]));
+        work.Cluster.Faults.RemoveAll(static fault => fault is CutFault);
+        Assert.NotNull(checker.FindChange([lost]));
+    }
+
+    [Fact]
+    public void Frozen_nodes_do_change_answers_where_attempts_end_differently() => Assert.Contains(Enumerable.Range(1, 20), static seed =>
+    {
+        var work = Run("flips-silent", (ulong)seed);
+        work.Cluster.Faults.Clear();
+        return new FinalAnswersStayChecker(work).FindViolation(work.Cluster) is not null;
+    });
+
+    private static WorkflowView WithOtherOutput(WorkflowView view, string id) =>
+        view with { Tasks = [.. view.Tasks.Select(task => task.Id == id ? task with { Output = Other } : task)] };
+
+    private static Workload Run(string scenario, ulong seed)
+    {
+        Workload? work = null;
+        var flips = Scenario.Find(scenario)!;
+        var watched = flips with { Plan = (prng, nodes) => flips.Plan(prng, nodes) with { Clients = started => work = started } };
+        Assert.Empty(ScenarioRunner.Run(watched, 4, seed).Broken);
+        return work!;
+    }
+}
