@@ -24,14 +24,6 @@ public sealed class FleetTests
         Assert.NotEqual(first.TraceHash, scenario.Run(nodes, 8, Baseline.Ours).TraceHash);
     }
 
-    [Theory, MemberData(nameof(Small))]
-    public void What_a_scenario_promises_holds_in_a_small_cluster(string name, int nodes)
-    {
-        var run = FleetScenario.Find(name)!.Run(nodes, 1, Baseline.Ours);
-        Assert.All(run.Checks, static check => Assert.Null(check.Value));
-        Assert.NotEmpty(run.Checks);
-    }
-
     [Fact]
     public void Nodes_that_have_met_hold_the_truth_from_the_start_and_share_it()
     {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swim.Simulation.Tests.Scenarios;
 
-/// <summary>A few fixed seeds of each scenario; <c>scripts/sim.sh --seeds</c> draws more. A failure names the command that repeats it.</summary>
+/// <summary>Seeds that show something particular. A failure names the command that repeats it.</summary>
 public sealed class ScenarioTests
 {
     [Theory]
@@ -192,16 +192,11 @@ public sealed class ScenarioTests
     [InlineData(12, 6)]
     public void No_slot_stays_free_while_a_task_waits(int nodes, ulong seed) => Holds("queue", nodes, seed);
 
-    public static IEnumerable<object[]> Seeds => Enumerable.Range(1, 8).Select(seed => new object[] { (ulong)seed });
-
-    [Theory, MemberData(nameof(Seeds))]
-    public void Every_promise_holds_after_a_mix_of_faults(ulong seed) => Holds("mixed", 7, seed);
-
-    /// <summary>What each was: credits counted anew within an epoch; a lost recall; a lost answer to one; credits held for an earlier life; a success seen before its result; a demand that was out of date; both rivals for a key cancelled.</summary>
+    /// <summary>
+    /// What each was: credits held for an earlier life; a success seen before its result; a demand that was out of date; both rivals for
+    /// a key cancelled. Those of eight nodes are among the seeds of <c>scripts/sweeps.sh</c>.
+    /// </summary>
     [Theory]
-    [InlineData(8, 26)]
-    [InlineData(8, 31)]
-    [InlineData(8, 107)]
     [InlineData(5, 192)]
     [InlineData(5, 7)]
     [InlineData(5, 30)]

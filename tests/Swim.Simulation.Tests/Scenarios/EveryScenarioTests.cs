@@ -1,0 +1,42 @@
+using Swim.Simulation.Membership;
+using Swim.Simulation.Scenarios;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Scenarios;
+
+/// <summary>Each entry of the two lists of scenarios runs once in a small cluster, so a new one needs no line here.</summary>
+public sealed class EveryScenarioTests
+{
+    // They take minutes even in a small cluster: scripts/sweeps.sh --release runs them.
+    private static readonly string[] BeforeRelease = ["split-48h", "cut-48h", "sweep-full"];
+
+    public static TheoryData<string> OfNodes { get; } = [.. Scenario.All.Select(static one => one.Name).Except(BeforeRelease)];
+
+    public static TheoryData<string> OfMembership { get; } = [.. FleetScenario.All.Select(static one => one.Name).Except(BeforeRelease)];
+
+    [Theory, MemberData(nameof(OfNodes))]
+    public void Every_promise_holds_and_work_is_accepted(string name)
+    {
+        var run = ScenarioRunner.Run(Scenario.Find(name)!, name == "split-1h" ? 2 : 5, 21);
+        Assert.True(run.IsOk, $"{run.Spec.Command}\n{string.Join('\n', run.Broken)}");
+
+        // Most promises are about acknowledged workflows: a cluster that refuses everything would keep them.
+        Assert.InRange(run.Metrics.GetValueOrDefault("acked"), run.Workflows / 3, run.Workflows);
+    }
+
+    [Theory, MemberData(nameof(OfMembership))]
+    public void Every_promise_of_membership_holds(string name)
+    {
+        var nodes = name switch
+        {
+            "cut-1h" => 6,
+            "join-storm" or "flip-flop" or "lossy" => 64,
+            _ => 16,
+        };
+        var run = FleetScenario.Find(name)!.Run(nodes, 1, Baseline.Ours);
+        Assert.True(run.IsOk, $"{run.Command}\n{string.Join('\n', run.Checks)}");
+
+        // A sweep promises nothing: it counts what the blocked members cause.
+        Assert.True(run.Checks.Count > 0 || run["deaths_of_faulty"] > 0);
+    }
+}
