@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The runs of the simulator that every change must pass, beyond those of the tests. Exits 0 only if all held.
+# With --release: those that are too long for that, and every planted bug.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
 cd "$ROOT"
@@ -15,11 +16,19 @@ sweep() {
   dotnet "$WORK/swim-sim.dll" "$@"
 }
 
+if [[ ${1:-} == --release ]]; then
+  sweep --mutants
+  sweep --scenario split-48h --nodes 3
+  for scenario in cut-48h sweep-full calm-10k join-storm; do sweep --membership "$scenario"; done
+  exit
+fi
+
+# Each start of the simulator costs seconds of compiling, so scenarios share one.
 sweep --seeds 1-200 --nodes 8
 sweep --seeds 1-20 --nodes 100
-for scenario in workers worker-moves; do sweep --scenario "$scenario" --seeds 1-20 --nodes 5; done
-for scenario in steal priorities preempt limits scheduling; do sweep --scenario "$scenario" --seeds 1-4 --nodes 6; done
-for scenario in flow retry returned schedules; do sweep --scenario "$scenario" --seeds 11-14 --nodes 4; done
+sweep --scenario workers,worker-moves --seeds 1-20 --nodes 5
+sweep --scenario steal,priorities,preempt,limits,scheduling --seeds 1-4 --nodes 6
+sweep --scenario flow,retry,returned,schedules --seeds 11-14 --nodes 4
 sweep --scenario slow --seeds 1-12 --nodes 5
 sweep --scenario steal --seeds 3-4 --nodes 100
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done

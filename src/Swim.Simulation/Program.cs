@@ -29,29 +29,13 @@ public static class Program
             return 2;
         }
 
-        if (line.Mutants.Count > 0) return RunMutants(line);
+        if (line.Mutants.Count > 0) return MutantCommand.Run(line, SeedFile.Find(), Console.Out);
         if (line.Shrinks) return Shrink(line);
         var watch = Stopwatch.StartNew();
         var runs = RunAll(line);
         if (runs.Count > 1) TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
         if (line.Json) Console.Out.WriteLine(JsonReport.Line(runs));
         return runs.All(run => run.IsOk) ? 0 : 1;
-    }
-
-    private static int RunMutants(CommandLine line)
-    {
-        var verdicts = new List<MutantVerdict>();
-        Console.Out.WriteLine(MutantReport.Head);
-        foreach (var verdict in line.Mutants.AsParallel().AsOrdered().WithMergeOptions(ParallelMergeOptions.NotBuffered)
-            .Select(mutant => MutantHunt.Hunt(mutant, line.First, line.Last)))
-        {
-            Console.Out.WriteLine(MutantReport.Row(verdict));
-            verdicts.Add(verdict);
-        }
-
-        if (verdicts.Count == 1) foreach (var detail in MutantReport.Details(verdicts[0])) Console.Out.WriteLine(detail);
-        if (line.Json) Console.Out.WriteLine(MutantReport.Line(verdicts));
-        return verdicts.All(static verdict => verdict.IsCaught) ? 0 : 1;
     }
 
     private static int Shrink(CommandLine line)
@@ -68,11 +52,10 @@ public static class Program
     // told of soon, in the order of the seeds.
     private static List<RunResult> RunAll(CommandLine line)
     {
-        var seeds = new List<ulong>();
-        for (var seed = line.First; seed <= line.Last && seed >= line.First; seed++) seeds.Add(seed);
+        var specs = line.Scenarios.SelectMany(scenario => line.Seeds.Select(seed => line.Spec(seed) with { Scenario = scenario }));
         var runs = new List<RunResult>();
-        foreach (var run in Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering).AsParallel().AsOrdered()
-            .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(seed => RunOne(line, seed)))
+        foreach (var run in Partitioner.Create(specs, EnumerablePartitionerOptions.NoBuffering).AsParallel().AsOrdered()
+            .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(spec => RunOne(line, spec)))
         {
             TextReport.Write(Console.Out, run);
             runs.Add(run);
@@ -81,10 +64,10 @@ public static class Program
         return runs;
     }
 
-    private static RunResult RunOne(CommandLine line, ulong seed)
+    private static RunResult RunOne(CommandLine line, RunSpec spec)
     {
         var watch = Stopwatch.StartNew();
-        var run = ScenarioRunner.Run(line.Spec(seed), line.Trace ? cluster => new TraceWriter(cluster, Console.Error).Attach() : null);
+        var run = ScenarioRunner.Run(spec, line.Trace ? cluster => new TraceWriter(cluster, Console.Error).Attach() : null);
         return run with { Real = watch.Elapsed };
     }
 }

@@ -12,9 +12,9 @@ public sealed record CommandLine
 
     /// <summary>How to call it.</summary>
     public static string Usage { get; } = $"""
-        usage: sim.sh [--scenario NAME] [--nodes N] [--seed S | --seeds A-B] [--json] [--trace]
+        usage: sim.sh [--scenario NAME,...] [--nodes N] [--seed S | --seeds A-B] [--json] [--trace]
                sim.sh --shrink --scenario NAME --nodes N --seed S [--json]
-               sim.sh --mutants | --mutant NAME [--seed S | --seeds A-B] [--json]
+               sim.sh --mutants | --mutant NAME [--hunt [--seeds A-B]] [--json]
           --scenario  {string.Join(", ", Scenario.All.Select(static scenario => scenario.Name))} (default {Scenario.Default})
           --nodes     how many nodes, 1 to 1000 (default 30)
           --seed      one run (default 1)
@@ -22,8 +22,9 @@ public sealed record CommandLine
           --json      the last line of standard output is one JSON object
           --shrink    makes a failing run smaller and prints the command of the smallest
           --trace     every event and notice of one run on standard error
-          --mutants   plants each bug of a list and runs seeds until a checker sees it (default 1-2000)
+          --mutants   replays the stored seed of each planted bug: its checker must see it
           --mutant    the same with one of them, and what was broken; may be repeated
+          --hunt      where a stored seed no longer shows its bug, finds another (default 1-{MutantHunt.RunsMax}) and stores that
         what a smaller run is told by:
           --keep-faults     the numbers of the faults that are kept: 3,7 or none
           --keep-workflows  the numbers of the submissions that are kept
@@ -33,8 +34,8 @@ public sealed record CommandLine
           --plant           a bug in the runs of a scenario
         """;
 
-    /// <summary>Which scenario.</summary>
-    public Scenario Scenario { get; init; } = Scenario.Find(Scenario.Default)!;
+    /// <summary>Which scenarios; each runs with each seed.</summary>
+    public IReadOnlyList<Scenario> Scenarios { get; init; } = [Scenario.Find(Scenario.Default)!];
 
     /// <summary>How many nodes.</summary>
     public int Nodes { get; init; } = 30;
@@ -45,6 +46,9 @@ public sealed record CommandLine
     /// <summary>The last seed.</summary>
     public ulong Last { get; init; } = 1;
 
+    /// <summary>From the first seed to the last.</summary>
+    public IEnumerable<ulong> Seeds => Enumerable.Range(0, (int)(Last - First) + 1).Select(offset => First + (ulong)offset);
+
     /// <summary>True: a line of JSON at the end.</summary>
     public bool Json { get; init; }
 
@@ -54,6 +58,9 @@ public sealed record CommandLine
     /// <summary>The bugs to plant, or none for runs of a scenario.</summary>
     internal IReadOnlyList<Mutant> Mutants { get; init; } = [];
 
+    /// <summary>True: stored seeds that no longer show their bugs are replaced.</summary>
+    public bool Hunts { get; init; }
+
     /// <summary>True: the run is made smaller.</summary>
     public bool Shrinks { get; init; }
 
@@ -62,8 +69,8 @@ public sealed record CommandLine
 
     private bool HasSeeds { get; init; }
 
-    /// <summary>The run with that seed.</summary>
-    public RunSpec Spec(ulong seed) => Cut with { Scenario = Scenario, Nodes = Nodes, Seed = seed };
+    /// <summary>The run of the first scenario with that seed.</summary>
+    public RunSpec Spec(ulong seed) => Cut with { Scenario = Scenarios[0], Nodes = Nodes, Seed = seed };
 
     /// <summary>Reads the arguments; null with a <paramref name="fault"/> that says what is wrong.</summary>
     public static CommandLine? TryRead(IReadOnlyList<string> arguments, out string fault)
@@ -73,7 +80,7 @@ public sealed record CommandLine
         for (var i = 0; i < arguments.Count; i++)
         {
             var name = arguments[i];
-            var isFlag = name is "--json" or "--trace" or "--mutants" or "--shrink";
+            var isFlag = name is "--json" or "--trace" or "--mutants" or "--hunt" or "--shrink";
             if (!isFlag && i + 1 == arguments.Count)
             {
                 fault = $"{name} needs a value.";
@@ -89,9 +96,12 @@ public sealed record CommandLine
             line = read;
         }
 
-        if (line.Mutants.Count > 0 && !line.HasSeeds) line = line with { Last = MutantHunt.RunsMax };
-        if (line.Trace && line.First != line.Last) fault = "--trace is for one seed.";
-        if (line.Shrinks && line.First != line.Last) fault = "--shrink is for one seed.";
+        if (line.Hunts && !line.HasSeeds) line = line with { Last = MutantHunt.RunsMax };
+        var isOneRun = line.First == line.Last && line.Scenarios.Count == 1;
+        if (line.Trace && !isOneRun) fault = "--trace is for one scenario and one seed.";
+        if (line.Shrinks && !isOneRun) fault = "--shrink is for one scenario and one seed.";
+        if (line.Hunts && line.Mutants.Count == 0) fault = "--hunt needs --mutants or --mutant.";
+        if (line.Mutants.Count > 0 && line.HasSeeds && !line.Hunts) fault = "A planted bug has its stored seed; others are for --hunt.";
         return fault.Length == 0 ? line : null;
     }
 
@@ -99,6 +109,7 @@ public sealed record CommandLine
     {
         "--json" => this with { Json = true },
         "--trace" => this with { Trace = true },
+        "--hunt" => this with { Hunts = true },
         "--shrink" => this with { Shrinks = true },
         "--keep-faults" => TryNumbers(value) is { } faults ? this with { Cut = Cut with { KeptFaults = faults } } : null,
         "--keep-workflows" => TryNumbers(value) is { } workflows ? this with { Cut = Cut with { KeptWorkflows = workflows } } : null,
@@ -106,7 +117,7 @@ public sealed record CommandLine
         "--heal-at" => TrySeconds(value) is { } heal ? this with { Cut = Cut with { HealAt = heal } } : null,
         "--shake" => TryNumber(value, out var shake) && shake <= int.MaxValue ? this with { Cut = Cut with { Shake = (int)shake } } : null,
         "--plant" => MutantHunt.Find(value) is { } bug ? this with { Cut = Cut with { Bug = bug } } : null,
-        "--scenario" => Scenario.Find(value) is { } scenario ? this with { Scenario = scenario } : null,
+        "--scenario" => WithScenarios(value.Split(',')),
         "--nodes" => TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes } : null,
         "--mutants" => this with { Mutants = MutantHunt.All },
         "--mutant" => MutantHunt.Find(value) is { } mutant ? this with { Mutants = [.. Mutants, mutant] } : null,
@@ -114,6 +125,11 @@ public sealed record CommandLine
         "--seeds" => WithSeeds(value.Split('-')),
         _ => null,
     };
+
+    private CommandLine? WithScenarios(string[] names) =>
+        names.Select(Scenario.Find).OfType<Scenario>().ToList() is var found && found.Count == names.Length
+            ? this with { Scenarios = found }
+            : null;
 
     private CommandLine? WithSeeds(string[] ends) =>
         ends.Length is 1 or 2 && TryNumber(ends[0], out var first) && TryNumber(ends[^1], out var last) && first <= last && last - first < SeedsMax

@@ -4,21 +4,16 @@ using Swim.Simulation.Mutants;
 
 namespace Swim.Simulation.Reports;
 
-/// <summary>What is written of planted bugs: a table for people, which is the one in docs/TESTING.md, and an object for programs.</summary>
+/// <summary>What is written of planted bugs: a line of each for people, and an object for programs.</summary>
 internal static class MutantReport
 {
-    /// <summary>The head of the table.</summary>
-    public const string Head = """
-        | planted bug | seen by | runs | scenario, nodes, seed |
-        |---|---|---|---|
-        """;
-
-    /// <summary>One row.</summary>
-    public static string Row(MutantVerdict verdict) => string.Create(CultureInfo.InvariantCulture,
-        $"| `{verdict.Mutant}` | {SeenBy(verdict)} | {verdict.Runs} | {(verdict.IsCaught ? $"{verdict.Scenario}, {verdict.Nodes}, {verdict.Seed}" : "")} |");
-
-    /// <summary>What contradicts each promise, for a single bug.</summary>
-    public static IEnumerable<string> Details(MutantVerdict verdict) => verdict.Broken.Select(static broken => $"  {broken.Key}: {broken.Value}");
+    /// <summary>One line.</summary>
+    public static string Row(MutantVerdict verdict)
+    {
+        var word = !verdict.IsCaught ? "FAIL" : verdict.Found == verdict.Stored ? "ok  " : "new ";
+        var entry = verdict.Found ?? verdict.Stored;
+        return string.Create(CultureInfo.InvariantCulture, $"{word} {entry,-98} {verdict.Runs,3} tried, {verdict.Real.TotalSeconds:0.0} s");
+    }
 
     /// <summary>All of them as one line of JSON.</summary>
     public static string Line(IReadOnlyList<MutantVerdict> verdicts) => new JsonObject
@@ -28,18 +23,15 @@ internal static class MutantReport
         ["ok"] = verdicts.All(static verdict => verdict.IsCaught),
     }.ToJsonString();
 
-    private static string SeenBy(MutantVerdict verdict) =>
-        verdict.IsCaught ? string.Join(", ", verdict.Broken.Select(static broken => broken.Key)) : "**nobody**";
-
     private static JsonObject Of(MutantVerdict verdict) => new()
     {
-        ["mutant"] = verdict.Mutant.ToString(),
+        ["mutant"] = verdict.Stored.Mutant.ToString(),
         ["caught"] = verdict.IsCaught,
-        ["checkers"] = new JsonArray([.. verdict.Broken.Select(static broken => (JsonNode)broken.Key)]),
+        ["checker"] = verdict.Stored.Checker,
+        ["detail"] = verdict.Detail,
         ["runs"] = verdict.Runs,
-        ["scenario"] = verdict.Scenario,
-        ["nodes"] = verdict.Nodes,
-        ["seed"] = verdict.Seed,
-        ["again"] = verdict.ReplayCommand,
+        ["scenario"] = verdict.Stored.Scenario,
+        ["nodes"] = verdict.Stored.Nodes,
+        ["seed"] = (verdict.Found ?? verdict.Stored).Seed,
     };
 }

@@ -30,6 +30,9 @@ public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
     /// <summary>The bug that is planted.</summary>
     internal Mutant Bug { get; init; }
 
+    /// <summary>The name of a promise. If it breaks, the run does not go on to the heal. Null: none.</summary>
+    internal string? StopsAt { get; init; }
+
     /// <summary>The command that does this run.</summary>
     public string Command
     {

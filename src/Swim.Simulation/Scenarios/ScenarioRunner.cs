@@ -35,7 +35,7 @@ public static class ScenarioRunner
         string? broken = null;
         try
         {
-            Start(cluster, plan);
+            Start(cluster, plan, [.. checkers.Where(checker => checker.Name == spec.StopsAt)]);
             cluster.RunUntil(() => IsBroken(cluster, checkers) || HoldsAll(cluster, checkers), plan.Within);
             // What comes to hold may for a moment cease to: a suspicion is no broken promise, one that never ends is. Where a run was
             // cut short, since what must hold at every moment did not, nothing is said of what had no time to come to hold.
@@ -47,13 +47,14 @@ public static class ScenarioRunner
         {
             // A node that throws would end its process: the run is over, and says why.
             broken = $"{fault.GetType().Name}: {fault.Message}{Environment.NewLine}{fault.StackTrace}";
+            foreach (var checker in checkers.Where(checker => checker.IsEventual)) verdicts.TryAdd(checker, null);
         }
 
         var checks = checkers.Select(checker => KeyValuePair.Create(checker.Name, verdicts.TryGetValue(checker, out var verdict) ? verdict : checker.FindViolation(cluster)));
         return RunResult.Of(spec, cluster, plan, work, [.. checks, KeyValuePair.Create("NoInvariantBroken", broken)]);
     }
 
-    private static void Start(Simulator cluster, ScenarioPlan plan)
+    private static void Start(Simulator cluster, ScenarioPlan plan, IReadOnlyList<IChecker> stopping)
     {
         plan.Faults.Arm(cluster);
         for (var index = 0; index < plan.Workers; index++) cluster.Workers.Add(new SimWorker(cluster, index));
@@ -64,7 +65,7 @@ public static class ScenarioRunner
         }
 
         foreach (var node in cluster.Nodes.Skip(plan.SeedsMissing).SkipLast(plan.Joining)) cluster.StartNode(node.Index, starts.Between(TimeSpan.Zero, plan.StartWithin));
-        cluster.RunFor(plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
+        cluster.RunUntil(() => IsBroken(cluster, stopping), plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
         if (!plan.HealsNothing) cluster.Heal();
     }
 

@@ -8,18 +8,19 @@ public sealed class CommandLineTests
     [Fact]
     public void Arguments_say_what_to_run()
     {
-        var line = CommandLine.TryRead(["--scenario", "split", "--nodes", "12", "--seeds", "3-9", "--json"], out var fault);
+        var line = CommandLine.TryRead(["--scenario", "split,lost", "--nodes", "12", "--seeds", "3-9", "--json"], out var fault);
         Assert.NotNull(line);
         Assert.Empty(fault);
-        Assert.Equal(("split", 12, 3UL, 9UL, true), (line.Scenario.Name, line.Nodes, line.First, line.Last, line.Json));
+        Assert.Equal(["split", "lost"], line.Scenarios.Select(static scenario => scenario.Name));
+        Assert.Equal((12, 3UL, 9UL, true), (line.Nodes, line.First, line.Last, line.Json));
     }
 
     [Fact]
-    public void Planted_bugs_have_two_thousand_seeds_unless_others_are_named()
+    public void A_hunt_has_five_hundred_seeds_unless_others_are_named()
     {
-        Assert.Equal((1UL, 2_000UL), Ends("--mutants"));
-        Assert.Equal((4UL, 9UL), Ends("--mutants", "--seeds", "4-9"));
-        Assert.Equal((7UL, 7UL), Ends("--mutant", "twowinners", "--seed", "7"));
+        Assert.Equal((1UL, 500UL), Ends("--mutants", "--hunt"));
+        Assert.Equal((4UL, 9UL), Ends("--mutants", "--hunt", "--seeds", "4-9"));
+        Assert.Equal((7UL, 7UL), Ends("--mutant", "twowinners", "--hunt", "--seed", "7"));
 
         static (ulong, ulong) Ends(params string[] arguments) => CommandLine.TryRead(arguments, out _) is { } line ? (line.First, line.Last) : default;
     }
@@ -27,6 +28,8 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("--mutant", "nothing")]
     [InlineData("--scenario", "nothing")]
+    [InlineData("--scenario", "split,nothing")]
+    [InlineData("--hunt", "--json")]
     [InlineData("--nodes", "0")]
     [InlineData("--nodes", "1001")]
     [InlineData("--seeds", "9-3")]
