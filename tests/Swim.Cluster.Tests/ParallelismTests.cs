@@ -5,59 +5,54 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Cluster.Tests;
 
 /// <summary>
-/// Tasks start the moment their own dependencies are done. Each bound is for a machine that does nothing else, so the best of
-/// some runs counts: what a run can take, not what others took from it.
+/// Tasks start when their own dependencies are done, and run side by side. Those that must overlap wait for an hour and are then cancelled,
+/// so the speed of the machine does not matter. Times are measured by <c>bench.sh speedup</c>.
 /// </summary>
 public sealed class ParallelismTests
 {
-    private const int RunsMax = 60;
-    private const string Delay = "\"tool\":\"builtin:delay\",\"arguments\":{\"ms\":100}";
-
-    private static readonly string Independent =
-        $$"""{"name":"independent","tasks":[{{string.Join(',', Enumerable.Range(1, 5).Select(i => $$"""{"id":"t{{i}}",{{Delay}}}"""))}}]}""";
-
-    private static readonly string Joined = $$"""
-        {"name":"joined","tasks":[{"id":"t1",{{Delay}}},{"id":"t2",{{Delay}}},{"id":"t3",{{Delay}},"depends_on":["t1","t2"]},
-          {"id":"t4",{{Delay}},"depends_on":["t3"]},{"id":"t5",{{Delay}},"depends_on":["t3"]}]}
-        """;
+    private const string Short = "\"tool\":\"builtin:delay\",\"arguments\":{\"ms\":10}";
+    private const string Long = "\"tool\":\"builtin:delay\",\"arguments\":{\"ms\":3600000}";
 
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task Five_independent_tasks_of_100_ms_take_less_than_150_ms_and_speed_up_more_than_3(int nodes)
+    public async Task Five_independent_tasks_run_at_the_same_time(int nodes)
     {
-        var best = await BestOfAsync(nodes, Independent, 150);
-        Assert.Equal(1, best.Layers);
-        Assert.InRange(WallMs(best), 100, 149);
-        Assert.True(SpeedUp(best) > 3, $"speed-up {SpeedUp(best):0.00}");
+        string[] ids = ["t1", "t2", "t3", "t4", "t5"];
+        var run = await UntilRunningAsync(nodes, string.Join(',', ids.Select(static id => $$"""{"id":"{{id}}",{{Long}}}""")), ids);
+        Assert.Equal(1, run.Layers);
     }
 
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public async Task Two_tasks_then_one_then_two_of_100_ms_are_3_layers_and_take_less_than_350_ms(int nodes)
+    public async Task Two_tasks_of_the_third_layer_run_beside_one_of_the_first(int nodes)
     {
-        var best = await BestOfAsync(nodes, Joined, 350);
-        Assert.Equal(3, best.Layers);
-        Assert.InRange(WallMs(best), 300, 349);
+        const string Tasks = $$"""
+            {"id":"t0",{{Long}}},{"id":"t1",{{Short}}},{"id":"t2",{{Short}}},{"id":"t3",{{Short}},"depends_on":["t1","t2"]},
+            {"id":"t4",{{Long}},"depends_on":["t3"]},{"id":"t5",{{Long}},"depends_on":["t3"]}
+            """;
+        var run = await UntilRunningAsync(nodes, Tasks, ["t0", "t4", "t5"]);
+        Assert.Equal(3, run.Layers);
+        Assert.Equal(["t1", "t2", "t3"], IdsOf(run, TaskState.Succeeded));
     }
 
-    private static async Task<Workflow> BestOfAsync(int nodes, string document, int enoughMs)
+    // Gives the workflow as it was when exactly those tasks ran.
+    private static async Task<Workflow> UntilRunningAsync(int nodes, string tasks, string[] running)
     {
         await using var cluster = await TestCluster.StartAsync(nodes);
         using var client = cluster.Client(0);
-        var runs = new List<Workflow>();
-        while (runs.Count < RunsMax && !runs.Exists(run => WallMs(run) < enoughMs))
+        var submitted = await client.SubmitAsync(new SubmitWorkflowRequest { Document = $$"""{"tasks":[{{tasks}}]}""", Format = "json" });
+        var run = new Workflow();
+        await TestCluster.UntilAsync($"{string.Join(", ", running)} run", async () =>
         {
-            runs.Add(await client.RunAsync(new SubmitWorkflowRequest { Document = document, Format = "json" }));
-            Assert.Equal(WorkflowState.Succeeded, runs[^1].State);
-        }
-
-        return runs.MinBy(WallMs)!;
+            run = await client.GetAsync(submitted.WorkflowId);
+            return IdsOf(run, TaskState.Running).SequenceEqual(running);
+        });
+        await client.CancelAsync(submitted.WorkflowId);
+        return run;
     }
 
-    private static long WallMs(Workflow run) => run.FinishedUnixMs - run.CreatedUnixMs;
-
-    private static double SpeedUp(Workflow run) =>
-        run.Tasks.Sum(static task => task.FinishedUnixMs - task.StartedUnixMs) / (double)WallMs(run);
+    private static IEnumerable<string> IdsOf(Workflow run, TaskState state) =>
+        run.Tasks.Where(task => task.State == state).Select(static task => task.Id);
 }
