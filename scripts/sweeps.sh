@@ -16,6 +16,9 @@ sweep() {
   dotnet "$WORK/swim-sim.dll" "$@"
 }
 
+# Compiling in tiers pays only in a process that runs for minutes.
+short_sweep() { DOTNET_TieredCompilation=0 sweep "$@"; }
+
 if [[ ${1:-} == --release ]]; then
   sweep --mutants
   sweep --scenario split-48h --nodes 3
@@ -26,9 +29,9 @@ fi
 # Each start of the simulator costs seconds of compiling, so scenarios share one.
 sweep --seeds 1-200 --nodes 8
 sweep --seeds 1-20 --nodes 100
-sweep --scenario workers,worker-moves --seeds 1-20 --nodes 5
-sweep --scenario steal,priorities,preempt,limits,scheduling --seeds 1-4 --nodes 6
-sweep --scenario flow,retry,returned,schedules --seeds 11-14 --nodes 4
-sweep --scenario slow --seeds 1-12 --nodes 5
+short_sweep --scenario workers,worker-moves --seeds 1-20 --nodes 5
+short_sweep --scenario steal,priorities,preempt,limits,scheduling --seeds 1-4 --nodes 6
+short_sweep --scenario flow,retry,returned,schedules --seeds 11-14 --nodes 4
+short_sweep --scenario slow --seeds 1-12 --nodes 5
 sweep --scenario steal --seeds 3-4 --nodes 100
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done

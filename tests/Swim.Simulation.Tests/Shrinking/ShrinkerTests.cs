@@ -12,7 +12,7 @@ public sealed class ShrinkerTests
     private static readonly RunSpec Whole = new(Scenario.Find("restart")!, 4, 2) { Bug = Mutant.PlansBeforeDependencies };
 
     [Fact]
-    public void The_smaller_run_breaks_the_same_promise_when_its_command_is_typed()
+    public void The_smaller_run_is_always_the_same_and_breaks_the_same_promise_when_its_command_is_typed()
     {
         var shrinker = new Shrinker(Whole);
         var smallest = shrinker.Shrink(out var first);
@@ -25,11 +25,8 @@ public sealed class ShrinkerTests
         var again = ScenarioRunner.Run(typed.Spec(typed.First));
         Assert.Equal(smallest.TraceHash, again.TraceHash);
         Assert.Contains("NoStartBeforeDepsSatisfied", again.Broken.Select(static broken => broken.Key));
+        Assert.Equal(smallest.Spec.Command, new Shrinker(Whole).Shrink(out _).Spec.Command);
     }
-
-    [Fact]
-    public void The_same_run_always_shrinks_to_the_same() =>
-        Assert.Equal(new Shrinker(Whole).Shrink(out _).Spec.Command, new Shrinker(Whole).Shrink(out _).Spec.Command);
 
     [Fact]
     public void A_run_that_holds_stays_as_it_is()
