@@ -13,7 +13,8 @@ namespace Swim.Core.Planning;
 
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
 internal sealed class AttemptCommits(
-    CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes, ControlFlow flow)
+    CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes,
+    ControlFlow flow)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)

@@ -24,7 +24,8 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, ClaimBook clai
         var mine = new List<WorkflowId>();
         foreach (var id in open)
         {
-            if (!call.PlansSomeOf(Buckets.BucketOf(id.Place), store.System.Level.Value) || store.Find(id) is not { } workflow || !call.Plans(workflow))
+            if (!call.PlansSomeOf(Buckets.BucketOf(id.Place), store.System.Level.Value)
+                || store.Find(id) is not { } workflow || !call.Plans(workflow))
                 continue;
             var derived = DerivedRun.Of(workflow);
             var wasAwake = derived.IsAwake;

@@ -8,7 +8,7 @@ namespace Swim.Core.Planning;
 /// <summary>Takes what executors, voters and other planners say to the planner.</summary>
 internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties duties, DuePlans due)
 {
-    /// <summary>Passes over a message that is not the planner's. Gives the workflows whose progress has changed, which no cell tells.</summary>
+    /// <summary>Passes over any other message. Gives the workflows whose progress has changed, which no cell tells.</summary>
     public IReadOnlyCollection<WorkflowId> OnMessage(NodeId from, PeerMessage message)
     {
         switch (message)

@@ -50,8 +50,14 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     internal int Level { get; init; } = LanguageLevel.Spoken;
 
     /// <summary>The ticks of a cron expression in a time zone; null where this node cannot tell. Default: only fixed periods.</summary>
-    public Func<string, string, Timetable?> TimetableOf { get; init; } = static (cron, zone) =>
-        Timetables.Every(cron) is { } ticks ? new Timetable(ticks.Next) { Zone = zone } : null;
+    public Func<string, string, Timetable?> TimetableOf { get; init; } = static (cron, _) => Timetables.Every(cron);
+
+    /// <summary>The same with what the host knows of the zone. Default: the ticks of <see cref="TimetableOf"/>.</summary>
+    public Func<string, string, ScheduleTicks?> TicksOf
+    {
+        get => field ?? ((cron, zone) => TimetableOf(cron, zone) is { } next ? new ScheduleTicks(next) { Zone = zone } : null);
+        init;
+    }
 
     /// <summary>Writers of a context with which it is full: 64. Only tests and the simulator have fewer.</summary>
     internal int WritersFull { get; init; } = WriterCap.Full;

@@ -11,7 +11,7 @@ using Swim.Core.Replication.Writers;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Keeps this node's buckets equal to the other owners': puts the parts of replication together and takes their messages.</summary>
+/// <summary>Puts the parts together that keep this node's buckets equal to the other owners', and takes their messages.</summary>
 internal sealed class Replicator
 {
     private readonly ReplicaCall _call;

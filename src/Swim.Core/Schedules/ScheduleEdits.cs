@@ -61,7 +61,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
 
     // An earlier version may have stored another name of the same zone, such as that of Windows.
     private ScheduleTiming TimingOf(ScheduleState old) =>
-        old.Ticks?.Zone is { } zone && zone == call.Settings.TimetableOf(command.Timing.Cron, command.Timing.Zone)?.Zone
+        old.Ticks?.Zone is { } zone && zone == call.Settings.TicksOf(command.Timing.Cron, command.Timing.Zone)?.Zone
             ? old.Stored.Timing with { Zone = command.Timing.Zone }
             : old.Stored.Timing;
 

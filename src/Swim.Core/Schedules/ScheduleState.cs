@@ -32,7 +32,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
 
     /// <summary>Null where this node cannot read the cron or the zone.</summary>
-    public Timetable? Ticks => field ??= call.Settings.TimetableOf(stored.Timing.Cron, stored.Timing.Zone);
+    public ScheduleTicks? Ticks => field ??= call.Settings.TicksOf(stored.Timing.Cron, stored.Timing.Zone);
 
     private long NowMs => call.Now.WallMs;
 

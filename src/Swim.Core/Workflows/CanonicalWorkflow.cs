@@ -158,7 +158,8 @@ public static class CanonicalWorkflow
     // With control flow a reference alone may mean less than a dependency.
     private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task) => WriteList(buffer,
         "depends_on",
-            [.. task.DependsOn.Except(definition.Level >= TaskFlow.Level ? task.Flow.Watched : task.Inputs).Select(at => definition.Tasks[at].Id)]);
+            [.. task.DependsOn.Except(definition.Level >= TaskFlow.Level ? task.Flow.Watched : task.Inputs)
+                .Select(at => definition.Tasks[at].Id)]);
 
     private static void WriteField(CanonicalBuffer buffer, string name, JsonNode? value)
     {

@@ -2,6 +2,9 @@ using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
+/// <summary>The first tick after a time, in milliseconds since 1970; null where none follows.</summary>
+public delegate long? Timetable(long afterMs);
+
 /// <summary>The ticks of schedules, as far as the core knows them. Cron and time zones come from its host.</summary>
 public static class Timetables
 {
@@ -18,7 +21,10 @@ public static class Timetables
 
     /// <summary>The ticks of such a period, counted from 1970. Null for anything else.</summary>
     public static Timetable? Every(string text) =>
-        (long?)PeriodOf(text)?.TotalMilliseconds is { } ms ? new Timetable(afterMs => ((afterMs / ms) + 1) * ms) : null;
+        (long?)PeriodOf(text)?.TotalMilliseconds is { } ms ? afterMs => ((afterMs / ms) + 1) * ms : null;
+
+    /// <summary>All ticks after a time.</summary>
+    public static IEnumerable<long> After(this Timetable next, long afterMs) => new ScheduleTicks(next).After(afterMs);
 
     /// <summary>The idempotency key of a run: the same whoever submits it.</summary>
     internal static string KeyOf(string schedule, string tick) => $"{KeyPrefix}{schedule}/{tick}";

@@ -12,7 +12,10 @@ namespace Swim.Core.Workflows;
 public static partial class WorkflowWarnings
 {
     /// <summary>For a definition as it was read from a submitted document: the stored form has lost how numbers were written.</summary>
-    public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
+    public static IEnumerable<string> Of(WorkflowDefinition definition) => Of(definition, input: default);
+
+    /// <summary>The same, and what is wrong with its waits once that input is put in.</summary>
+    public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input) =>
         WaitWarnings.InARow(definition).Concat(WaitWarnings.OfInput(definition, input)).Concat(OfTasks(definition));
 
     private static IEnumerable<string> OfTasks(WorkflowDefinition definition) => definition.Tasks.SelectMany(task =>

@@ -190,7 +190,7 @@ public sealed record NodeOptions
     internal StallTimes StallTimes { get; init; } = new();
 
     /// <summary>Where the ticks of schedules come from. Only tests have another source.</summary>
-    internal Func<string, string, Timetable?> TimetableOf { get; init; } = CronTimes.Of;
+    internal Func<string, string, ScheduleTicks?> TicksOf { get; init; } = CronTimes.Of;
 
     internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) => new(self, clusterId, Replicas)
     {
@@ -198,6 +198,6 @@ public sealed record NodeOptions
         Aging = Aging,
         BacklogMax = MaxQueued,
         MemoryBytes = Memory.Bytes,
-        TimetableOf = TimetableOf,
+        TicksOf = TicksOf,
     };
 }

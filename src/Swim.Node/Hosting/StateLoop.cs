@@ -51,7 +51,7 @@ internal sealed class StateLoop : IDisposable
     private volatile bool _waitsForDisk;
     private volatile Refused? _refusal;
     private long _framesBytes;
-    private bool _standsStill;
+    private bool _isToldFull;
 
     public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
@@ -337,7 +337,7 @@ internal sealed class StateLoop : IDisposable
     {
         if (_loop.IsAbandoned) return;
         // Not in its turn among the inputs: those before it would go on filling the writer's queue, and the loop would wait for that.
-        if (_standsStill != _isDiskFull) _kernel.OnDiskFull(HostClock.Now, _standsStill = !_standsStill);
+        if (_isToldFull != _isDiskFull) _kernel.OnDiskFull(HostClock.Now, _isToldFull = !_isToldFull);
         // Before anybody is told of a change of it.
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         while (_kernel.TryTake(out var output)) Carry(output!);

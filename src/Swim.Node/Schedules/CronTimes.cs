@@ -24,12 +24,12 @@ internal static class CronTimes
         Resolvers.CreateMappingResolver(Resolvers.ReturnEarlier, Resolvers.ReturnStartOfIntervalAfter);
 
     /// <summary>Null where either cannot be read.</summary>
-    public static Timetable? Of(string cron, string zone) => TimeZones.Find(zone) is { } found ? Of(cron, found, out _) : null;
+    public static ScheduleTicks? Of(string cron, string zone) => TimeZones.Find(zone) is { } found ? Of(cron, found, out _) : null;
 
-    public static Timetable? Of(string cron, NamedZone zone, out string fault)
+    public static ScheduleTicks? Of(string cron, NamedZone zone, out string fault)
     {
         var next = IsPeriod(cron) ? OfPeriod(cron, out fault) : OfPattern(cron, zone.Rules, out fault);
-        return next is null ? null : new Timetable(next)
+        return next is null ? null : new ScheduleTicks(next)
         {
             Zone = zone.Name,
             OffsetMinutesAt = ms => zone.Rules.GetUtcOffset(Instant.FromUnixTimeMilliseconds(ms)).Seconds / NodaConstants.SecondsPerMinute,
@@ -55,16 +55,16 @@ internal static class CronTimes
         return rules.ResolveLocal(LocalDateTime.FromDateTime(time), AsTicks).ToInstant().ToUnixTimeMilliseconds();
     }
 
-    private static Func<long, long?>? OfPeriod(string cron, out string fault)
+    private static Timetable? OfPeriod(string cron, out string fault)
     {
         var longest = DurationText.Of(WorkflowLimits.WaitMax);
         fault = DurationText.TryParse(cron[Timetables.EveryWord.Length..], out var period) && period > WorkflowLimits.WaitMax
             ? $"The period is too long: the longest is {longest}."
             : $"Write whole seconds from 1s to {longest}, such as @every 90s.";
-        return Timetables.Every(cron) is { } ticks ? ticks.Next : null;
+        return Timetables.Every(cron);
     }
 
-    private static Func<long, long?>? OfPattern(string cron, DateTimeZone zone, out string fault)
+    private static Timetable? OfPattern(string cron, DateTimeZone zone, out string fault)
     {
         if (CronPattern.Read(cron, out fault) is { } pattern)
             return afterMs => afterMs >= LastMs ? null : FirstFrom((afterMs / 1_000) + 1, pattern, zone) * 1_000;

@@ -109,11 +109,11 @@ public sealed class LocalTimeTests
         Definition = Loose.Canonical($"{{tasks:[{tasks}]}}"),
     };
 
-    private static Timetable TimetableOf(string cron, string zone) => zone == "America/St_Johns"
-        ? new(Timetables.Every(cron)!.Next) { Zone = zone, OffsetMinutesAt = static _ => -210 }
-        : new(Timetables.Every(cron)!.Next) { Zone = "Asia/Kathmandu", OffsetMinutesAt = static _ => 345 };
+    private static ScheduleTicks TicksOf(string cron, string zone) => zone == "America/St_Johns"
+        ? new(Timetables.Every(cron)!) { Zone = zone, OffsetMinutesAt = static _ => -210 }
+        : new(Timetables.Every(cron)!) { Zone = "Asia/Kathmandu", OffsetMinutesAt = static _ => 345 };
 
-    private static ReplicaSettings WithZones(int node, ReplicaSettings usual) => usual with { TimetableOf = TimetableOf };
+    private static ReplicaSettings WithZones(int node, ReplicaSettings usual) => usual with { TicksOf = TicksOf };
 
     private KernelCluster Start(Func<int, int>? levels = null) => new(3, levels: levels, adjust: WithZones)
     {

@@ -22,7 +22,7 @@ public sealed partial class ScheduleTests
     [InlineData(CatchUpPolicy.None, 10_000, "80 90 100 110")]
     public void A_timetable_that_stands_still_or_goes_back_holds_no_node(CatchUpPolicy policy, int backMs, string ticks)
     {
-        var sound = Timetables.Every(EveryTen.Cron)!;
+        var sound = new ScheduleTicks(Timetables.Every(EveryTen.Cron)!);
         UseHost(afterMs => afterMs - StartMs is >= 20_000 and < 30_000 ? StartMs + 20_000 - backMs : sound.Next(afterMs));
         Save(EveryTen with { Overlap = OverlapPolicy.Allow, CatchUp = policy });
         OutageUntil(102);
@@ -41,12 +41,12 @@ public sealed partial class ScheduleTests
     {
         const long NowMs = StartMs + 200_000_000_000;
         var asks = 0;
-        var everySecond = new Timetable(afterMs =>
+        var everySecond = new ScheduleTicks(afterMs =>
         {
             asks++;
             return afterMs + 1;
         });
-        var settings = new ReplicaSettings(new NodeId(1), 7) { TimetableOf = (_, _) => everySecond };
+        var settings = new ReplicaSettings(new NodeId(1), 7) { TicksOf = (_, _) => everySecond };
         var state = new Replication.LoneReplica(settings, new Prng(1)) { Now = new Now(0, StartMs), Outbox = new Outbox() };
         state.Store.UseWriter(1);
         var saving = Saving(new("@every 1s", JitterMs: jitter * 1_000, CatchUp: policy), 0);
@@ -60,12 +60,12 @@ public sealed partial class ScheduleTests
     // A loop without an end would hang the test, so the host counts how often it is asked while no time passes.
     private void UseHost(Func<long, long?> next)
     {
-        var ticks = new Timetable(afterMs =>
+        var ticks = new ScheduleTicks(afterMs =>
         {
             _asks = (_cluster.NowMs, _asks.AtMs == _cluster.NowMs ? _asks.Count + 1 : 1);
             Assert.InRange(_asks.Count, 1, AsksInInstantMax);
             return next(afterMs);
         });
-        _cluster = new KernelCluster(3, adjust: (_, usual) => usual with { TimetableOf = (_, _) => ticks }) { Tool = Note };
+        _cluster = new KernelCluster(3, adjust: (_, usual) => usual with { TicksOf = (_, _) => ticks }) { Tool = Note };
     }
 }

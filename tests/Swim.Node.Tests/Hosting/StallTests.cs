@@ -165,10 +165,10 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
             LogSegmentBytes = 1 << 20,
             Seeds = seed is null ? [] : [new HostPort("127.0.0.1", seed.GrpcPort)],
             StallTimes = isFaulty ? new() { Notice = TimeSpan.FromSeconds(6), End = endsAfter ?? TimeSpan.FromHours(1) } : new(),
-            TimetableOf = (cron, _) => new Timetable(afterMs =>
+            TicksOf = (cron, _) => new ScheduleTicks(afterMs =>
             {
                 if (isFaulty && cron == Bad) _fault?.Invoke();
-                return Timetables.Every(cron)!.Next(afterMs);
+                return Timetables.Every(cron)!(afterMs);
             }),
         };
         _nodes.Add(await NodeHost.StartAsync(options, new LoggerFactory([this]), CancellationToken.None));

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Pools;
 
-/// <summary>Our check of arguments may pass what is wrong, but must never refuse what is right. JsonSchema.Net says what is right.</summary>
+/// <summary>Our check of arguments may pass what is wrong, but must never refuse what JsonSchema.Net accepts.</summary>
 public sealed class SchemaVerdictTests
 {
     private const int Schemas = 500, ValuesOfEach = 20;

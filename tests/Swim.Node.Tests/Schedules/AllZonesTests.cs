@@ -67,7 +67,7 @@ public sealed class AllZonesTests
     }
 
     // Asked from ticks, as a schedule that runs does, and from other times, as one does that has missed some.
-    private static string? FaultOf(Timetable ticks, string cron, ZoneChanges zone, long change)
+    private static string? FaultOf(ScheduleTicks ticks, string cron, ZoneChanges zone, long change)
     {
         var (from, to) = (change - (4 * Hour), change + (4 * Hour));
         var right = WallClockTicks(cron, zone, from, to + (25 * Hour)).ToList();

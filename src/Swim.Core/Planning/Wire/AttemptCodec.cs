@@ -43,7 +43,8 @@ internal static class AttemptCodec
             to.Write(notes.Checkpoint.Span);
         },
         static (ref from) => new(
-            default, from.ReadUInt64(), from.ReadCount(), ReadEntries(ref from), from.ReadCount(), from.ReadBinary(TaskCheckpoint.BytesMax)));
+            default, from.ReadUInt64(), from.ReadCount(), ReadEntries(ref from), from.ReadCount(),
+            from.ReadBinary(TaskCheckpoint.BytesMax)));
 
     private static readonly WireForm<HeldAttempt> HeldForm = new(
         2,

@@ -4,8 +4,8 @@ namespace Swim.Core.Workflows;
 /// The ticks of a schedule, in milliseconds since 1970. They are whole seconds and always rise, whatever the host's time library says.
 /// Every loop over ticks relies on that.
 /// </summary>
-/// <param name="next">The host's first tick after a time; null where none follows.</param>
-public sealed class Timetable(Func<long, long?> next)
+/// <param name="next">The ticks as the host has them.</param>
+public sealed class ScheduleTicks(Timetable next)
 {
     private const long SecondMs = 1_000;
 
