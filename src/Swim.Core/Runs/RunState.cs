@@ -238,17 +238,20 @@ public sealed class RunState
     {
         if (_states[changed].IsTerminal()) ReviewConditionsOn(changed);
         Review(changed);
-        DeriveAll();
+        DeriveAll(changed);
     }
 
-    private void DeriveAll()
+    // A task that has ended is reviewed at each later end of a dependency. That is news to its dependents only if it moves.
+    private void DeriveAll(int? changed = null)
     {
         while (_toDerive.TryPop(out var task))
         {
-            var (before, after) = (_states[task], Derive(task));
+            var (before, ending) = (_states[task], Rules[task]);
+            var after = Derive(task);
             if (before != after) Move(task, before, after);
             if (!IsHandler(task)) _firstFailed = null;
-            if (Comparisons is not null || Shown is not null) Tell(task, before.IsTerminal() || after.IsTerminal());
+            var isNews = task == changed || before != after || ending != Rules[task];
+            if (Comparisons is not null || Shown is not null) Tell(task, isNews && (before.IsTerminal() || after.IsTerminal()));
         }
     }
 
