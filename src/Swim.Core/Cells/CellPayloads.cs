@@ -39,7 +39,7 @@ public enum WorkflowPhase : byte
 /// <summary>The value of an attempt-end cell: why an attempt ended without a result.</summary>
 public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 {
-    /// <summary>The ID of the worker that was lost; empty where none was. No node of the first release is a member then.</summary>
+    /// <summary>The ID of the worker that was lost; empty where none was.</summary>
     public string Worker { get; init; } = "";
 }
 
@@ -95,12 +95,14 @@ public static class CellPayloads
     /// <summary>Bytes of an ended attempt.</summary>
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
     {
-        writer.WriteArrayHeader(value.Worker.Length == 0 ? 4 : 5);
+        // A node of the first release would drop the cell for a fifth field. It can be an owner after a partition.
+        var needsWorker = value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure);
+        writer.WriteArrayHeader(needsWorker ? 5 : 4);
         writer.Write(value.Lost);
         writer.Write(value.Failure.Code);
         writer.Write(value.Failure.Message);
         writer.Write(value.Failure.Retryable);
-        if (value.Worker.Length > 0) writer.Write(value.Worker);
+        if (needsWorker) writer.Write(value.Worker);
     });
 
     /// <summary>Bytes of a tombstone: at most 11.</summary>

@@ -64,6 +64,7 @@ public sealed class LevelTwoReleaseTests
 
         Assert.All([then, now], static end =>
             Assert.Equal("w 1", CellPayloads.AttemptEnd(new Cell(default, default, default, default, CellPayloads.Encode(end))).Worker));
+        Assert.Equal(CellPayloads.Encode(then), CellPayloads.Encode(then with { Worker = "w 1" }));
     }
 
     private static PeerMessage Read(byte[] bytes)
