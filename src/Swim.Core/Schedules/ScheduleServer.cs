@@ -13,7 +13,7 @@ internal sealed class ScheduleServer(
 {
     public Reply? Serve(Origin asker, ScheduleCommand command)
     {
-        if (!call.Placement.Acts(command.Bucket)) return OwnerRefusals.NotOwner;
+        if (!call.Placement.Acts(command.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
         var bytes = command.Definition.Length + command.Input.Length;
         if (bytes > 0 && writes.Memory.WhyNotGrow(command.Bucket, bytes) is { } full) return full;
         if (new ScheduleEdits(call, store, writes, command).Apply() is { } refusal) return refusal;
