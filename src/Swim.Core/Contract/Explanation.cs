@@ -33,13 +33,13 @@ public sealed record Explained(
 
     internal static WireForm<Explained> Form => new(
         7,
-        static (ref to, reply) =>
+        static (ref to, reply, level) =>
         {
             to.WriteIdFields(reply.Id);
             to.Write((byte)reply.State);
             to.Write(reply.AnsweredBy.Value);
             to.Write(reply.Planner.Value);
-            to.WriteList(reply.Tasks, TaskExplanation.Form.Write);
+            TaskExplanation.Form.WriteList(ref to, reply.Tasks, level);
             to.Write(reply.More);
         },
         static (ref from) => new(

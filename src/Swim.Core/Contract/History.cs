@@ -31,9 +31,9 @@ public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasM
 {
     internal static WireForm<HistoryShown> Form => new(
         2,
-        static (ref to, reply) =>
+        static (ref to, reply, level) =>
         {
-            to.WriteList(reply.Entries, HistoryEntry.Form.Write);
+            HistoryEntry.Form.WriteList(ref to, reply.Entries, level);
             to.Write(reply.HasMore);
         },
         static (ref from) => new(from.ReadList(HistoryEntry.Form.Read), from.ReadBoolean()));

@@ -4,14 +4,14 @@ namespace Swim.Core.Primitives;
 
 /// <summary>
 /// The bytes of a message, or of a structure in one: a list of fields. It may end with optional fields, and a reader passes over those that
-/// it does not know. So a new field is one call of <see cref="Then"/>. Reading throws what <see cref="Malformed.Covers"/> names.
+/// it does not know. So a new field is one call of <c>Then</c>. Reading throws what <see cref="Malformed.Covers"/> names.
 /// </summary>
 /// <param name="fields">How many fields are always there.</param>
 /// <param name="write">Writes those, for a reader of that language level.</param>
 /// <param name="read">Reads them.</param>
 internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.Reading<T> read)
 {
-    private readonly List<(int Level, Func<T, bool> Has, Packed.Writing<T> Write, Adding Read)> _optional = [];
+    private readonly List<(int Level, Func<T, bool> Has, Writing Write, Adding Read)> _optional = [];
     private (int Level, Func<T, bool> Holds)? _condition;
 
     /// <summary>A form whose first fields are the same for every reader.</summary>
@@ -29,11 +29,15 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
     /// <paramref name="level"/> the reader understands. A field that must never be left out has level 0, and its sender has to
     /// choose a reader that knows it.
     /// </summary>
-    public WireForm<T> Then(int level, Func<T, bool> has, Packed.Writing<T> write, Adding read)
+    public WireForm<T> Then(int level, Func<T, bool> has, Writing write, Adding read)
     {
         _optional.Add((level, has, write, read));
         return this;
     }
+
+    /// <summary>Adds an optional field that is the same for every reader.</summary>
+    public WireForm<T> Then(int level, Func<T, bool> has, Packed.Writing<T> write, Adding read) =>
+        Then(level, has, (ref to, value, _) => write(ref to, value), read);
 
     /// <summary>For a class that has several forms: this one is taken for such values, and for readers from that level on.</summary>
     public WireForm<T> OnlyIf(int level, Func<T, bool> holds)
@@ -44,8 +48,19 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
 
     public bool Fits(T value, int level) => _condition is not { } only || (level >= only.Level && only.Holds(value));
 
-    /// <summary>Writes a structure, with all that it has.</summary>
-    public void Write(ref MessagePackWriter writer, T value) => Write(ref writer, null, value, int.MaxValue);
+    /// <summary>Writes a structure for a reader of that language level; nil for none.</summary>
+    public void Write(ref MessagePackWriter writer, T? value, int level)
+    {
+        if (value is null) writer.WriteNil();
+        else Write(ref writer, null, value, level);
+    }
+
+    /// <summary>Writes a list of structures.</summary>
+    public void WriteList(ref MessagePackWriter writer, IReadOnlyList<T> values, int level)
+    {
+        writer.WriteArrayHeader(values.Count);
+        foreach (var value in values) Write(ref writer, value, level);
+    }
 
     /// <summary>Writes the list; that of a message begins with its type.</summary>
     public void Write(ref MessagePackWriter writer, byte? type, T value, int level)
@@ -55,7 +70,7 @@ internal sealed class WireForm<T>(int fields, WireForm<T>.Writing write, Packed.
         writer.WriteArrayHeader((type is null ? 0 : 1) + fields + more);
         if (type is not null) writer.Write(type.Value);
         write(ref writer, value, level);
-        for (var at = 0; at < more; at++) _optional[at].Write(ref writer, value);
+        for (var at = 0; at < more; at++) _optional[at].Write(ref writer, value, level);
     }
 
     /// <summary>Reads a structure.</summary>

@@ -17,7 +17,7 @@ internal static class FactsCodec
             static (ref to, facts) => to.Write(facts.OutputError),
             static (ref from, facts) => facts with { OutputError = from.ReadText() });
 
-    public static void Write(ref MessagePackWriter writer, RunFacts facts, int level) => Form.Write(ref writer, null, facts, level);
+    public static void Write(ref MessagePackWriter writer, RunFacts? facts, int level) => Form.Write(ref writer, facts, level);
 
     public static RunFacts Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

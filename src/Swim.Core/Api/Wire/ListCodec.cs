@@ -32,7 +32,7 @@ internal static class ListCodec
         .Then(
             TaskFlow.Level,
             static summary => summary.Facts is not null,
-            static (ref to, summary) => to.WriteOptional(summary.Facts, WriteFacts),
+            static (ref to, summary, level) => FactsCodec.Write(ref to, summary.Facts, level),
             static (ref from, summary) => summary with { Facts = from.ReadOptional(FactsCodec.Read) });
 
     public static WireForm<ListCommand> List => CommandForm.Of<ListCommand>(7, Write, Read, static list => (list.Namespace, list.After.Id))
@@ -46,8 +46,7 @@ internal static class ListCodec
         3,
         static (ref to, page, level) =>
         {
-            to.WriteArrayHeader(page.Workflows.Count);
-            foreach (var summary in page.Workflows) SummaryForm.Write(ref to, null, summary, level);
+            SummaryForm.WriteList(ref to, page.Workflows, level);
             to.Write(page.HasMore);
             to.Write(page.Missing.Bytes);
         },
@@ -72,8 +71,6 @@ internal static class ListCodec
 
     private static WorkflowSummary AsSent(ListedSchedule schedule) =>
         new(schedule.Place, "", default, 0, 0, 0, 0) { Facts = new RunFacts([], false, null) { Schedule = schedule.View } };
-
-    private static void WriteFacts(ref MessagePackWriter writer, RunFacts facts) => FactsCodec.Write(ref writer, facts, TaskFlow.Level);
 
     private static void Write(ref MessagePackWriter writer, ListCommand list)
     {

@@ -32,13 +32,13 @@ internal static class MergeReportCodec
 
     private static readonly WireForm<TaskMerge> TaskForm = new(
         5,
-        static (ref to, task) =>
+        static (ref to, task, level) =>
         {
             to.Write(task.Task);
             to.Write(task.Generation);
             to.Write((byte)task.Why);
             to.Write(task.IsSameResult);
-            to.WriteList(task.Runs, RunForm.Write);
+            RunForm.WriteList(ref to, task.Runs, level);
         },
         static (ref from) => new(
             from.ReadText(), from.ReadInt32(), from.ReadOneOf(WinReason.Rank, WinReason.Attempt), from.ReadBoolean(),
@@ -62,10 +62,10 @@ internal static class MergeReportCodec
 
     private static readonly WireForm<MergeReport> Form = new(
         7,
-        static (ref to, report) =>
+        static (ref to, report, level) =>
         {
-            to.WriteList(report.Tasks, TaskForm.Write);
-            to.WriteList(report.Consumers, ConsumerForm.Write);
+            TaskForm.WriteList(ref to, report.Tasks, level);
+            ConsumerForm.WriteList(ref to, report.Consumers, level);
             to.WriteIdFields(report.SupersededBy ?? default);
             to.Write(report.LatestUnixMs);
             to.Write(report.TaskCount);
@@ -75,14 +75,7 @@ internal static class MergeReportCodec
             from.ReadList(TaskForm.Read, MergeReport.ShownMax), from.ReadList(ConsumerForm.Read, MergeReport.ShownMax),
             from.ReadIdFields().OrNull(), from.ReadInt64(), from.ReadInt32(), from.ReadInt32()));
 
-    /// <summary>Nodes of the first release are not told from where a task was stolen.</summary>
-    public static void Write(ref MessagePackWriter writer, MergeReport? report, int level) =>
-        writer.WriteOptional(level < Scheduling.Level && report is not null ? WithoutSteals(report) : report, Form.Write);
+    public static void Write(ref MessagePackWriter writer, MergeReport? report, int level) => Form.Write(ref writer, report, level);
 
     public static MergeReport? Read(ref MessagePackReader reader) => reader.ReadOptional(Form.Read);
-
-    private static MergeReport WithoutSteals(MergeReport report) => report with { Tasks = [.. report.Tasks.Select(WithoutSteals)] };
-
-    private static TaskMerge WithoutSteals(TaskMerge task) =>
-        task with { Runs = [.. task.Runs.Select(static run => run with { StolenFrom = NodeId.None })] };
 }

@@ -29,7 +29,7 @@ internal static class TaskViewCodec
         .Then(
             WorkerTool.Level,
             static task => task.Attempts.Count > 0,
-            static (ref to, task) => to.WriteList(task.Attempts, AttemptForm.Write),
+            static (ref to, task, level) => AttemptForm.WriteList(ref to, task.Attempts, level),
             static (ref from, task) => task with { Attempts = from.ReadList(AttemptForm.Read) })
         .Then(
             WorkerTool.Level,
@@ -53,7 +53,7 @@ internal static class TaskViewCodec
         },
         static (ref from) => new(Read(ref from), from.ReadInt32(), from.ReadList(LogEntry.Read), from.ReadInt64()));
 
-    public static void Write(ref MessagePackWriter writer, TaskView task, int level) => Form.Write(ref writer, null, task, level);
+    public static void Write(ref MessagePackWriter writer, TaskView task, int level) => Form.Write(ref writer, task, level);
 
     public static TaskView Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -61,12 +61,12 @@ internal static class AttemptCodec
 
         table.Add(MessageType.AttemptEndedWithNotes, WithLater(new(
             5,
-            static (ref to, end) =>
+            static (ref to, end, level) =>
             {
-                WriteEnd(ref to, end);
+                WriteEnd(ref to, end, level);
                 to.Write(end.IsFromWorker);
                 to.Write(end.HandlerAttempts);
-                to.WriteOptional(end.Notes, NotesForm.Write);
+                NotesForm.Write(ref to, end.Notes, level);
             },
             ReadEndWithNotes)));
 
@@ -101,19 +101,19 @@ internal static class AttemptCodec
 
         table.Add(MessageType.AttemptsHeld, new WireForm<AttemptsHeld>(
             2,
-            static (ref to, held) =>
+            static (ref to, held, level) =>
             {
                 to.Write(held.ExecutorEpoch);
-                to.WriteList(held.Attempts, HeldForm.Write);
+                HeldForm.WriteList(ref to, held.Attempts, level);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadList(HeldForm.Read))));
 
         table.Add(MessageType.AttemptNotes, new WireForm<AttemptNotes>(
             2,
-            static (ref to, notes) =>
+            static (ref to, notes, level) =>
             {
                 notes.Attempt.Write(ref to);
-                NotesForm.Write(ref to, notes);
+                NotesForm.Write(ref to, notes, level);
             },
             static (ref from) => ReadNotes(AttemptId.Read(ref from), ref from)));
 
@@ -153,10 +153,10 @@ internal static class AttemptCodec
     public static void WriteAttempts(ref MessagePackWriter writer, IReadOnlyList<AttemptId> attempts) =>
         writer.WriteList(attempts, static (ref to, attempt) => attempt.Write(ref to));
 
-    private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end)
+    private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end, int level)
     {
         end.Attempt.Write(ref writer);
-        OutcomeForm.Write(ref writer, end.Outcome);
+        OutcomeForm.Write(ref writer, end.Outcome, level);
     }
 
     private static AttemptEnded ReadEnd(ref MessagePackReader reader)

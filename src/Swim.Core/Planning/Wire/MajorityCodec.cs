@@ -39,19 +39,19 @@ internal static class MajorityCodec
     {
         table.Add(MessageType.MajorityAsk, new WireForm<MajorityAsk>(
             2,
-            static (ref to, ask) =>
+            static (ref to, ask, level) =>
             {
                 to.Write(ask.Round);
-                to.WriteList(ask.Leases, LeaseForm.Write);
+                LeaseForm.WriteList(ref to, ask.Leases, level);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadList(LeaseForm.Read, MajorityAsk.LeasesMax))));
 
         table.Add(MessageType.MajorityVotes, new WireForm<MajorityVotes>(
             2,
-            static (ref to, votes) =>
+            static (ref to, votes, level) =>
             {
                 to.Write(votes.Round);
-                to.WriteList(votes.Votes, VoteForm.Write);
+                VoteForm.WriteList(ref to, votes.Votes, level);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadList(VoteForm.Read, MajorityAsk.LeasesMax))));
 

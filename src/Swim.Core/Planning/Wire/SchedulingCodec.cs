@@ -57,11 +57,11 @@ internal static class SchedulingCodec
 
         table.Add(MessageType.CreditDemandWithBids, new WireForm<CreditDemand>(
             8,
-            static (ref to, demand) =>
+            static (ref to, demand, level) =>
             {
                 WriteDemand(ref to, demand);
                 to.Write(demand.Group);
-                to.WriteList(demand.Bids, BidForm.Write);
+                BidForm.WriteList(ref to, demand.Bids, level);
             },
             static (ref from) => ReadDemand(ref from) with { Group = from.ReadCount(), Bids = from.ReadList(BidForm.Read, Bid.ToldMax) }));
 
@@ -99,16 +99,16 @@ internal static class SchedulingCodec
 
         table.Add(MessageType.PermitAsks, new WireForm<PermitAsks>(
             2,
-            static (ref to, asks) =>
+            static (ref to, asks, level) =>
             {
                 to.Write(asks.SentTicks);
-                to.WriteList(asks.Asks, AskForm.Write);
+                AskForm.WriteList(ref to, asks.Asks, level);
             },
             static (ref from) => new(from.ReadInt64(), from.ReadList(AskForm.Read))));
 
         table.Add(MessageType.PermitAnswers, new WireForm<PermitAnswers>(
             1,
-            static (ref to, answers) => to.WriteList(answers.Answers, AnswerForm.Write),
+            static (ref to, answers, level) => AnswerForm.WriteList(ref to, answers.Answers, level),
             static (ref from) => new(from.ReadList(AnswerForm.Read))));
     }
 
