@@ -26,6 +26,9 @@ if [[ ${1:-} == --release ]]; then
   exit
 fi
 
+# These use one processor, so they go first, while the other checks use the rest.
+for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done
+
 # Each start of the simulator costs seconds of compiling, so scenarios share one.
 sweep --seeds 1-200 --nodes 8
 sweep --seeds 1-20 --nodes 100
@@ -34,4 +37,3 @@ short_sweep --scenario steal,priorities,preempt,limits,scheduling --seeds 1-4 --
 short_sweep --scenario flow,retry,returned,schedules --seeds 11-14 --nodes 4
 short_sweep --scenario slow --seeds 1-12 --nodes 5
 sweep --scenario steal --seeds 3-4 --nodes 100
-for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done
