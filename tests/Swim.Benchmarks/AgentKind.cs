@@ -24,8 +24,8 @@ public sealed record AgentKind(
             "--grpc-port", "0", "--http-port", "0", "--udp-port", "0", .. join is null ? Array.Empty<string>() : ["--seeds", join],
         ],
         new Regex("^ready .*\\bgrpc=(?<address>[^ ]+)"),
-        new Regex("MemberJoined \\{.*\\bName = (?<name>[^ ,]+)"),
-        new Regex("MemberDied \\{.*\\bName = (?<name>[^ ,]+)"),
+        new Regex(@"\[1001\] (?<name>[^ ]+) \([0-9a-f]+\) joined"),
+        new Regex(@"\[1001\] (?<name>[^ ]+) \([0-9a-f]+\) is dead"),
         ["swim-membership", "swim-udp"]);
 
     /// <summary>An agent of HashiCorp's serf with its defaults for a local network.</summary>
