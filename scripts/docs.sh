@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Holds the documents to their word: every relative link leads somewhere, and what README, QUICKSTART and the samples tell a reader to
+# Holds the documents to their word: every relative link leads somewhere, and what the manual and the samples tell a reader to
 # type does what they say. Each document runs as written, ports included, where namespaces are allowed in a network, a /tmp and process
 # ids of its own; elsewhere on this machine as it is.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
 cd "$ROOT"
 
-readonly RUNNABLE=(README.md docs/QUICKSTART.md docs/HTTP.md docs/SCHEDULING.md docs/ON-CALL.md samples/*/README.md)
+mapfile -t RUNNABLE < <(grep -rlx --include='*.md' '```sh runnable' docs samples/*/README.md | sort)
 PYTHON=/usr/bin/python3
 [[ -x $PYTHON ]] || PYTHON=python3
 command -v curl >/dev/null || { echo "docs.sh needs curl: install it" >&2; exit 1; }

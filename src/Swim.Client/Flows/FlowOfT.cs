@@ -6,7 +6,7 @@ namespace Swim.Client.Flows;
 
 /// <summary>
 /// A recipe that makes a <typeparamref name="TOut"/> of a <typeparamref name="TIn"/>. It never changes, and building it runs nothing.
-/// Each use of it in a larger flow runs its steps again. Manual: docs/FLOWS.md.
+/// Each use of it in a larger flow runs its steps again. Manual: docs/guide/typed-flows.md.
 /// </summary>
 public class Flow<TIn, TOut>
 {

@@ -8,7 +8,7 @@ namespace Swim.Client.Security;
 
 /// <summary>
 /// What a token says: whom to believe, where they are, who it is for, what that one may do, until when. Anybody can read it; only who has
-/// the key can sign or verify it. The bytes are in docs/PROTOCOL.md.
+/// the key can sign or verify it. The bytes are in docs/internals/protocol.md.
 /// </summary>
 internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expires)
 {

@@ -7,7 +7,7 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Admits workflows to the namespaces whose count this node keeps. The count is what planners have reported, and what was admitted and is
-/// in no report yet. In memory only: planners repeat their reports. Design: docs/design/namespaces.md.
+/// in no report yet. In memory only: planners repeat their reports. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class NamespaceAccounts(ReplicaCall call, CellStore store)
 {

@@ -7,7 +7,7 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// What a command needs of the cluster: that every member, down or not, understands its language level, and that the cluster uses the
-/// level before anything of it is stored. Design: docs/design/upgrades.md.
+/// level before anything of it is stored. Design: docs/internals/network-and-upgrades.md.
 /// </summary>
 internal static class NeededLevel
 {

@@ -14,7 +14,7 @@ public sealed record OffenderDeleted(WorkflowId Id) : Notice;
 
 /// <summary>
 /// The workflows and schedules that are set aside because they stopped this node. Even to show one might stop it again, so every command
-/// is refused but the deletion, which reads nothing of the document. Design: docs/design/limits.md.
+/// is refused but the deletion, which reads nothing of the document. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class Offenders(ReplicaCall call, CellStore store, RunWriter writes)
 {

@@ -10,7 +10,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-/// <summary>Carries out what somebody does to a workflow by hand, in one record. Design: docs/design/retries.md.</summary>
+/// <summary>Carries out what somebody does to a workflow by hand, in one record. Design: docs/internals/execution.md.</summary>
 internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCells cells)
 {
     public static readonly Operated Done = new(AckLevel.None, [], 0);

@@ -20,7 +20,7 @@ public enum CellKind : byte
     /// </summary>
     RunZone = 0x03,
 
-    /// <summary>Register that stands for a whole workflow that was collected: beats every other cell of it. One per workflow (docs/design/deletion.md).</summary>
+    /// <summary>Register that stands for a whole workflow that was collected: beats every other cell of it. One per workflow (docs/internals/state.md).</summary>
     Tombstone = 0x04,
 
     /// <summary>Max register, in the system bucket: a member that was removed. Subkey (node, its boot epoch).</summary>

@@ -4,7 +4,7 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// Where a bucket keeps its cells: as values, in pages that the collector neither copies nor looks into. What arrives stays for days, and copying it out of
-/// the young generations took most of the time in which a node stood still (docs/design/load.md).
+/// the young generations took most of the time in which a node stood still (docs/internals/state.md).
 /// </summary>
 internal sealed class CellPages(PageSource source)
 {

@@ -48,7 +48,7 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 
 /// <summary>
 /// Canonical bytes of each kind's value. Readers take what they know of a list and pass over what follows: a later program may have added
-/// to it. The first release does not, so what it reads never grows while one of its nodes is a member (docs/design/upgrades.md).
+/// to it. The first release does not, so what it reads never grows while one of its nodes is a member (docs/internals/network-and-upgrades.md).
 /// </summary>
 public static class CellPayloads
 {

@@ -6,7 +6,7 @@ namespace Swim.Core.Cells;
 /// <summary>
 /// What one bucket knows of workflows that are no longer in it: the tombstones of those that were collected, the floor below which an
 /// unknown one is refused, and the cells that were set aside since every other home owner had refused them. Part of the log's records
-/// and of checkpoints. Design: docs/design/deletion.md.
+/// and of checkpoints. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class Forgotten
 {

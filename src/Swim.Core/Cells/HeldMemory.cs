@@ -6,7 +6,7 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// How much memory the workflows of a node take. It is counted, not measured: the heap also has garbage and an application's objects,
-/// and the simulator must replay the decisions. A test holds the prices to the real heap. Design: docs/design/limits.md.
+/// and the simulator must replay the decisions. A test holds the prices to the real heap. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class HeldMemory
 {

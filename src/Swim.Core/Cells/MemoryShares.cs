@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swim.Core.Cells;
 
-/// <summary>How the memory of a node is divided. Design: docs/design/limits.md.</summary>
+/// <summary>How the memory of a node is divided. Design: docs/internals/state.md.</summary>
 /// <param name="Bytes">All that the node may use.</param>
 public readonly record struct MemoryShares(long Bytes)
 {

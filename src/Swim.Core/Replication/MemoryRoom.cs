@@ -19,7 +19,7 @@ public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notic
 
 /// <summary>
 /// Whether the owners of a bucket have memory for more. A replica cannot refuse what is pushed to it, so it tells those who push how
-/// full it is, and whoever writes goes by the fullest. Design: docs/design/limits.md.
+/// full it is, and whoever writes goes by the fullest. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 {

@@ -23,7 +23,7 @@ public sealed record CellsLost(int Cells, int Workflows) : Notice;
 public sealed record AsideCovered : Output;
 
 /// <summary>
-/// What a node held before it was removed (state.md 5, rule 4). Each bucket's home owners are asked for their contexts: what they have seen
+/// What a node held before it was removed. Each bucket's home owners are asked for their contexts: what they have seen
 /// they hold, or have forgotten for good reason. What none of them has seen stays here, is counted, and is asked about again, now and
 /// then and whenever an owner is back. It is never merged: the cluster may have forgotten the workflows it tells of.
 /// </summary>

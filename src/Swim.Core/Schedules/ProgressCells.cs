@@ -7,7 +7,7 @@ namespace Swim.Core.Schedules;
 
 /// <summary>
 /// Where a schedule's progress stands. In a merge, the side that is behind may have written the register last. So an owner that may have a
-/// rival also writes a copy under its rank, and the furthest of all counts. Design: docs/design/schedules.md.
+/// rival also writes a copy under its rank, and the furthest of all counts. Design: docs/internals/execution.md.
 /// </summary>
 internal static class ProgressCells
 {

@@ -7,7 +7,7 @@ using Swim.Core.Replication;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/design/schedules.md.
+/// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Asking ask)
 {

@@ -7,7 +7,7 @@ namespace Swim.Core.Schedules;
 
 /// <summary>
 /// The runs that were triggered by hand and count for the overlap policy. The cells of a schedule are never deleted, so these share a fixed
-/// number of places. Design: docs/design/schedules.md.
+/// number of places. Design: docs/internals/execution.md.
 /// </summary>
 internal static class TriggeredRuns
 {

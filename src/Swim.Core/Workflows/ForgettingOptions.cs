@@ -2,7 +2,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
-/// <summary>How long workflows and what is left of them are kept; the same on every node of a cluster. Design: docs/design/deletion.md.</summary>
+/// <summary>How long workflows and what is left of them are kept; the same on every node of a cluster. Design: docs/internals/state.md.</summary>
 public sealed record ForgettingOptions
 {
     /// <summary>Shortest <see cref="Grace"/>: 1 s, for tests.</summary>

@@ -2,7 +2,7 @@ namespace Swim.Core.Workflows;
 
 /// <summary>
 /// The levels of the workflow language. A level adds what nodes of the one before cannot run: fields, tools, commands. Each member
-/// announces the highest that it understands, and a document carries the one that it needs. Design: docs/design/upgrades.md.
+/// announces the highest that it understands, and a document carries the one that it needs. Design: docs/internals/network-and-upgrades.md.
 /// </summary>
 public static class LanguageLevel
 {

@@ -83,10 +83,10 @@ public sealed record NodeOptions
     /// <summary>Whether <c>shell:exec</c> may run here. Default false.</summary>
     public bool AllowShell { get; init; }
 
-    /// <summary>A YAML or JSON file with pools of worker processes that this node runs (docs/POOLS.md). Default null: none.</summary>
+    /// <summary>A YAML or JSON file with pools of worker processes that this node runs (docs/guide/workers.md). Default null: none.</summary>
     public string? PoolsFile { get; init; }
 
-    /// <summary>A file with <c>mcpServers</c>, whose tools this node offers as tasks (docs/MCP.md). Default null: none.</summary>
+    /// <summary>A file with <c>mcpServers</c>, whose tools this node offers as tasks (docs/guide/mcp.md). Default null: none.</summary>
     public string? McpServersFile { get; init; }
 
     /// <summary>Ranges that <c>http:get</c> and <c>http:post</c> may reach here besides public addresses. Empty by default.</summary>
@@ -101,7 +101,7 @@ public sealed record NodeOptions
     /// </summary>
     public IReadOnlyList<string> HttpHosts { get; init; } = [];
 
-    /// <summary>Where the HTTP port finds the namespace of a request (docs/NAMESPACES.md). Default null: in the query.</summary>
+    /// <summary>Where the HTTP port finds the namespace of a request (docs/reference/api.md). Default null: in the query.</summary>
     public string? HttpNamespace { get; init; }
 
     /// <summary>Serve at once although seeds are given: this node begins the cluster. Default false.</summary>

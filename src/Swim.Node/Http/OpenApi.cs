@@ -97,7 +97,7 @@ internal sealed class OpenApi
         var document = _schemas.Add("WorkflowDocument", new JsonObject
         {
             ["type"] = "object",
-            ["description"] = "A workflow, as docs/WORKFLOWS.md describes it. An object with the member document is read as a request instead.",
+            ["description"] = "A workflow, as docs/reference/documents.md describes it. An object with the member document is read as a request instead.",
             ["not"] = new JsonObject { ["required"] = new JsonArray("document") },
         });
         var content = new JsonObject();

@@ -6,7 +6,7 @@ using Swim.Core.Runs.Control;
 namespace Swim.Simulation.Flows;
 
 /// <summary>
-/// The oracle: where the tasks of a run stand by docs/CONTROL-FLOW.md, on one node at one moment. Of the cells it takes the written
+/// The oracle: where the tasks of a run stand by docs/reference/documents.md, on one node at one moment. Of the cells it takes the written
 /// statuses, results and stops. It works out all else from the generated document, without the core's derivation.
 /// </summary>
 internal sealed class FlowState(FlowRun run, WorkflowCells cells)

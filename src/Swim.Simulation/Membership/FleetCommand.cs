@@ -16,10 +16,10 @@ internal sealed record FleetCommand
     /// <summary>How to call it.</summary>
     public static string Usage { get; } = $"""
                sim.sh --membership NAME [--detector NAME | all] [--nodes N] [--seed S | --seeds A-B] [--json]
-               sim.sh --membership tables --into PAGE [--full]
+               sim.sh --membership tables --into FILE [--full]
           --membership  the membership cores alone, very many of them: {string.Join(", ", FleetScenario.All.Select(static scenario => scenario.Name))};
                         tables: runs them all
-          --into        the page that the tables are written into: docs/MEMBERSHIP.md
+          --into        the file that the tables are written to
           --detector    {string.Join(", ", Baseline.All.Select(static one => one.Name))}, all (default ours)
           --full        tables with the whole sweep and the whole join storm (half an hour)
         """;
@@ -52,9 +52,14 @@ internal sealed record FleetCommand
         }
 
         if (command.Scenario is not null) return command.RunAll(output);
-        if (command.Page.Length > 0 && FleetTables.WriteInto(command.Page, command.Full, output)) return 0;
-        errors.WriteLine($"'{command.Page}' has no line '{FleetTables.Mark}'.");
-        return 1;
+        if (command.Page.Length == 0)
+        {
+            errors.WriteLine("The tables need a file: add --into FILE.");
+            return 2;
+        }
+
+        FleetTables.WriteTo(command.Page, command.Full, output);
+        return 0;
     }
 
     /// <summary>Reads the arguments; null with a <paramref name="fault"/>.</summary>
@@ -82,7 +87,8 @@ internal sealed record FleetCommand
     {
         "--json" => this with { Json = true },
         "--full" => this with { Full = true },
-        "--into" => File.Exists(value) ? this with { Page = value } : null,
+        "--into" when value.Length > 0 =>
+            Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(value))) ? this with { Page = value } : null,
         Flag when value == "tables" => this,
         Flag => FleetScenario.Find(value) is { } scenario ? this with { Scenario = scenario } : null,
         "--detector" when value == "all" => this with { Detectors = Baseline.All },

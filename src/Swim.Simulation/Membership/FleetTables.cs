@@ -2,13 +2,27 @@ using System.Globalization;
 
 namespace Swim.Simulation.Membership;
 
-/// <summary>The tables of docs/MEMBERSHIP.md: every figure in them comes from a run made for them.</summary>
+/// <summary>Tables of all membership scenarios with all detectors. docs/operations/performance.md has the method and a summary.</summary>
 internal static class FleetTables
 {
-    /// <summary>The line of the page below which the tables stand.</summary>
-    public const string Mark = "<!-- Below this line scripts/membership.sh writes. -->";
-
     private const ulong Seed = 1;
+
+    private const string Columns = """
+        | column | meaning |
+        |---|---|
+        | first, full | time from a crash until the first, and until the last node declares the member dead |
+        | unnoticed | pairs of a crash and a node that never noticed it |
+        | false deaths, false suspicions | such declarations about a member that runs, has no fault and can be reached |
+        | at healthy | those of them made by nodes without a fault |
+        | healthy removed | members without a fault that some node declared dead |
+        | deaths of the faulty, of the blocked | declarations that a member is dead which runs, but is blocked, paused or badly connected |
+        | transitions a node | how often a node changed its opinion on whether some member is dead, on average |
+        | most of a pair | the most changes of one node's opinion about one member |
+        | views, view sizes | the most different member lists at one moment; how many different numbers of members were seen |
+        | one view | the longest time from the last fault until all nodes have the same, correct list |
+        | late mistakes | suspicions and deaths of running members after the scenario has given the last reason for any |
+        | messages/s, KB/s | what a node sends, without headers of IP, UDP or HTTP/2; p99 and max are over single nodes and seconds |
+        """;
 
     private static readonly (string Head, string Metric)[] Detection =
     [
@@ -35,13 +49,11 @@ internal static class FleetTables
     ];
 
     /// <summary>
-    /// Makes all runs and writes the tables into the page, below <see cref="Mark"/>, anew after each scenario: a run that is broken off
-    /// leaves whole tables of what it came to. False when the page has no such line. How far it is goes to <paramref name="progress"/>.
+    /// Makes all runs and writes the tables to the file, anew after each scenario: a run that is broken off leaves whole tables of what
+    /// it came to. How far it is goes to <paramref name="progress"/>.
     /// </summary>
-    public static bool WriteInto(string page, bool full, TextWriter progress)
+    public static void WriteTo(string file, bool full, TextWriter progress)
     {
-        var head = File.ReadLines(page).TakeWhile(static line => line != Mark).ToList();
-        if (!File.ReadLines(page).Contains(Mark)) return false;
         var runs = new List<FleetFigures>();
         foreach (var scenario in FleetScenario.All.Where(one => one.IsInTables(full)))
         {
@@ -51,21 +63,17 @@ internal static class FleetTables
                 progress.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{scenario.Name} {detector.Name}: {runs[^1].Real.TotalSeconds:0.0} s"));
             }
 
-            using var output = new StringWriter { NewLine = "\n" };
-            foreach (var line in head) output.WriteLine(line);
-            output.WriteLine(Mark);
+            using var output = new StreamWriter(file);
             Write(output, runs);
-            File.WriteAllText(page, output.ToString());
         }
-
-        return true;
     }
 
     /// <summary>Writes the tables of these runs.</summary>
     internal static void Write(TextWriter output, List<FleetFigures> runs)
     {
-        output.WriteLine();
         WriteDetectors(output);
+        output.WriteLine();
+        output.WriteLine(Columns);
         WriteTable(output, "Detection of crashes", Detection, runs.Where(static run => run["crashes"] > 0));
         WriteTable(output, "Blocked members", Sweep, runs.Where(static run => run["cells"] > 0));
         WriteShares(output, runs);

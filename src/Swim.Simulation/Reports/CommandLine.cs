@@ -15,7 +15,7 @@ public sealed record CommandLine
         usage: sim.sh [--scenario NAME,...] [--nodes N] [--seed S | --seeds A-B] [--json] [--trace]
                sim.sh --shrink --scenario NAME --nodes N --seed S [--json]
                sim.sh --mutants | --mutant NAME [--hunt [--seeds A-B]] [--json]
-          --scenario  {string.Join(", ", Scenario.All.Select(static scenario => scenario.Name))} (default {Scenario.Default})
+          --scenario  one or more of those below (default {Scenario.Default})
           --nodes     how many nodes, 1 to 1000 (default 30)
           --seed      one run (default 1)
           --seeds     one run for each seed from A to B
@@ -32,6 +32,8 @@ public sealed record CommandLine
           --heal-at         an earlier end of the faults, in seconds
           --shake           other chances of the network and the nodes, by number
           --plant           a bug in the runs of a scenario
+        scenarios:
+        {string.Join('\n', Scenario.All.Select(static scenario => $"  {scenario.Name,-17} {scenario.Summary}"))}
         """;
 
     /// <summary>Which scenarios; each runs with each seed.</summary>

@@ -9,7 +9,7 @@ using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Workers;
 
-/// <summary>A worker outside the nodes that keeps to the protocol of docs/WORKERS.md, with a true clock.</summary>
+/// <summary>A worker outside the nodes that keeps to the protocol of docs/guide/workers.md, with a true clock.</summary>
 internal sealed class SimWorker
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);

@@ -6,11 +6,12 @@ using Xunit;
 
 namespace Swim.Client.Tests.Cli;
 
-/// <summary>docs/CLI.md and the command tell the same. The options of a node stand in docs/OPERATIONS.md, to which its section leads.</summary>
+/// <summary>docs/reference/cli.md and the command tell the same. The options of a node stand in docs/operations/node.md.</summary>
 public sealed partial class CommandDocsTests
 {
     private const string Everywhere = "Options of every command";
     private static readonly string[] RootOnly = ["--version"];
+    private static readonly string[] WithoutNamespace = ["swim validate", "swim plan", "swim schema"];
 
     private readonly Dictionary<string, string> _sections = Sections();
 
@@ -65,15 +66,22 @@ public sealed partial class CommandDocsTests
     // A heading "### swim list [ID]" is the section "swim list".
     private static Dictionary<string, string> Sections()
     {
-        var node = Sections("OPERATIONS.md")["Running a node"];
-        return Sections("CLI.md").ToDictionary(
-            static section => section.Key,
-            section => section.Value.Contains("(OPERATIONS.md#running-a-node)", StringComparison.Ordinal) ? section.Value + node : section.Value);
+        var page = Sections("reference/cli.md");
+        var sections = page.ToDictionary();
+        sections["swim node"] += Sections("operations/node.md").Single(static section => section.Title == "Options").Text;
+        // The page says once which commands take a namespace.
+        var aboutWorkflows = page.Select(static section => section.Title)
+            .SkipWhile(static title => title != "Workflows")
+            .TakeWhile(static title => title != "Namespaces and workers");
+        foreach (var title in aboutWorkflows.Except(WithoutNamespace)) sections[title] += "`--namespace NAME`";
+        return sections;
     }
 
-    private static Dictionary<string, string> Sections(string file) =>
-        Heading().Split(File.ReadAllText(Path.Combine(RepositoryRoot(), "docs", file))).Skip(1).Chunk(2)
-            .ToDictionary(static part => TitleOf(part[0]), static part => "\n" + part[1]);
+    private static List<(string Title, string Text)> Sections(string file) =>
+    [
+        .. Heading().Split(File.ReadAllText(Path.Combine(RepositoryRoot(), "docs", file))).Skip(1).Chunk(2)
+            .Select(static part => (TitleOf(part[0]), "\n" + part[1])),
+    ];
 
     private static string TitleOf(string heading) => heading.StartsWith("swim ", StringComparison.Ordinal)
         ? string.Join(' ', heading.Split(' ').TakeWhile(static word => word.All(static c => char.IsAsciiLetterLower(c) || c == '-')))

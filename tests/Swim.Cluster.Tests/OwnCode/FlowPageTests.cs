@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swim.Cluster.Tests.OwnCode;
 
-/// <summary>Runs the code of docs/FLOWS.md.</summary>
+/// <summary>Runs the code of docs/guide/typed-flows.md.</summary>
 public sealed class FlowPageTests
 {
     [Fact]
@@ -38,7 +38,7 @@ public sealed class FlowPageTests
     public void All_code_of_the_page_is_in_this_file()
     {
         var code = Read("tests/Swim.Cluster.Tests/OwnCode/FlowPageTests.cs");
-        var blocks = Read("docs/FLOWS.md").Split("```csharp")[1..];
+        var blocks = Read("docs/guide/typed-flows.md").Split("```csharp")[1..];
         Assert.NotEmpty(blocks);
         Assert.All(blocks, block => Assert.Contains(block.Split("```")[0], code, StringComparison.Ordinal));
     }

@@ -2,7 +2,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Tests.Crdt;
 
-/// <summary>The algebra every replicated type must satisfy (state.md's invariants by name), over the states of a history.</summary>
+/// <summary>The algebra every replicated type must satisfy (docs/internals/invariants.md), over the states of a history.</summary>
 public static class Laws
 {
     // Enough to meet deltas against states and against each other; all triples of a long history would be thousands.

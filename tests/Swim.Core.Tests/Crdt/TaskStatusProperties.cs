@@ -9,7 +9,7 @@ using TaskStatus = Swim.Core.Crdt.TaskStatus;
 
 namespace Swim.Core.Tests.Crdt;
 
-/// <summary>The order of task statuses (state.md section 2), over few values so that every tie is met.</summary>
+/// <summary>The order of task statuses (docs/internals/protocol.md), over few values so that every tie is met.</summary>
 [Properties(Arbitrary = [typeof(TaskStatusProperties)], MaxTest = 2_000, QuietOnSuccess = true)]
 public sealed class TaskStatusProperties
 {

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Kernel;
 
-/// <summary>One language level for the cluster: docs/design/upgrades.md.</summary>
+/// <summary>One language level for the cluster: docs/internals/network-and-upgrades.md.</summary>
 public sealed class LanguageLevelTests
 {
     private const string Document = """{"name":"next","tasks":[{"id":"a","tool":"builtin:trial","arguments":{"value":7}}]}""";

@@ -3,13 +3,13 @@ using Xunit;
 
 namespace Swim.Core.Tests.Tidy;
 
-/// <summary>docs/OPERATIONS.md has every setting of a node, docs/METRICS.md every event of its log.</summary>
+/// <summary>docs/operations/node.md has every setting of a node, docs/operations/monitoring.md every event of its log.</summary>
 public sealed partial class DocumentedTests
 {
     [Fact]
     public void Every_setting_of_a_node_is_documented_with_its_variable()
     {
-        var operations = Repository.Read("docs/OPERATIONS.md").Split('\n');
+        var operations = Repository.Read("docs/operations/node.md").Split('\n');
         var settings = Setting().Matches(Repository.Read("src/Swim.Node/Configuration/NodeSettings.cs")).Select(static found => found.Groups["name"].Value).ToList();
         Assert.Contains("data", settings);
         Assert.Contains("log-level", settings);
@@ -23,7 +23,7 @@ public sealed partial class DocumentedTests
         var said = Repository.Files("src/Swim.Node", ".cs").SelectMany(static file => Event().Matches(Repository.Read(file))).Select(static found => found.Groups["number"].Value).Order().ToList();
         Assert.Equal(said.Distinct(), said);
         Assert.True(said.Count > 15, "the events are found");
-        var told = EventRow().Matches(Repository.Read("docs/METRICS.md")).SelectMany(static row => row.Groups["numbers"].Value.Split(", ")).Order();
+        var told = EventRow().Matches(Repository.Read("docs/operations/monitoring.md")).SelectMany(static row => row.Groups["numbers"].Value.Split(", ")).Order();
         Assert.Equal(said, told);
     }
 

@@ -3,10 +3,10 @@ using Xunit;
 
 namespace Swim.Core.Tests.Tidy;
 
-/// <summary>Each invariant of docs/INVARIANTS.md names what shows it, and what it names is there; each checker of the simulator has its row.</summary>
+/// <summary>Each invariant of docs/internals/invariants.md names what shows it, and what it names is there; each checker of the simulator has its row.</summary>
 public sealed partial class InvariantsTests
 {
-    private static readonly List<Match> Rows = [.. Repository.Read("docs/INVARIANTS.md").Split('\n').Select(static line => Row().Match(line)).Where(static match => match.Success)];
+    private static readonly List<Match> Rows = [.. Repository.Read("docs/internals/invariants.md").Split('\n').Select(static line => Row().Match(line)).Where(static match => match.Success)];
 
     private static readonly SortedSet<string> Checkers =
         [.. Repository.Files("src/Swim.Simulation/Checkers", ".cs").SelectMany(static file => CheckerName().Matches(Repository.Read(file))).Select(static found => found.Groups[1].Value)];

@@ -10,7 +10,7 @@ using Xunit;
 namespace Swim.Node.Tests.Language;
 
 /// <summary>
-/// The published schema accepts what the reader accepts, and refuses what it refuses, except for what docs/PLANS.md lists.
+/// The published schema accepts what the reader accepts, and refuses what it refuses, except for what docs/reference/documents.md lists.
 /// </summary>
 public sealed partial class SchemaTests
 {

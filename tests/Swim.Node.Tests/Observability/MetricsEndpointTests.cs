@@ -103,7 +103,7 @@ public sealed partial class MetricsEndpointTests : IAsyncLifetime, IDisposable
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(folder.FullName, "Swim.Orchestrator.sln"))) folder = folder.Parent!;
-        return Path.Combine(folder.FullName, "docs", "METRICS.md");
+        return Path.Combine(folder.FullName, "docs", "operations", "monitoring.md");
     }
 
     [GeneratedRegex("""^(# (HELP|TYPE) [a-z_]+ .+|[a-z_]+(\{[a-z]+="([^"\\]|\\.)*"(,[a-z]+="([^"\\]|\\.)*")*\})? [0-9.E+-]+)$""")]

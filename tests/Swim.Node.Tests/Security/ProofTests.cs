@@ -13,7 +13,7 @@ public sealed class ProofTests
     [Fact]
     public void A_key_gives_the_same_root_and_the_same_token_in_every_version()
     {
-        // Computed from docs/PROTOCOL.md with other tools.
+        // Computed from docs/internals/protocol.md with other tools.
         Assert.Equal("22f6bd967380a8fe34e047ca01038cbd6f78ff61eb70284681797ce8a5acdc04", First.Pin);
         Assert.EndsWith("fW3Q5-blSpoBinsyePvqgVmf7VU", First.Sign(new ClusterToken(ClusterToken.User, 1, DateTimeOffset.UnixEpoch)));
     }

@@ -19,19 +19,15 @@ public sealed class FleetTablesTests
         Assert.Contains("| detect | plain | CrashedFoundByAll | yes |", text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_page_without_the_line_is_left_alone()
+    [Theory]
+    [InlineData("--membership tables", "add --into FILE")]
+    [InlineData("--membership tables --into no/such/folder/tables.md", "cannot be read")]
+    public void Tables_without_a_place_are_refused_before_any_run(string arguments, string message)
     {
-        var page = Path.GetTempFileName();
-        try
-        {
-            File.WriteAllText(page, "nothing of ours\n");
-            Assert.Equal(1, FleetCommand.Run(["--membership", "tables", "--into", page], TextWriter.Null, TextWriter.Null));
-            Assert.Equal("nothing of ours\n", File.ReadAllText(page));
-        }
-        finally
-        {
-            File.Delete(page);
-        }
+        using var output = new StringWriter();
+        using var errors = new StringWriter();
+        Assert.Equal(2, FleetCommand.Run(arguments.Split(' '), output, errors));
+        Assert.Contains(message, errors.ToString(), StringComparison.Ordinal);
+        Assert.Equal("", output.ToString());
     }
 }

@@ -1,5 +1,5 @@
 // @msgpack/msgpack reads the bytes a live node writes, and the node reads the bytes it writes: the log on disk, the frames of
-// Peer.Exchange, the bodies of Peer.PushPull. Formats: docs/PROTOCOL.md.
+// Peer.Exchange, the bodies of Peer.PushPull. Formats: docs/internals/protocol.md.
 import fs from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

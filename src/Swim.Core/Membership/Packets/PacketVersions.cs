@@ -2,7 +2,7 @@ namespace Swim.Core.Membership;
 
 /// <summary>
 /// The versions of packets and push-pulls that a node reads and writes, from the oldest to the newest. Each peer is spoken to in the newest that both
-/// have, so a cluster is upgraded node by node as long as each step shares a version with the one before. Design: docs/design/network.md.
+/// have, so a cluster is upgraded node by node as long as each step shares a version with the one before. Design: docs/internals/network-and-upgrades.md.
 /// </summary>
 /// <param name="Oldest">At least 1.</param>
 /// <param name="Newest">At least <paramref name="Oldest"/>.</param>

@@ -6,7 +6,7 @@ namespace Swim.Core.Planning.Claims;
 
 /// <summary>
 /// Bounds the large arguments and results that are under way for one planner. Planner, executor and the streams between them each have
-/// copies, and the number of slots says nothing of their size. Design: docs/design/limits.md.
+/// copies, and the number of slots says nothing of their size. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class LargeClaims(CellStore store, Deadlines retries)
 {

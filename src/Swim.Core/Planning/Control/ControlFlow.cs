@@ -10,7 +10,7 @@ namespace Swim.Core.Planning.Control;
 
 /// <summary>
 /// The planner's part in control flow: conditions, control tasks, and the end of a workflow by time or by its completion rule. Design:
-/// docs/design/control-flow.md.
+/// docs/internals/execution.md.
 /// </summary>
 internal sealed class ControlFlow
 {

@@ -8,7 +8,7 @@ namespace Swim.Core.Planning.Limits;
 
 /// <summary>
 /// Grants the permits of the limits that this node owns, as leases. A rate is a limit whose permits are held for its period after the
-/// start. Design: docs/design/scheduling.md.
+/// start. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class LimitOwner(ReplicaCall call)
 {

@@ -11,7 +11,7 @@ namespace Swim.Core.Replication.Collection;
 /// <summary>
 /// Forgets workflows without bringing them back. Who plans a bucket collects what has ended and is older than its retention: a tombstone
 /// takes the place of its cells. A home owner drops a tombstone once all home owners have it and everything as old is known here, and
-/// raises the bucket's floor with it. Goes round all buckets again and again, a few at a time. Design: docs/design/deletion.md.
+/// raises the bucket's floor with it. Goes round all buckets again and again, a few at a time. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class GarbageCollector(
     ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement)

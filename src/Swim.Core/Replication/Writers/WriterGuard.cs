@@ -7,7 +7,7 @@ namespace Swim.Core.Replication.Writers;
 /// <summary>
 /// Keeps retired entries of contexts from coming back: looks at the contexts of other nodes before they are joined. An entry that this node
 /// does not hold is not learned where its writer id was given up before all that this node has heard, or before there were too many, unless a cell of it is here or comes
-/// with it; and its sender is told that it may go. Not learning is always safe: what is not marked seen is asked for again. Design: docs/design/deletion.md.
+/// with it; and its sender is told that it may go. Not learning is always safe: what is not marked seen is asked for again. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class WriterGuard(ReplicaCall call, CellStore store)
 {

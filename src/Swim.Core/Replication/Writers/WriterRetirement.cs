@@ -8,7 +8,7 @@ namespace Swim.Core.Replication.Writers;
 /// <summary>
 /// Retires the entries of contexts whose writers were given up: a home owner does so once no cell names a write of theirs, everything as old
 /// as that is known here and every home owner was found to hold the same. Whoever still has such an entry and offers it is told, and lets it
-/// go at once: two owners differ for one exchange. Design: docs/design/deletion.md.
+/// go at once: two owners differ for one exchange. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class WriterRetirement(ReplicaCall call, CellStore store, ReplicationAcks acks)
 {

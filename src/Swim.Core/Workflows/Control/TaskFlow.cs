@@ -1,6 +1,6 @@
 namespace Swim.Core.Workflows.Control;
 
-/// <summary>When a task starts, whether it repeats, and what it runs as a child. Design: docs/design/control-flow.md.</summary>
+/// <summary>When a task starts, whether it repeats, and what it runs as a child. Design: docs/internals/execution.md.</summary>
 public sealed record TaskFlow
 {
     /// <summary>The language level that has control flow.</summary>

@@ -5,7 +5,7 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions;
 
 /// <summary>
-/// An expression in CEL, the Common Expression Language, as docs/EXPRESSIONS.md describes it. Immutable. The same variables give
+/// An expression in CEL, the Common Expression Language, as docs/reference/expressions.md describes it. Immutable. The same variables give
 /// the same result or the same fault on every node.
 /// </summary>
 internal sealed class Expression

@@ -8,7 +8,7 @@ namespace Swim.Node.Hosting.Stalls;
 
 /// <summary>
 /// Looks at the two loops of a node from a thread of its own. While one stands still the node is not healthy, refuses commands, and is
-/// silent towards its members, so that they take over. Design: docs/design/limits.md.
+/// silent towards its members, so that they take over. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class Watchdog : IDisposable
 {
