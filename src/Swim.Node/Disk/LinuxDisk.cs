@@ -1,4 +1,3 @@
-using Microsoft.Win32.SafeHandles;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Node.Platform;
@@ -13,12 +12,12 @@ public sealed class LinuxDisk : IDisk, IDisposable
 {
     private const string LockName = "lock";
     private readonly string _path;
-    private readonly SafeFileHandle _lock;
+    private readonly IDisposable _lock;
 
     /// <summary>Told how long each sync of a file's data took. Set before files are opened for other threads.</summary>
     public Action<TimeSpan>? OnSynced { get; set; }
 
-    private LinuxDisk(string path, SafeFileHandle @lock) => (_path, _lock) = (path, @lock);
+    private LinuxDisk(string path, IDisposable @lock) => (_path, _lock) = (path, @lock);
 
     /// <summary>
     /// Opens <paramref name="directory"/>, creating it if need be, and locks it. Throws <see cref="DirectoryInUseException"/> when

@@ -18,7 +18,7 @@ internal static partial class Libc
 
     private const int EINTR = 4, EWOULDBLOCK = 11;
     private const int O_RDONLY = 0, O_RDWR = 2, O_CREAT = 0x40, O_CLOEXEC = 0x80000;
-    private const int LOCK_EX = 2, LOCK_NB = 4;
+    private const int LOCK_EX = 2, LOCK_NB = 4, LOCK_UN = 8;
     private const int OwnerMayReadAndWrite = 0x180;
 
     // A signal may interrupt a sync; this often in a row none does.
@@ -36,14 +36,14 @@ internal static partial class Libc
     }
 
     /// <summary>
-    /// Opens or creates a file and locks it for this open file alone, until it is closed or the process ends; null when another holds
-    /// it. Child processes do not inherit it.
+    /// Opens or creates a file and locks it for this open file alone, until the result is disposed or the process ends; null when
+    /// another holds it. Child processes do not inherit it.
     /// </summary>
-    public static SafeFileHandle? TryLock(string path)
+    public static IDisposable? TryLock(string path)
     {
         var file = Open(path, O_RDWR | O_CREAT | O_CLOEXEC, OwnerMayReadAndWrite);
         if (file.IsInvalid) throw new DiskException(Describe($"open {path}"));
-        if (FLock(file, LOCK_EX | LOCK_NB) == 0) return file;
+        if (FLock(file, LOCK_EX | LOCK_NB) == 0) return new HeldLock(file);
         var error = Marshal.GetLastPInvokeError();
         file.Dispose();
         return error == EWOULDBLOCK ? null : throw new DiskException(Describe($"flock {path}", error));
@@ -73,4 +73,14 @@ internal static partial class Libc
 
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     private static partial int FLock(SafeFileHandle file, int operation);
+
+    // Closing is not enough: a child that is just being started shares the open file until it runs its program.
+    private sealed class HeldLock(SafeFileHandle file) : IDisposable
+    {
+        public void Dispose()
+        {
+            if (!file.IsClosed) _ = FLock(file, LOCK_UN);
+            file.Dispose();
+        }
+    }
 }

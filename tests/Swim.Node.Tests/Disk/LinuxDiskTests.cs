@@ -64,6 +64,24 @@ public sealed class LinuxDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task The_directory_is_free_at_once_while_other_threads_start_programs()
+    {
+        var starting = Task.Run(static () =>
+        {
+            for (var count = 0; count < 100; count++)
+            {
+                using var program = System.Diagnostics.Process.Start("true");
+                program.WaitForExit();
+            }
+        });
+
+        while (!starting.IsCompleted) LinuxDisk.OpenDirectory(_directory.Path).Dispose();
+
+        await starting;
+        Assert.False(LinuxDisk.IsInUse(_directory.Path));
+    }
+
+    [Fact]
     public void No_space_is_told_apart_from_other_errors()
     {
         using var disk = LinuxDisk.OpenDirectory(_directory.Path);
