@@ -135,13 +135,19 @@ public sealed class PeerCodecTests
         Assert.All(refused, static batch => Assert.False(PeerCodec.TryDecode(PeerCodec.Encode(batch), out _)));
     }
 
-    // An exception and its trace cost some KiB, whatever the frame.
+    // An exception and its trace cost some KiB, whatever the frame. The first of its kind in a process costs more, so a second try counts.
     private static void DecodeWithin(byte[] bytes)
+    {
+        var allowed = 32_768 + (64 * bytes.Length);
+        var allocated = AllocatedBy(bytes) is var first && first > allowed ? AllocatedBy(bytes) : first;
+        Assert.True(allocated <= allowed, $"{allocated} bytes for {Convert.ToHexString(bytes)}");
+    }
+
+    private static long AllocatedBy(byte[] bytes)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         PeerCodec.TryDecode(bytes, out _);
-        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-        Assert.True(allocated <= 32_768 + (64 * bytes.Length), $"{allocated} bytes for {Convert.ToHexString(bytes)}");
+        return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
     private static byte[] Changed(byte[] bytes, Prng prng)
