@@ -9,6 +9,7 @@
 #   scripts/bench.sh backlog [SLOTS of each node, default 16]    memory and rates of three nodes with 1,000,000 queued tasks
 #   scripts/bench.sh flow [SLOTS of each node, default 16]       large loops, fan-ins, chains and many waits on three nodes
 #   scripts/bench.sh schedules [SLOTS of each node, default 16]  how late 10,000 schedules start on three nodes
+#   scripts/bench.sh delayed                                     memory, restart and lateness of an application with 100,000 delayed jobs
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
@@ -21,7 +22,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|state|gossip|ring|membership'
+readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -53,7 +54,7 @@ if [[ $NAME == gossip || $NAME == ring ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT"
   exit
 fi
-if [[ $NAME == state || $NAME == workers ]]; then
+if [[ $NAME == state || $NAME == workers || $NAME == delayed ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" "${@:2}"
   exit
 fi

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The workers of samples/shop, in C#, Python and JavaScript, as processes beside three nodes. Each runs an order and a declined one, loses
+# The workers of samples/workers, in C#, Python and JavaScript, as processes beside three nodes. Each runs an order and a declined one, loses
 # its node in the middle of a charge, and is killed in the middle of another. Exits 0 only if each order was charged once.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
@@ -7,7 +7,7 @@ source "$ROOT/eng/cluster.sh"
 source "$ROOT/eng/foreign.sh"
 cd "$ROOT"
 
-readonly SHOP=samples/shop
+readonly SHOP=samples/workers
 need_clients python_client node
 make_python_stubs
 npm ci --prefix tests/foreign/node --ignore-scripts --no-audit --no-fund --loglevel error

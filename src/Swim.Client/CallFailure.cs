@@ -15,6 +15,9 @@ internal static class CallFailure
     /// <summary>The time for the call ran out.</summary>
     public const string Timeout = "TIMEOUT";
 
+    /// <summary>The workflow was deleted.</summary>
+    public const string Collected = "COLLECTED";
+
     // Said by a node that was given more than it can answer in time.
     private const string Busy = "BUSY";
     private const string QueueFull = "QUEUE_FULL";
@@ -34,7 +37,7 @@ internal static class CallFailure
     }
 
     /// <summary>What <paramref name="failure"/> is to the caller; <paramref name="server"/> names the server or servers that were asked.</summary>
-    public static SwimException Describe(RpcException failure, string server)
+    public static SwimException Describe(RpcException failure, string server, string? advice = null)
     {
         if (ErrorOf(failure) is { } error)
         {
@@ -53,8 +56,10 @@ internal static class CallFailure
 
         if (failure.StatusCode == StatusCode.DeadlineExceeded)
             return new SwimException(failure.StatusCode, Timeout, $"{server} did not answer in time. Try again, use another node, or increase the timeout.", true, inner: failure);
+        advice ??= "Start one there, or use another address.";
         return IsBrokenConnection(failure)
-            ? new SwimException(StatusCode.Unavailable, Unreachable, $"No node answers at {server} ({CauseOf(failure)}). Start one there, or use another address.", true, inner: failure)
+            ? new SwimException(
+                StatusCode.Unavailable, Unreachable, $"No node answers at {server} ({CauseOf(failure)}). {advice}", true, inner: failure)
             : new SwimException(failure.StatusCode, NameOf(failure.StatusCode), $"{server}: {failure.Status.Detail}", failure.StatusCode == StatusCode.Unavailable, inner: failure);
     }
 

@@ -17,13 +17,19 @@ internal sealed class Caller : IDisposable
     private readonly SwimClientOptions _options;
     private readonly Backoff _backoff;
     private readonly ServerPool _pool;
+    private readonly ILocalNodes? _local;
 
-    public Caller(SwimClientOptions options, ILoggerFactory loggers)
+    public Caller(SwimClientOptions options, ILoggerFactory loggers, ILocalNodes? local = null)
     {
         _options = options;
+        _local = local;
         _backoff = new Backoff(options.BackoffMin, options.BackoffMax);
         Log = loggers.CreateLogger<SwimClient>();
-        _pool = new ServerPool(options.Servers, Credential.Of(options), loggers) { OnClearText = options.OnClearText };
+        _pool = new ServerPool(options.Servers, Credential.Of(options), loggers)
+        {
+            OnClearText = options.OnClearText,
+            InProcess = (server, closed) => local?.InvokerOf(server, options, closed),
+        };
     }
 
     /// <summary>What is worth telling the program's operator.</summary>
@@ -136,7 +142,8 @@ internal sealed class Caller : IDisposable
 
     public void Dispose() => _pool.Dispose();
 
-    private Task<Workflow> PageAsync(GetWorkflowRequest request, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel) =>
+    /// <summary>One page of <c>GetWorkflow</c>.</summary>
+    public Task<Workflow> PageAsync(GetWorkflowRequest request, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel) =>
         CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
 
     private TimeSpan TimeOfOneTry(int round, TimeSpan wait) =>
@@ -189,7 +196,7 @@ internal sealed class Caller : IDisposable
     {
         _pool.ThrowIfDisposed();
         cancel.ThrowIfCancellationRequested();
-        var described = CallFailure.Describe(failure, names);
+        var described = CallFailure.Describe(failure, names, _local?.WhyNoneAnswers);
         if (CallFailure.IsOfThisServer(failure)) ClientLog.ServerFailed(Log, _pool.AddressOf(server), described.Code, failure.Status.Detail);
         return described;
     }

@@ -31,8 +31,10 @@ internal sealed class Patience(SwimClientOptions options)
     public bool Endures(SwimException failure, long began)
     {
         if (!failure.Retryable) return false;
-        if (_failures++ == 0) _failingSince = began;
-        return Left > TimeSpan.Zero;
+        if (_failures++ > 0) return Left > TimeSpan.Zero;
+        _failingSince = began;
+        // This process may have stood still since then, at a breakpoint for instance.
+        return options.FollowPatience > TimeSpan.Zero;
     }
 
     /// <summary>Pauses as the failures in a row ask for.</summary>

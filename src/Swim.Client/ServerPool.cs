@@ -12,11 +12,15 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
     private readonly Channel?[] _channels = new Channel?[servers.Count];
+    private readonly CancellationTokenSource _closed = new();
     private int _current;
     private bool _isDisposed;
 
     /// <inheritdoc cref="SwimClientOptions.OnClearText"/>
     public Action<ServerAddress>? OnClearText { get; init; }
+
+    /// <summary>Calls a server in this process; gives null for any other.</summary>
+    public Func<ServerAddress, CancellationToken, CallInvoker?>? InProcess { get; init; }
 
     /// <summary>How many servers there are.</summary>
     public int Count => _channels.Length;
@@ -37,7 +41,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, typeof(SwimClient));
-            return (_channels[server] ??= Open(servers[server])).Invoker;
+            return InProcess?.Invoke(servers[server], _closed.Token) ?? (_channels[server] ??= Open(servers[server])).Invoker;
         }
     }
 
@@ -63,6 +67,8 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
 
         // Not in the lock: it ends the calls under way, and what they do then is not ours.
         foreach (var channel in _channels) channel?.Grpc.Dispose();
+        _closed.Cancel();
+        _closed.Dispose();
     }
 
     private Channel Open(ServerAddress server)

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
+using Swim.Client.Jobs;
 
 namespace Swim.Client;
 
@@ -24,6 +25,7 @@ public sealed class SwimBuilder
         services.TryAddSingleton<AttemptTelemetry>();
         services.TryAddSingleton<AttemptRunner>();
         services.TryAddSingleton<WorkerState>();
+        services.TryAddSingleton<DeclaredSchedules>();
         services.AddHostedService<WorkerService>();
     }
 
@@ -48,7 +50,7 @@ public sealed class SwimBuilder
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(handler);
         var task = new SwimTaskAttribute(name) { Attempts = attempts, Timeout = timeout, HeartbeatTimeout = heartbeatTimeout };
-        Services.AddSingleton(new Handler(task, $"AddTask(\"{name}\")", handler.GetType().GetMethod("Invoke")!, _ => handler));
+        Services.AddSingleton(Handler.Of(task, handler));
         return this;
     }
 

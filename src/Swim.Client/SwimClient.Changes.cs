@@ -12,7 +12,7 @@ public sealed partial class SwimClient
     public Task<SignalWorkflowResponse> SignalAsync(SignalWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.EventId.Length == 0) request = new SignalWorkflowRequest(request) { EventId = Guid.NewGuid().ToString("N") };
+        if (request.EventId.Length == 0) request = new SignalWorkflowRequest(request) { EventId = Surroundings.NewKey() };
         return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).SignalWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
@@ -21,7 +21,7 @@ public sealed partial class SwimClient
     public Task<RetryWorkflowResponse> RetryAsync(RetryWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
         return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
@@ -30,7 +30,7 @@ public sealed partial class SwimClient
     public Task<OperationResponse> PauseAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
         return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
@@ -39,7 +39,7 @@ public sealed partial class SwimClient
     public Task<OperationResponse> ResumeAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
         return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 

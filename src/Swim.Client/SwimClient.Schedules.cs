@@ -39,10 +39,14 @@ public sealed partial class SwimClient
     public Task<TriggerScheduleResponse> TriggerScheduleAsync(TriggerScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Guid.NewGuid().ToString("N") };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
         return _caller.CallAsync(
             (to, call) => new Schedules.SchedulesClient(to).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);
     }
+
+    /// <summary>The schedules that the running applications declare in a namespace.</summary>
+    internal Task<ListDeclarationsResponse> ListDeclarationsAsync(string @namespace, CancellationToken cancel) => _caller.CallAsync(
+        (to, call) => new Workers.WorkersClient(to).ListDeclarationsAsync(new() { Namespace = @namespace }, call), TimeSpan.Zero, cancel);
 
     /// <summary>Replaces the limits of a namespace.</summary>
     public Task<NamespaceStatus> SetNamespaceAsync(SetNamespaceRequest request, CancellationToken cancel = default) =>

@@ -22,15 +22,25 @@ public sealed partial class SwimClient : IDisposable
     /// </summary>
     /// <exception cref="ArgumentException">The options are faulty; the message names all faults.</exception>
     public SwimClient(SwimClientOptions? options = null, ILoggerFactory? loggers = null)
+        : this(options, loggers, Surroundings.None)
+    {
+    }
+
+    internal SwimClient(SwimClientOptions? options, ILoggerFactory? loggers, Surroundings surroundings)
     {
         options ??= new SwimClientOptions();
         var faults = string.Join(" ", options.Validate());
         if (faults.Length > 0) throw new ArgumentException(faults, nameof(options));
         options = options with { Servers = [.. options.ServersInUse] };
-        _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance);
+        _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance, surroundings.Nodes);
         _follower = new Follower(_caller, options);
-        Json = new ClientJson(options.Json, _caller.Log);
+        Json = new ClientJson(options.Json, _caller.Log) { OfOwnHandlers = surroundings.HandlerJson };
+        Surroundings = surroundings;
     }
+
+    internal Surroundings Surroundings { get; }
+
+    internal Caller Caller => _caller;
 
     /// <summary>The most that <see cref="GetAsync"/> can be asked to wait: 30 s.</summary>
     public static TimeSpan WaitMax { get; } = TimeSpan.FromSeconds(30);
@@ -51,10 +61,13 @@ public sealed partial class SwimClient : IDisposable
 
     /// <summary>Stores a workflow and gives it to hold on to: <see cref="SubmitAsync"/>, with a handle in place of the bare answer.</summary>
     /// <exception cref="SwimException">As <c>SubmitWorkflow</c> in workflows.proto says, or no server answered.</exception>
-    public async Task<WorkflowHandle> StartAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
+    public Task<WorkflowHandle> StartAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
+        StartAsync(new Submission(request), cancel);
+
+    internal async Task<WorkflowHandle> StartAsync(Submission submission, CancellationToken cancel)
     {
-        var @namespace = request?.Namespace ?? "";
-        var submitted = await SubmitAsync(request!, cancel).ConfigureAwait(false);
+        var @namespace = submission.Request?.Namespace ?? "";
+        var submitted = await SendAsync(submission, cancel).ConfigureAwait(false);
         return new WorkflowHandle(this, submitted.WorkflowId, @namespace)
         {
             IsExisting = submitted.Existing,
@@ -76,16 +89,32 @@ public sealed partial class SwimClient : IDisposable
     /// answer was lost is not stored twice when it is sent again; <c>existing</c> is then false, whichever try was the first to arrive.
     /// </summary>
     /// <exception cref="SwimException">As <c>SubmitWorkflow</c> in workflows.proto says, or no server answered.</exception>
-    public async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
+    public Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
+        SendAsync(new Submission(request), cancel);
+
+    private async Task<SubmitWorkflowResponse> SendAsync(Submission submission, CancellationToken cancel)
     {
+        var request = submission.Request;
         ArgumentNullException.ThrowIfNull(request);
         // Its own copy: every try must say the same, whatever the caller does with the request meanwhile.
         request = request.Clone();
         var hasKey = request.IdempotencyKey.Length > 0;
-        if (!hasKey) request.IdempotencyKey = Guid.NewGuid().ToString("N");
-        var submitted = await _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).SubmitWorkflowAsync(request, call), TimeSpan.Zero, cancel).ConfigureAwait(false);
-        submitted.Existing &= hasKey;
-        return submitted;
+        if (!hasKey) request.IdempotencyKey = Surroundings.NewKey();
+        using var span = new SubmissionSpan(submission.Name, submission.Trace);
+        try
+        {
+            var submitted = await _caller.CallAsync(
+                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), TimeSpan.Zero, cancel)
+                .ConfigureAwait(false);
+            span.Succeeded(submitted.WorkflowId);
+            submitted.Existing &= hasKey;
+            return submitted;
+        }
+        catch (SwimException failure)
+        {
+            span.Failed(failure);
+            throw;
+        }
     }
 
     /// <summary>The state of a workflow; with <paramref name="wait"/> (at most <see cref="WaitMax"/>) once it has ended, or after that time as it is then.</summary>

@@ -22,8 +22,9 @@ public static class SwimClientRegistration
         var options = services.AddOptions<SwimClientOptions>().ValidateOnStart();
         if (configure is not null) options.Configure(configure);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SwimClientOptions>, OptionsValidation>());
-        services.TryAddSingleton(static provider =>
-            new SwimClient(provider.GetRequiredService<IOptions<SwimClientOptions>>().Value, provider.GetService<ILoggerFactory>()));
+        services.TryAddSingleton(static provider => new SwimClient(
+            provider.GetRequiredService<IOptions<SwimClientOptions>>().Value, provider.GetService<ILoggerFactory>(),
+            Surroundings.Of(provider)));
         return services;
     }
 

@@ -15,6 +15,12 @@ public sealed class SwimWorkerOptions
     public IReadOnlyList<string> Capabilities { get; set; } = [];
 
     /// <summary>
+    /// To whom the schedules in this program's code belong; the same on all its instances and versions. Default: the host's
+    /// <c>ApplicationName</c>.
+    /// </summary>
+    public string? Application { get; set; }
+
+    /// <summary>
     /// How long running attempts may continue when the application stops. Then they are cancelled, and run again elsewhere. Default 8 s,
     /// within the 10 s that Docker waits.
     /// </summary>
@@ -40,6 +46,8 @@ public sealed class SwimWorkerOptions
         if (Slots is < 1 or > 10_000) yield return $"{nameof(Slots)} ({Slots}) must be 1 to 10000.";
         if (DrainTimeout < TimeSpan.Zero || DrainTimeout > SwimClientOptions.TimeMax)
             yield return $"{nameof(DrainTimeout)} ({DrainTimeout}) must be from zero to one day.";
+        if (Application is { Length: 0 or > 64 } || Application?.Any(char.IsControl) == true)
+            yield return $"{nameof(Application)} must have 1 to 64 characters in one line.";
         if (Capabilities.Count > WorkerTool.CapabilitiesMax) yield return $"There can be {WorkerTool.CapabilitiesMax} capabilities.";
         foreach (var name in Capabilities.Where(static name => !WorkerTool.IsName(name)))
             yield return $"'{name}' cannot be a capability: use {WorkerTool.NameRule}.";

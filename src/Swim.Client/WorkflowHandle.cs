@@ -15,6 +15,8 @@ public sealed class WorkflowHandle
 
     internal WorkflowHandle(SwimClient client, string id, string @namespace) => (_client, Id, Namespace) = (client, id, @namespace);
 
+    internal SwimClient Client => _client;
+
     /// <summary>32 hexadecimal digits. With <see cref="Namespace"/> all that another program needs to find the workflow.</summary>
     public string Id { get; }
 

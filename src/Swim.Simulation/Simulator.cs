@@ -1,61 +1,26 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Flows;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
-using Swim.Simulation.Time;
 using Swim.Simulation.Workers;
 
 namespace Swim.Simulation;
 
-/// <summary>
-/// A cluster of whole nodes on virtual time, from one seed: the same seed gives the same run, event for event, in every process.
-/// Single-threaded; several simulators may run on several threads, since they share nothing.
-/// </summary>
-public sealed class Simulator
+/// <summary>A simulated cluster with its faults, its workers, and those who watch it.</summary>
+public sealed class Simulator : SimCluster
 {
-    private readonly SimNode[] _nodes;
-
     /// <summary>
     /// A cluster of <paramref name="nodes"/> machines, none of which runs yet. With another <paramref name="shake"/> the network and the nodes
     /// meet other chances, while what was drawn for the run stays.
     /// </summary>
     public Simulator(ulong seed, int nodes, int shake = 0)
+        : base(seed, shake == 0 ? seed : StableHash.Of(seed, (ulong)shake), SetupsOf(seed, nodes))
     {
-        Invariant.Holds(nodes is >= 1 and <= 5_000, "a simulated cluster has 1 to 5,000 nodes");
-        Seed = seed;
-        var setups = Enumerable.Range(0, nodes).Select(index => NodeSetup.Draw(seed, index, nodes)).ToArray();
-        _nodes = [.. setups.Select(setup => new SimNode(setup))];
-        var chance = shake == 0 ? seed : StableHash.Of(seed, (ulong)shake);
-        Network = new SimNetwork(Timeline, new Prng(StableHash.Of("network", chance)), _nodes);
-        World = new SimWorld(chance, Timeline, Network, setups);
-        foreach (var node in _nodes) node.Connect(World);
+        World.Tools = static (node, _, arguments) => TellingTool.Run(node, arguments) ?? ProbeTool.Run(node, arguments);
         Owners = new Owners(this);
     }
-
-    /// <summary>What everything random comes from.</summary>
-    public ulong Seed { get; }
-
-    /// <summary>The machines, by index.</summary>
-    public IReadOnlyList<SimNode> Nodes => _nodes;
-
-    /// <summary>Those whose process runs.</summary>
-    public IEnumerable<SimNode> UpNodes => _nodes.Where(node => node.IsUp);
-
-    /// <summary>What joins them.</summary>
-    public SimNetwork Network { get; }
-
-    /// <summary>Virtual time and the trace.</summary>
-    public Timeline Timeline { get; } = new();
-
-    /// <summary>Virtual time since the start.</summary>
-    public TimeSpan Elapsed => new(Timeline.Ticks);
-
-    /// <summary>The true time, in milliseconds since 1970.</summary>
-    internal long TrueMs => MachineClock.TrueMs(Timeline.Ticks);
-
-    /// <summary>What the nodes reported.</summary>
-    public NoticeCounts Notices => World.Notices;
 
     /// <summary>The cluster that all nodes belong to.</summary>
     public static ulong ClusterId => NodeSetup.Cluster;
@@ -72,8 +37,6 @@ public sealed class Simulator
     /// <summary>True once <see cref="Heal"/> ended all faults.</summary>
     public bool IsHealed { get; private set; }
 
-    internal SimWorld World { get; }
-
     /// <summary>The workers outside the nodes.</summary>
     internal List<SimWorker> Workers { get; } = [];
 
@@ -84,16 +47,6 @@ public sealed class Simulator
 
     /// <summary>How often watchers look, and whether the run may end is asked.</summary>
     internal TimeSpan LookEvery { get; set; } = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>A random source of its own for each <paramref name="purpose"/>: drawing from one does not shift another.</summary>
-    public Prng Draw(string purpose) => new(StableHash.Of(purpose, Seed));
-
-    /// <summary>Starts a node after <paramref name="delay"/>.</summary>
-    public void StartNode(int index, TimeSpan delay) => Post(EventKind.Start, index, delay, _nodes[index].Start);
-
-    /// <summary>Lets something from outside the cluster happen after <paramref name="delay"/>.</summary>
-    internal void Post(EventKind kind, int node, TimeSpan delay, Action happen) =>
-        Timeline.After(delay, new SimEvent(kind, node, null, default, happen));
 
     /// <summary>Runs for so long.</summary>
     public void RunFor(TimeSpan duration) => RunUntil(static () => false, duration);
@@ -118,11 +71,17 @@ public sealed class Simulator
         Network.PacketCuts.Clear();
         Network.Conditions = LinkConditions.Calm;
         Network.Manner = StreamManner.Breaks;
-        foreach (var node in _nodes.Where(static node => !node.HasLeft))
+        foreach (var node in Nodes.Where(static node => !node.HasLeft))
         {
             (node.IsAbsent, node.SlowSyncMax) = (false, TimeSpan.Zero);
             node.Fill(null);
             node.Start();
         }
+    }
+
+    private static NodeSetup[] SetupsOf(ulong seed, int nodes)
+    {
+        Invariant.Holds(nodes is >= 1 and <= 5_000, "a simulated cluster has 1 to 5,000 nodes");
+        return [.. Enumerable.Range(0, nodes).Select(index => NodeSetup.Draw(seed, index, nodes))];
     }
 }

@@ -25,6 +25,18 @@ internal sealed class HandlerProcess : IDisposable
     /// <summary>Its node.</summary>
     public ServerAddress Server { get; }
 
+    public long PeakMiB
+    {
+        get
+        {
+            _process.Refresh();
+            return _process.PeakWorkingSet64 >> 20;
+        }
+    }
+
+    /// <summary>A node that is alone. Disposing it kills it.</summary>
+    public static HandlerProcess StartNode(string data) => new("handler", "", data);
+
     /// <summary>Measures so many nodes, through the first, with a worker at the last.</summary>
     public static async Task<T> WithClusterAsync<T>(int nodes, string directory, Func<SwimClient, Task<T>> measure)
     {
@@ -54,6 +66,7 @@ internal sealed class HandlerProcess : IDisposable
             : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (data, 0, [server]));
         swim.Configure(static options => options.Slots = 64).AddTask($"{pool}:progress", ReportAsync, timeout: "5m")
             .AddTask($"{pool}:echo", static (Echo echo) => Task.FromResult(echo.Value));
+        if (pool == "handler") swim.AddTasks<DelayedBenchmark.Reminders>();
         using var host = builder.Build();
         await host.StartAsync();
         Console.WriteLine(host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]);

@@ -46,11 +46,11 @@ if (args is ["serve", var served, var joined, var data])
     return 0;
 }
 
-if (args is ["workers", var version, var place])
+if (args is [("workers" or "delayed") and var ownProcesses, var version, var place])
 {
-    var workers = await WorkersBenchmark.RunAsync(place);
-    Report.Write(Console.Out, "workers", version, workers);
-    return workers.All(measure => measure.IsReached) ? 0 : 1;
+    var found = ownProcesses == "workers" ? await WorkersBenchmark.RunAsync(place) : await new DelayedBenchmark(place).RunAsync();
+    Report.Write(Console.Out, ownProcesses, version, found);
+    return found.All(measure => measure.IsReached) ? 0 : 1;
 }
 
 if (args is [("steal" or "backlog" or "flow" or "schedules") and var queueing, var revision, var door, var slotsOfEach, .. var processes]
@@ -83,7 +83,7 @@ if (args is not [("workflow" or "speedup") and var name, var one, var three, var
     || !ServerAddress.TryParse(one, out var alone) || !ServerAddress.TryParse(three, out var ofThree)
     || !double.TryParse(seconds, CultureInfo.InvariantCulture, out var each) || each is not (> 0 and <= 600))
 {
-    await Console.Error.WriteLineAsync("usage: swim-bench workflow|speedup HOST:PORT HOST:PORT DIRECTORY COMMIT SECONDS | state|workers COMMIT DIRECTORY | gossip COMMIT | ring COMMIT | membership COMMIT DIRECTORY SWIM [SERF]");
+    await Console.Error.WriteLineAsync("usage: swim-bench workflow|speedup HOST:PORT HOST:PORT DIRECTORY COMMIT SECONDS | state|workers|delayed COMMIT DIRECTORY | gossip COMMIT | ring COMMIT | membership COMMIT DIRECTORY SWIM [SERF]");
     return 2;
 }
 

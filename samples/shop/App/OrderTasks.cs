@@ -1,32 +1,44 @@
+using Microsoft.EntityFrameworkCore;
 using Swim.Client;
+using Swim.Client.Jobs;
 
 namespace Shop;
 
-internal sealed record Order(string Email, string Item, string Card, decimal Amount);
-internal sealed record Charge(string Card, decimal Amount);
-internal sealed record Parcel(string Item);
-internal sealed record Mail(string To, string Tracking);
-internal sealed record Confirmation(string Receipt, string Mail);
-
-/// <summary>The steps of an order; order.yaml says in which order they run.</summary>
-internal sealed class OrderTasks(Payments payments, ILogger<OrderTasks> log)
+/// <summary>The steps of a checkout. Each may run twice, so each does no harm then.</summary>
+internal sealed class OrderTasks(ShopDb db, Outside outside, SwimClient swim, ILogger<OrderTasks> log)
 {
     [SwimTask("shop:charge", Attempts = 5, Timeout = "10m")]
-    public async Task<string> Charge(Charge charge, TaskContext task)
+    public async Task Charge(Guid orderId, TaskContext task)
     {
-        log.LogInformation("Charging {Amount}", charge.Amount);
-        if (charge.Card == "declined") throw new TaskFailedException("CARD_DECLINED", "The card was declined.") { Retryable = false };
-        task.ReportProgress(0.5, "waiting for the bank");
-        // Every attempt has the same key, so the provider books once.
-        return await payments.ChargeAsync(charge.Amount, task.IdempotencyKey, task.CancellationToken);
+        var order = await db.Orders.SingleAsync(one => one.Id == orderId);
+        log.LogInformation("Charging {Amount}", order.Amount);
+        if (order.Card == "declined") throw new TaskFailedException("CARD_DECLINED", "The card was declined.") { Retryable = false };
+        // Every attempt has the same key, so the bank books once.
+        await outside.DoOnceAsync("charge", task.IdempotencyKey, $"{order.Amount}", task.CancellationToken);
     }
 
-    [SwimTask("shop:reserve")]
-    public Parcel Reserve(Parcel parcel) => parcel;
+    [SwimTask("shop:ship", Attempts = 5)]
+    public async Task<string> Ship(Guid orderId)
+    {
+        var order = await EndAsync(orderId, "shipped");
+        var later = new JobOptions { Delay = TimeSpan.FromDays(7), Key = $"review-{orderId}" };
+        await swim.EnqueueAsync<Mailer>(m => m.Send(order.Email, $"How do you like your {order.Item}?", default!), later);
+        return $"The {order.Item} is on its way.";
+    }
 
-    [SwimTask("shop:ship")]
-    public string Ship(Parcel parcel) => $"parcel-{parcel.Item}";
+    [SwimTask("shop:refund", Attempts = 5)]
+    public async Task<string> Refund(Guid orderId, TaskContext task)
+    {
+        var order = await EndAsync(orderId, "refunded");
+        await outside.DoOnceAsync("refund", task.IdempotencyKey, $"{order.Amount}", task.CancellationToken);
+        return $"The {order.Item} is refunded.";
+    }
 
-    [SwimTask("shop:mail", Attempts = 3)]
-    public string Mail(Mail mail) => $"To {mail.To}: {mail.Tracking} is on its way.";
+    private async Task<Order> EndAsync(Guid orderId, string state)
+    {
+        var order = await db.Orders.SingleAsync(one => one.Id == orderId);
+        order.State = state;
+        await db.SaveChangesAsync();
+        return order;
+    }
 }

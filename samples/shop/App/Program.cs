@@ -1,34 +1,26 @@
+using Microsoft.EntityFrameworkCore;
 using Shop;
-using Swim.Client;
+using Swim.Client.Jobs;
+using Swim.EntityFrameworkCore;
 using Swim.Node;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddScoped<Payments>();
-builder.Services.AddSwimNode().AddTasks<OrderTasks>();
+builder.Services.AddSingleton<Outside>();
+builder.Services.AddDbContext<ShopDb>((all, db) => db.UseSqlite($"Data Source={all.GetRequiredService<Outside>().Folder}/shop.db"));
+builder.Services.AddSwimNode()
+    .AddTasks<OrderTasks>()
+    .AddTasks<Mailer>()
+    .AddSchedule<Mailer>("digest", "0 2 * * *", m => m.SendDigest(SwimJob.Tick), new() { Zone = "Europe/Berlin" })
+    .AddOutbox<ShopDb>();
 
 var app = builder.Build();
-var workflow = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "order.yaml"));
+// This sample has no migrations. Yours has one with the table of the outbox.
+using (var scope = app.Services.CreateScope()) scope.ServiceProvider.GetRequiredService<ShopDb>().Database.EnsureCreated();
 
-app.MapPost("/orders", async (Order order, SwimClient swim) => (await swim.StartAsync(workflow, order)).Id);
-app.MapGet("/orders/{id}", OutcomeAsync);
+app.MapPost("/orders", Orders.PlaceAsync);
+app.MapGet("/orders/{id}", Orders.StateAsync);
+app.MapPost("/orders/{id}/approval", Orders.DecideAsync);
 app.MapHealthChecks("/health");
 // This sample has no users. Yours says RequireAuthorization().
 app.MapSwim("/swim").AllowAnonymous();
 app.Run();
-
-// Any instance answers for any order, once it has ended.
-static async Task<IResult> OutcomeAsync(string id, SwimClient swim, CancellationToken cancel)
-{
-    try
-    {
-        return Results.Ok(await swim.Workflow(id).ResultAsync<Confirmation>(cancel: cancel));
-    }
-    catch (WorkflowFailedException failed)
-    {
-        return Results.Problem(failed.Message, statusCode: StatusCodes.Status422UnprocessableEntity);
-    }
-    catch (SwimException refused) when (!refused.Retryable)
-    {
-        return Results.NotFound();
-    }
-}

@@ -1,39 +1,72 @@
 using System.CommandLine;
 using Swim.Cli.Output;
+using Swim.Client;
+using Swim.Client.Jobs;
 
 namespace Swim.Cli.Commands;
 
 /// <summary><c>swim get</c>: shows one workflow.</summary>
-internal static class GetCommand
+internal sealed class GetCommand
 {
-    public static Command Create(CommandRunner runner)
-    {
-        var command = new Command("get", "Shows a workflow: its tasks, state and output.");
-        var id = new WorkflowIdArgument(command);
-        var wait = new Option<bool>("--wait") { Description = "First waits for the end; exit code 1 unless SUCCEEDED." };
-        var task = new Option<string>("--task") { Description = "Shows only the output of this task, whatever its size.", HelpName = "TASK" };
-        command.Add(wait);
-        command.Add(task);
-        command.Validators.Add(result =>
-        {
-            if (result.GetValue(wait) && result.GetValue(task) is not null) result.AddError("--wait and --task cannot be combined. Wait first, then get the task.");
-        });
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(wait), async (run, limit) =>
-        {
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            var space = id.Namespace(parsed);
-            if (parsed.GetValue(task) is { Length: > 0 } taskId)
-            {
-                var shown = await run.AskAsync(run.Client.GetTaskAsync(workflowId, taskId, space, limit)).ConfigureAwait(false);
-                run.Print(shown, WorkflowText.WriteTask);
-                return ExitCode.Ok;
-            }
+    private readonly Command _command = new("get", "Shows a workflow: its tasks, state and output.");
+    private readonly WorkflowIdArgument _id;
+    private readonly Option<bool> _wait = new("--wait") { Description = "First waits for the end; exit code 1 unless SUCCEEDED." };
+    private readonly Option<string> _key = new("--key") { Description = "In place of ID: the key of its submission.", HelpName = "KEY" };
+    private readonly Option<bool> _input = new("--input") { Description = "Shows only its input, or the arguments of --task." };
 
-            if (parsed.GetValue(wait)) return await WorkflowOutcome.WaitAsync(run, workflowId, space, limit).ConfigureAwait(false);
-            var workflow = await run.AskAsync(run.Client.GetAsync(workflowId, space, cancel: limit)).ConfigureAwait(false);
+    private readonly Option<int> _attempt =
+        new("--attempt") { Description = "With --input and --task. Default: the latest.", HelpName = "N" };
+
+    private readonly Option<string> _task =
+        new("--task") { Description = "Shows only the output of this task, whatever its size.", HelpName = "TASK" };
+
+    private GetCommand(CommandRunner runner)
+    {
+        _id = new WorkflowIdArgument(_command, isOptional: true);
+        foreach (var option in new Option[] { _key, _wait, _task, _input, _attempt }) _command.Add(option);
+        _command.SetAction((parsed, cancel) =>
+            runner.RunAsync(parsed, parsed.GetValue(_wait), (run, limit) => ShowAsync(run, parsed, limit), cancel));
+        _command.Validators.Add(result =>
+        {
+            var hasId = result.GetResult(_command.Arguments[0]) is { Tokens.Count: > 0 };
+            if (FaultIn(hasId, IsGiven) is { } fault) result.AddError(fault);
+
+            bool IsGiven(Option option) =>
+                option is Option<bool> flag ? result.GetValue(flag) : result.GetResult(option) is { Implicit: false };
+        });
+    }
+
+    public static Command Create(CommandRunner runner) => new GetCommand(runner)._command;
+
+    private string? FaultIn(bool hasId, Func<Option, bool> has) =>
+        hasId == has(_key) ? "Give the ID of a workflow or --key, but not both."
+        : has(_wait) && has(_task) ? "--wait and --task cannot be combined. Wait first, then get the task."
+        : has(_wait) && has(_input) ? "--wait and --input cannot be combined: the input is known from the start."
+        : has(_attempt) && !(has(_input) && has(_task)) ? "--attempt needs --input and --task."
+        : null;
+
+    private async Task<int> ShowAsync(CommandRun run, ParseResult parsed, CancellationToken limit)
+    {
+        var (space, task) = (_id.Namespace(parsed), parsed.GetValue(_task) ?? "");
+        var id = parsed.GetValue(_key) is { } key
+            ? await run.AskAsync(JobCalls.FindIdAsync(run.Client, key, space, limit)).ConfigureAwait(false)
+            : await _id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
+        if (parsed.GetValue(_wait)) return await WorkflowOutcome.WaitAsync(run, id, space, limit).ConfigureAwait(false);
+        if (parsed.GetValue(_input))
+        {
+            var request = new V1.GetInputRequest { Namespace = space, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
+            run.Print(await run.AskAsync(run.Client.GetInputAsync(request, limit)).ConfigureAwait(false), WorkflowText.WriteInput);
+        }
+        else if (task.Length > 0)
+        {
+            run.Print(await run.AskAsync(run.Client.GetTaskAsync(id, task, space, limit)).ConfigureAwait(false), WorkflowText.WriteTask);
+        }
+        else
+        {
+            var workflow = await run.AskAsync(run.Client.GetAsync(id, space, cancel: limit)).ConfigureAwait(false);
             await WorkflowOutcome.ShowAsync(run, workflow, limit).ConfigureAwait(false);
-            return ExitCode.Ok;
-        }, cancel));
-        return command;
+        }
+
+        return ExitCode.Ok;
     }
 }

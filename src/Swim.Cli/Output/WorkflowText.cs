@@ -44,6 +44,10 @@ public static class WorkflowText
         }
     }
 
+    /// <summary>Writes the arguments of a task, or the input of a workflow.</summary>
+    public static void WriteInput(TextWriter writer, GetInputResponse given) => writer.WriteLine(
+        given.ArgumentsJson + given.InputJson is { Length: > 0 } json ? Output(json) : "The workflow has no input.");
+
     /// <summary>Writes what programs of failed tasks said, how it stands as a whole, and its output.</summary>
     public static void WriteOutcome(TextWriter writer, Workflow workflow)
     {

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Swim.Cli.Commands;
 using Swim.Cli.Output;
 using Swim.Client;
+using Swim.Client.Jobs;
 using Swim.V1;
 
 namespace Swim.Cli.Schedules;
@@ -22,7 +23,7 @@ internal sealed class ScheduleCommand(CommandRunner runner)
             client.ResumeScheduleAsync(one, cancel), ScheduleText.Write),
         Trigger(),
         Backfill(),
-        Of(new("delete", "Deletes a schedule; its runs stay."), (client, one, _, cancel) => client.DeleteScheduleAsync(one, cancel),
+        Of(new("delete", "Deletes a schedule; its runs stay."), (client, one, _, cancel) => DeleteAsync(client, one, cancel),
             static (writer, gone) => writer.WriteLine(Printable.Line($"{gone.Name}  is deleted"))),
     };
 
@@ -69,6 +70,17 @@ internal sealed class ScheduleCommand(CommandRunner runner)
             return ExitCode.Ok;
         }, cancel));
         return command;
+    }
+
+    // Deleting twice is no error, so the schedule may be gone already.
+    private static async Task<Schedule> DeleteAsync(SwimClient client, ScheduleRequest one, CancellationToken cancel)
+    {
+        var reading = client.GetScheduleAsync(one, cancel);
+        await ((System.Threading.Tasks.Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var gone = await client.DeleteScheduleAsync(one, cancel).ConfigureAwait(false);
+        if (!reading.IsCompletedSuccessfully || !reading.Result.Labels.TryGetValue(DeclaredSchedules.Label, out var owner)) return gone;
+        gone.Warnings.Add($"While the application '{owner}' declares it, it comes back. Pause it instead, or use RemoveSchedule there.");
+        return gone;
     }
 
     private static async Task<ListSchedulesResponse> ReadAsync(SwimClient client, ListSchedulesRequest request, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Reflection;
 using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers;
 
 namespace Swim.Client.Flows;
 
@@ -16,7 +17,7 @@ public static partial class Flow
 
     /// <summary>
     /// The handler that the lambda names, as in <c>(Billing billing, Charge charge) => billing.Charge(charge)</c>. The lambda is never
-    /// run: write <c>default!</c> for a context or a token.
+    /// run: write <c>default!</c> for a context or a token. Plain parameters pick from the input: <c>m.Send(order.Id, "de")</c>.
     /// </summary>
     /// <exception cref="ArgumentException">It is not one call of a method with one <see cref="SwimTaskAttribute"/>.</exception>
     public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, TOut>> call) => new(CallIn(call));
@@ -44,9 +45,13 @@ public static partial class Flow
         ArgumentNullException.ThrowIfNull(call);
         if (call.Body is not MethodCallExpression body || body.Method.GetCustomAttributes<SwimTaskAttribute>().ToList() is not [var task])
             throw new ArgumentException($"'{call.Body}' must be a call of a method that has one [SwimTask].", nameof(call));
-        var inputs = body.Arguments.Where(static one => one.Type != typeof(TaskContext) && one.Type != typeof(CancellationToken)).ToList();
-        return inputs.TrueForAll(input => input == call.Parameters[1])
-            ? new ToolCall(task.Name) { TakesInput = inputs.Count > 0 }
-            : throw new ArgumentException($"'{body}' must pass its input as it is. Change it before the step, with Select.", nameof(call));
+        var inputs = new HandlerInputs(body.Method.GetParameters());
+        var given = inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
+        if (!given.TrueForAll(input => input == call.Parameters[1]) && inputs.RecordFor(FlowOptions.Default.Json) is not null)
+            throw new ArgumentException($"'{body}' must pass its input as it is. Change it before the step, with Select.", nameof(call));
+        if (given.Find(input => Lambdas.Uses(input, call.Parameters[0])) is { } late)
+            throw new ArgumentException($"'{late}' cannot be an argument: only the step's input and constants can.", nameof(call));
+        var values = given.Select(input => Selector.Read(Expression.Lambda(input, call.Parameters[1])));
+        return new ToolCall(task.Name) { TakesInput = given.Count > 0, Parameters = [.. inputs.All.Zip(values)] };
     }
 }

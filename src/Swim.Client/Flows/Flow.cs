@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
 
 namespace Swim.Client.Flows;
@@ -44,7 +45,7 @@ public static partial class Flow
 
     /// <summary>
     /// Runs <paramref name="each"/> for every element of the list that a flow gives, at most <paramref name="maxConcurrency"/> at once.
-    /// The results are in the order of the list.
+    /// The results are in the order of the list. A step that takes them all can take 2 MiB; for more, use <see cref="ForEach"/>.
     /// </summary>
     public static Flow<TIn, IReadOnlyList<TOut>> Map<TIn, TList, TItem, TOut>(
         this Flow<TIn, TList> flow, Flow<TItem, TOut> each, int? maxConcurrency = null)
@@ -54,5 +55,43 @@ public static partial class Flow
         ArgumentNullException.ThrowIfNull(each);
         ArgumentOutOfRangeException.ThrowIfLessThan(maxConcurrency ?? 1, 1, nameof(maxConcurrency));
         return flow.Then(new Flow<TList, IReadOnlyList<TOut>>((list, json) => FlowDocument.Loop(list, each.Term, maxConcurrency, json)));
+    }
+
+    /// <summary>
+    /// Runs <paramref name="each"/> for every element of the list that a flow gives, and passes on only how many succeeded. It fails if
+    /// more than <paramref name="tolerate"/> elements, or <paramref name="toleratePercent"/> of them, have failed; by default if any has.
+    /// </summary>
+    public static Flow<TIn, FlowCounts> ForEach<TIn, TList, TItem, TOut>(
+        this Flow<TIn, TList> flow, Flow<TItem, TOut> each, int? maxConcurrency = null, int? tolerate = null, int? toleratePercent = null)
+        where TList : IReadOnlyList<TItem>
+    {
+        ArgumentNullException.ThrowIfNull(flow);
+        ArgumentNullException.ThrowIfNull(each);
+        ArgumentOutOfRangeException.ThrowIfLessThan(maxConcurrency ?? 1, 1, nameof(maxConcurrency));
+        var tolerance = ToleranceOf(tolerate, toleratePercent);
+        return flow.Then(
+            new Flow<TList, FlowCounts>((list, json) => FlowDocument.CountingLoop(list, each.Term, maxConcurrency, tolerance, json)));
+    }
+
+    /// <summary>
+    /// Runs <paramref name="cleanUp"/> with the flow's input when the flow has ended, also after a failure, a timeout or a cancel. Call
+    /// it last: nothing but another <c>Finally</c> can be built on the result.
+    /// </summary>
+    public static Flow<TIn, TOut> Finally<TIn, TOut, TIgnored>(this Flow<TIn, TOut> flow, Flow<TIn, TIgnored> cleanUp)
+    {
+        ArgumentNullException.ThrowIfNull(flow);
+        ArgumentNullException.ThrowIfNull(cleanUp);
+        return new(flow, cleanUp.Term);
+    }
+
+    private static JsonNode? ToleranceOf(int? tolerate, int? toleratePercent)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(tolerate ?? 0, nameof(tolerate));
+        ArgumentOutOfRangeException.ThrowIfNegative(toleratePercent ?? 0, nameof(toleratePercent));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(toleratePercent ?? 0, 100, nameof(toleratePercent));
+        if (toleratePercent is null) return tolerate;
+        return tolerate is null
+            ? FormattableString.Invariant($"{toleratePercent}%")
+            : throw new ArgumentException("Give tolerate or toleratePercent, not both.", nameof(tolerate));
     }
 }

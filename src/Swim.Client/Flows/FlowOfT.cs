@@ -10,11 +10,18 @@ namespace Swim.Client.Flows;
 /// </summary>
 public class Flow<TIn, TOut>
 {
-    internal Flow(Term term) => Term = term;
+    private readonly Term _term;
+    private readonly IReadOnlyList<Term> _cleanUps = [];
 
-    internal Flow(Func<Port, JsonSerializerOptions, Port> apply) => Term = new Term(apply);
+    internal Flow(Term term) => _term = term;
 
-    internal Term Term { get; }
+    internal Flow(Func<Port, JsonSerializerOptions, Port> apply) => _term = new Term(apply);
+
+    internal Flow(Flow<TIn, TOut> flow, Term cleanUp) => (_term, _cleanUps) = (flow._term, [.. flow._cleanUps, cleanUp]);
+
+    /// <summary>For use in a larger flow. There, a clean-up would come later than it is written.</summary>
+    internal Term Term => _cleanUps.Count == 0 ? _term : throw new InvalidOperationException(
+        "A flow with Finally cannot be a part of another: its clean-up runs when the workflow ends. Call Finally on the whole flow.");
 
     /// <summary>This, and then <paramref name="next"/> with its output.</summary>
     public Flow<TIn, TNext> Then<TNext>(Flow<TOut, TNext> next)
@@ -78,5 +85,5 @@ public class Flow<TIn, TOut>
 
     /// <summary>The workflow document, as JSON.</summary>
     /// <exception cref="InvalidOperationException">A value cannot be passed as JSON; the message names it.</exception>
-    public string ToDocument(FlowOptions? options = null) => FlowDocument.Write(Term, options ?? FlowOptions.Default);
+    public string ToDocument(FlowOptions? options = null) => FlowDocument.Write(_term, _cleanUps, options ?? FlowOptions.Default);
 }

@@ -6,10 +6,24 @@ namespace Swim.Client.Flows;
 /// <summary>The settings of a flow as a whole, and of its submission.</summary>
 public sealed record FlowOptions
 {
+    private const string UsualName = "flow";
+
     private static readonly JsonSerializerOptions UsualJson = ValueJson.Complete(new SwimWorkerOptions().Json);
 
     /// <summary>The name of the workflow. Default <c>flow</c>.</summary>
-    public string Name { get; init; } = "flow";
+    public string Name { get; init; } = UsualName;
+
+    /// <summary>
+    /// Names one run, such as <c>order-7</c>. A second start with this key gives the first run, even if the flow or the input has
+    /// changed. It needs a <see cref="Name"/>, and takes the place of <see cref="IdempotencyKey"/>.
+    /// </summary>
+    public string? Key { get; init; }
+
+    /// <summary>Of all steps that have none of their own. Default <see cref="SwimPriority.Normal"/>.</summary>
+    public SwimPriority? Priority { get; init; }
+
+    /// <summary>How many steps of one run may run at once. Default any number.</summary>
+    public int? MaxConcurrency { get; init; }
 
     /// <summary>After this time the workflow fails. Default no limit.</summary>
     public TimeSpan? Timeout { get; init; }
@@ -34,7 +48,15 @@ public sealed record FlowOptions
 
     internal static FlowOptions Default { get; } = new();
 
+    /// <summary>Why the keys cannot be used; null if they can.</summary>
+    internal string? FaultInKey => this switch
+    {
+        { Key: not null, IdempotencyKey.Length: > 0 } => "Set Key or IdempotencyKey, not both.",
+        { Key: not null, Name: UsualName } => "A flow with a Key needs a Name, which tells its runs from others that have such keys.",
+        _ => Submission.FaultInKey(Key),
+    };
+
     /// <summary>These options, with the JSON of the client unless they have their own.</summary>
-    internal FlowOptions For(SwimClient client) =>
-        ReferenceEquals(Json, UsualJson) && client.Json.Chosen is { } chosen ? this with { Json = chosen } : this;
+    internal FlowOptions For(ClientJson client) =>
+        ReferenceEquals(Json, UsualJson) && client.Chosen is { } chosen ? this with { Json = chosen } : this;
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using Swim.Client.Flows.Compiling;
 using Swim.Client.Values;
 
 namespace Swim.Client.Flows;
@@ -12,20 +14,9 @@ public static class FlowRuns
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(flow);
-        options = (options ?? FlowOptions.Default).For(client);
-        // An output type without JSON is refused before anything runs.
-        options.Json.GetTypeInfo(typeof(TOut));
+        options = (options ?? FlowOptions.Default).For(client.Json);
         var json = client.Json.With(options.Json);
-        var request = new V1.SubmitWorkflowRequest
-        {
-            Document = flow.ToDocument(options),
-            Format = "json",
-            InputJson = json.Write(input, typeof(TIn)),
-            Namespace = options.Namespace,
-            IdempotencyKey = options.IdempotencyKey,
-            Labels = { options.Labels?.ToDictionary() ?? [] },
-        };
-        return new FlowHandle<TOut>(await client.StartAsync(request, cancel).ConfigureAwait(false), json);
+        return new FlowHandle<TOut>(await Write(flow, input, options, json).StartAsync(client, cancel).ConfigureAwait(false), json);
     }
 
     /// <summary>Starts the flow and waits for its output. <paramref name="cancel"/> ends the wait, not the workflow.</summary>
@@ -41,6 +32,48 @@ public static class FlowRuns
         ArgumentNullException.ThrowIfNull(swim);
         ArgumentNullException.ThrowIfNull(step);
         return swim.AddTask(step.Tool, run);
+    }
+
+    /// <summary>Sends an event to the flow that waits for it. It is kept, so it may come before the wait.</summary>
+    /// <param name="workflow">The run.</param>
+    /// <param name="event">With its subject, if the wait has one.</param>
+    /// <param name="payload">What the wait gives.</param>
+    /// <param name="options">Needed only if the flow was started with its own <see cref="FlowOptions.Json"/>.</param>
+    /// <param name="cancel">Ends the call.</param>
+    /// <exception cref="SwimException">The workflow has ended or has no such wait, or no server answered.</exception>
+    public static Task<V1.SignalWorkflowResponse> SignalAsync<T>(
+        this WorkflowHandle workflow, SwimEvent<T> @event, T payload, FlowOptions? options = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(workflow);
+        ArgumentNullException.ThrowIfNull(@event);
+        var json = workflow.Client.Json.With((options ?? FlowOptions.Default).For(workflow.Client.Json).Json);
+        return workflow.SignalAsync(@event.Name, WithPlainVerdict(json.Write(payload, typeof(T))), cancel);
+    }
+
+    internal static Submission Write<TIn, TOut>(Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json)
+    {
+        if (options.FaultInKey is { } fault) throw new ArgumentException(fault, nameof(options));
+        // An output type without JSON is refused before anything runs.
+        options.Json.GetTypeInfo(typeof(TOut));
+        var request = new V1.SubmitWorkflowRequest
+        {
+            Document = flow.ToDocument(options),
+            Format = "json",
+            InputJson = json.Write(input, typeof(TIn)),
+            Namespace = options.Namespace,
+            IdempotencyKey = options.Key ?? options.IdempotencyKey,
+            Labels = { options.Labels?.ToDictionary() ?? [] },
+        };
+        return new Submission(request) { Name = options.Name, HasBusinessKey = options.Key is not null };
+    }
+
+    // Nodes before 0.4 know a rejection only by 'approved' in lower case.
+    private static string WithPlainVerdict(string payload)
+    {
+        const string Verdict = "approved";
+        if (JsonNode.Parse(payload) is not JsonObject members || members.ContainsKey(Verdict)) return payload;
+        var given = members.FirstOrDefault(static member => member.Key.Equals(Verdict, StringComparison.OrdinalIgnoreCase));
+        return given.Value is null ? payload : Spelling.TextOf(members.With(Verdict, given.Value.DeepClone()));
     }
 }
 

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Values;
@@ -22,7 +21,7 @@ internal sealed class AttemptRunner(
     private readonly ValueJson _json = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
 
     public Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop) =>
-        telemetry.MeasureAsync(task, async () =>
+        telemetry.MeasureAsync(task, async span =>
         {
             logs.Current.Value = outbox;
             using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
@@ -33,7 +32,9 @@ internal sealed class AttemptRunner(
             catch (Exception fault)
             {
                 // Whatever a handler throws is the end of its attempt, never of the worker.
-                return EndOf(task, fault, stop.IsCancellationRequested);
+                var end = EndOf(task, fault, stop.IsCancellationRequested);
+                if (end.Failure is not null) span?.AddException(fault);
+                return end;
             }
         });
 
@@ -84,11 +85,11 @@ internal sealed class AttemptRunner(
     {
         stop.ThrowIfCancellationRequested();
         var handler = handlers[task.Tool];
-        var input = handler.Inputs.FirstOrDefault() is { } type ? Read(task, type) : null;
+        var inputs = new ArgumentReader(handler, task, _json).Read();
         var scope = scopes.CreateAsyncScope();
         try
         {
-            var output = await handler.CallAsync(input, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
+            var output = await handler.CallAsync(inputs, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
             return output is ITaskResult result
                 ? await EndOfAsync(task, result, stop).ConfigureAwait(false)
                 : new() { OutputJson = await WriteAsync(task, output, handler.Output!, stop).ConfigureAwait(false) };
@@ -127,19 +128,6 @@ internal sealed class AttemptRunner(
         CheckpointJson = task.CheckpointJson,
         Outbox = outbox,
     };
-
-    private object? Read(Assignment task, Type type)
-    {
-        var contract = handlers.Json.GetTypeInfo(type);
-        try
-        {
-            return _json.Read(task.ArgumentsJson, type);
-        }
-        catch (Exception fault) when (fault is JsonException or NotSupportedException)
-        {
-            throw Permanent("INVALID_ARGUMENT", $"{task.Tool}: {ArgumentWords.Of(task.ArgumentsJson, contract, fault)}", fault);
-        }
-    }
 
     private async Task<string> WriteAsync(Assignment task, object? output, Type type, CancellationToken stop)
     {

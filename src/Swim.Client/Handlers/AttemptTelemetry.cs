@@ -7,7 +7,7 @@ namespace Swim.Client.Handlers;
 /// <summary>The span and the metrics of each attempt, under the name <c>Swim</c>.</summary>
 internal sealed class AttemptTelemetry : IDisposable
 {
-    private const string Name = "Swim";
+    public const string Name = "Swim";
 
     private readonly ActivitySource _source = new(Name);
     private readonly Histogram<double> _duration;
@@ -22,12 +22,12 @@ internal sealed class AttemptTelemetry : IDisposable
     }
 
     /// <summary>Runs an attempt in a span that continues the submitter's trace.</summary>
-    public async Task<WorkerMessage> MeasureAsync(Assignment task, Func<Task<WorkerMessage>> run)
+    public async Task<WorkerMessage> MeasureAsync(Assignment task, Func<Activity?, Task<WorkerMessage>> run)
     {
         var (tool, begun) = (KeyValuePair.Create<string, object?>("swim.tool", task.Tool), Stopwatch.GetTimestamp());
         using var span = StartSpan(task);
         _running.Add(1, tool);
-        var end = await run().ConfigureAwait(false);
+        var end = await run(span).ConfigureAwait(false);
         _running.Add(-1, tool);
         var outcome = end.HasOutputJson || end.Workflow is not null ? "succeeded" : end.Stopped ? "stopped" : "failed";
         _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", outcome));

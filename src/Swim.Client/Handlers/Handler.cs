@@ -21,8 +21,8 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
 
     public MethodInfo Method => method;
 
-    /// <summary>The parameters that the runtime does not fill; at most one is allowed.</summary>
-    public IEnumerable<Type> Inputs => _parameters.Where(static type => type != typeof(TaskContext) && type != typeof(CancellationToken));
+    /// <summary>The parameters that the runtime does not fill.</summary>
+    public HandlerInputs Inputs { get; init; } = new(method.GetParameters());
 
     /// <summary>The output of its task; null for nothing.</summary>
     public Type? Output => typeof(ITaskResult).IsAssignableFrom(Returned) ? Returned.GenericTypeArguments[0] : Returned;
@@ -32,12 +32,23 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
 
     private bool IsAwaited => _asTask is not null || IsOf(method.ReturnType, typeof(Task), typeof(Task<>));
 
-    /// <summary>Calls it, and gives its output.</summary>
-    public async Task<object?> CallAsync(object? input, TaskContext context)
+    /// <summary>A lambda as a handler. The names and defaults of its parameters are those of the method behind the delegate.</summary>
+    public static Handler Of(SwimTaskAttribute task, Delegate lambda)
+    {
+        var invoke = lambda.GetType().GetMethod(nameof(Action.Invoke))!;
+        var (declared, written) = (invoke.GetParameters(), lambda.Method.GetParameters());
+        return new Handler(task, $"AddTask(\"{task.Name}\")", invoke, _ => lambda)
+        {
+            Inputs = new HandlerInputs(IsSameSignature(declared, written) ? written : declared),
+        };
+    }
+
+    /// <summary>Calls it with a value for each input, and gives its output.</summary>
+    public async Task<object?> CallAsync(object?[] inputs, TaskContext context)
     {
         // One that blocks would take a thread of the pool, which heartbeats need.
-        if (!IsAwaited) return await OnOwnThreadAsync(() => Invoke(input, context)).ConfigureAwait(false);
-        var returned = Invoke(input, context);
+        if (!IsAwaited) return await OnOwnThreadAsync(() => Invoke(inputs, context)).ConfigureAwait(false);
+        var returned = Invoke(inputs, context);
         var running = (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
         await running.ConfigureAwait(false);
         return Output is null ? null : running.GetType().GetProperty(nameof(Task<>.Result))!.GetValue(running);
@@ -49,11 +60,15 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private static bool IsOf(Type type, Type plain, Type generic) =>
         type.IsGenericType ? type.GetGenericTypeDefinition() == generic : type == plain;
 
-    private object? Invoke(object? input, TaskContext context)
+    private static bool IsSameSignature(ParameterInfo[] one, ParameterInfo[] other) =>
+        one.Select(static parameter => parameter.ParameterType).SequenceEqual(other.Select(static parameter => parameter.ParameterType));
+
+    private object? Invoke(object?[] inputs, TaskContext context)
     {
+        var next = 0;
         var arguments = Array.ConvertAll(
             _parameters, type =>
-                type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : input);
+                type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : inputs[next++]);
         return method.Invoke(target(context.Services), BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 }
@@ -61,7 +76,7 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
 /// <summary>A class whose marked methods are handlers.</summary>
 internal sealed record HandlerClass(Type Type)
 {
-    private const BindingFlags Any =
+    public const BindingFlags Any =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
 
     public IEnumerable<Handler> Handlers() =>

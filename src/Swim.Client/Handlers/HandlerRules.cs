@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -9,12 +10,13 @@ namespace Swim.Client.Handlers;
 /// <summary>What can be known to be wrong with a handler before it runs.</summary>
 internal static class HandlerRules
 {
-    private const int AttemptsMax = 1_000;
-    private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(7);
+    public const int AttemptsMax = 1_000;
+    public static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(7);
 
     /// <summary>Each fault as a sentence that names the handler.</summary>
-    public static IEnumerable<string> FaultsIn(Handler handler, JsonSerializerOptions json) =>
-        OfSettings(handler.Settings).Concat(OfSignature(handler, json)).OfType<string>().Select(fault => $"{handler.Origin}: {fault}");
+    public static IEnumerable<string> FaultsIn(Handler handler, JsonSerializerOptions json, Func<Type, bool> isService) =>
+        OfSettings(handler.Settings).Concat(OfSignature(handler, json, isService)).OfType<string>()
+            .Select(fault => $"{handler.Origin}: {fault}");
 
     /// <summary>The milliseconds of a timeout: 0 where none is given, null where it is wrong.</summary>
     public static long? MillisecondsOf(string? text) => string.IsNullOrWhiteSpace(text) ? 0
@@ -23,9 +25,9 @@ internal static class HandlerRules
 
     private static IEnumerable<string?> OfSettings(SwimTaskAttribute task)
     {
-        if (!WorkerTool.Is(task.Name))
+        foreach (var name in task.Names.Where(static name => name is null || !WorkerTool.Is(name)))
         {
-            yield return $"'{task.Name}' cannot be the name of a task: write pool:task, each of {WorkerTool.NameRule}. "
+            yield return $"'{name}' cannot be the name of a task: write pool:task, each of {WorkerTool.NameRule}. "
                 + $"The pools {string.Join(", ", WorkerTool.Reserved)} are reserved.";
         }
 
@@ -37,16 +39,29 @@ internal static class HandlerRules
     private static string? OfTimeout(string name, string? text) =>
         MillisecondsOf(text) is null ? $"{name} '{text}' must be a time from 1ms to 7d, such as 30s or 1h30m." : null;
 
-    private static IEnumerable<string?> OfSignature(Handler handler, JsonSerializerOptions json)
+    private static IEnumerable<string?> OfSignature(Handler handler, JsonSerializerOptions json, Func<Type, bool> isService)
     {
-        var (method, inputs) = (handler.Method, handler.Inputs.ToList());
-        if (method.ContainsGenericParameters || inputs.Exists(static type => type.IsByRef))
+        var (method, inputs) = (handler.Method, handler.Inputs.All);
+        if (method.ContainsGenericParameters || inputs.Any(static input => input.ParameterType.IsByRef))
             return ["a handler cannot be generic, or have ref or out parameters."];
         if (method.ReturnType == typeof(void) && method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
             return ["nobody can wait for 'async void': return a Task."];
-        if (inputs.Count <= 1) return [.. inputs.Select(input => OfInput(input, json)), OfOutput(handler.Output, json)];
-        return [$"a handler has one input, and this has {string.Join(" and ", inputs.Select(static type => type.Name))}. "
-            + "Put arguments into one record; take services in the constructor, or from TaskContext.Services."];
+        var isByName = inputs.Count > 1 || (Unsupported(() => handler.Inputs.RecordFor(json)) is null && IsByName(handler, json));
+        var faults = inputs.Select(input => (isByName ? OfService(input, isService) : null) ?? OfInput(input.ParameterType, json));
+        return [.. faults, OfOutput(handler.Output, json)];
+    }
+
+    private static bool IsByName(Handler handler, JsonSerializerOptions json) => handler.Inputs.RecordFor(json) is null;
+
+    // The container has a list of every type, if only an empty one.
+    private static string? OfService(ParameterInfo input, Func<Type, bool> isService)
+    {
+        var type = input.ParameterType;
+        var isList = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>);
+        return !isList && isService(type)
+            ? $"its parameter '{input.Name}' is a service, {type.Name}, and would be read from the task's arguments. "
+                + "Take services in the constructor, or from TaskContext.Services."
+            : null;
     }
 
     private static string? OfOutput(Type? type, JsonSerializerOptions json) =>
@@ -54,16 +69,8 @@ internal static class HandlerRules
             ? $"its output {type.Name} cannot be written as JSON: {why}"
             : null;
 
-    private static string? OfInput(Type type, JsonSerializerOptions json)
-    {
-        if (Unsupported(() => ReadEmpty(json.GetTypeInfo(type))) is { } why)
-            return $"its input {type.Name} cannot be read from JSON: {why}";
-        var plain = Nullable.GetUnderlyingType(type) ?? type;
-        var isValue = Type.GetTypeCode(plain) != TypeCode.Object || (plain.IsValueType && plain.Namespace == nameof(System));
-        return isValue || json.GetTypeInfo(type).Kind == JsonTypeInfoKind.Enumerable
-            ? $"the arguments of a task are an object, and its input {type.Name} is none. Use a record with a property for each argument."
-            : null;
-    }
+    private static string? OfInput(Type type, JsonSerializerOptions json) =>
+        Unsupported(() => ReadEmpty(json.GetTypeInfo(type))) is { } why ? $"its input {type.Name} cannot be read from JSON: {why}" : null;
 
     // Only reading shows whether a type has a constructor that can be used.
     private static object? ReadEmpty(JsonTypeInfo contract) =>

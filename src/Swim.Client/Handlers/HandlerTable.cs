@@ -13,8 +13,9 @@ internal sealed class HandlerTable(
     private const int PoolsMax = 64;
     private const int HandlersMax = 1_000;
 
-    private readonly ILookup<string, Handler> _byName =
-        classes.Distinct().SelectMany(static one => one.Handlers()).Concat(lambdas).ToLookup(static handler => handler.Settings.Name);
+    private readonly ILookup<string, Handler> _byName = classes.Distinct().SelectMany(static one => one.Handlers()).Concat(lambdas)
+        .SelectMany(static handler => handler.Settings.Names, static (handler, name) => (Name: name ?? "", Handler: handler))
+        .ToLookup(static one => one.Name, static one => one.Handler);
 
     public JsonSerializerOptions Json { get; } = ValueJson.Complete(options.Value.Json);
 
@@ -36,7 +37,9 @@ internal sealed class HandlerTable(
     /// <summary>Throws with all that is wrong.</summary>
     public async Task CheckAsync()
     {
-        var faults = options.Value.Validate().Concat(_byName.SelectMany(FaultsIn)).ToList();
+        using var scope = scopes.CreateScope();
+        var container = scope.ServiceProvider.GetService<IServiceProviderIsService>();
+        var faults = options.Value.Validate().Concat(_byName.SelectMany(same => FaultsIn(same, container))).Distinct().ToList();
         if (Count > HandlersMax || Names.Where(WorkerTool.Is).DistinctBy(WorkerTool.PoolOf).Count() > PoolsMax)
             faults.Add($"A program can have {HandlersMax} handlers in {PoolsMax} pools.");
         foreach (var one in classes.Distinct())
@@ -47,20 +50,20 @@ internal sealed class HandlerTable(
         if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The task handlers cannot start:")));
     }
 
-    private static V1.WorkerTask TaskOf(SwimTaskAttribute task) => new()
+    private static V1.WorkerTask TaskOf(string name, SwimTaskAttribute task) => new()
     {
-        Name = task.Name.Split(':')[1],
+        Name = name.Split(':')[1],
         Attempts = task.Attempts,
         TimeoutMs = HandlerRules.MillisecondsOf(task.Timeout)!.Value,
         HeartbeatTimeoutMs = HandlerRules.MillisecondsOf(task.HeartbeatTimeout)!.Value,
     };
 
     private V1.WorkerPool PoolOf(IGrouping<string, string> names) =>
-        new() { Name = names.Key, Slots = options.Value.Slots, Tasks = { names.Select(name => TaskOf(this[name].Settings)) } };
+        new() { Name = names.Key, Slots = options.Value.Slots, Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) } };
 
-    private IEnumerable<string> FaultsIn(IGrouping<string, Handler> same)
+    private IEnumerable<string> FaultsIn(IGrouping<string, Handler> same, IServiceProviderIsService? container)
     {
-        var faults = same.SelectMany(handler => HandlerRules.FaultsIn(handler, Json));
+        var faults = same.SelectMany(handler => HandlerRules.FaultsIn(handler, Json, type => container?.IsService(type) == true));
         if (same.Count() == 1) return faults;
         return faults.Append($"{string.Join(" and ", same.Select(static handler => handler.Origin))} handle '{same.Key}': keep one.");
     }

@@ -2,11 +2,13 @@ using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swim.Client.Jobs;
 
 namespace Swim.Client.Handlers;
 
 /// <summary>Keeps the worker connected while its program runs, and drains it when that stops.</summary>
-internal sealed class WorkerService(HandlerTable handlers, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options)
+internal sealed class WorkerService(
+    HandlerTable handlers, DeclaredSchedules schedules, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options)
     : BackgroundService, IHostedLifecycleService
 {
     private const int TickMs = 250;
@@ -30,6 +32,7 @@ internal sealed class WorkerService(HandlerTable handlers, WorkerState state, IN
     {
         // A node has checked them before it joined.
         if (link.IsRemote) await handlers.CheckAsync().ConfigureAwait(false);
+        if (link.IsRemote) schedules.Check();
         if (handlers.Count == 0 && link.IsRemote)
             throw new InvalidOperationException("The worker has no handlers. Call AddTasks or AddTask.");
         if (handlers.Count == 0) return;

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Jobs;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -20,8 +21,8 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
     private volatile TaskCompletionSource _accepted = new();
     private volatile bool _isDraining;
 
-    public WorkerState(HandlerTable handlers, AttemptRunner runner, ILoggerFactory loggers)
-        : this(handlers.Hello, runner.RunAsync, loggers.CreateLogger("Swim.Worker"))
+    public WorkerState(HandlerTable handlers, AttemptRunner runner, DeclaredSchedules schedules, ILoggerFactory loggers)
+        : this((id, tokens) => schedules.AddTo(handlers.Hello(id, tokens)), runner.RunAsync, loggers.CreateLogger("Swim.Worker"))
     {
     }
 

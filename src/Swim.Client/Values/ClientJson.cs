@@ -15,6 +15,12 @@ internal sealed class ClientJson(JsonSerializerOptions? chosen, ILogger log)
     /// <summary>Null unless the application has chosen options.</summary>
     public JsonSerializerOptions? Chosen { get; } = chosen is null ? null : ValueJson.Complete(chosen);
 
+    /// <summary>The options of the handlers in the same program; null if it has none.</summary>
+    public JsonSerializerOptions? OfOwnHandlers { get; init; }
+
+    /// <summary>For values that go to handlers, or come from them.</summary>
+    public ValueJson ForHandlers => With(OfOwnHandlers ?? Chosen ?? Flows.FlowOptions.Default.Json);
+
     public ValueJson With(JsonSerializerOptions options) => _byOptions.GetValue(options, given =>
     {
         if (!given.IsReadOnly) given.MakeReadOnly(populateMissingResolver: true);

@@ -16,6 +16,15 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
 
     public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
 
+    /// <summary>Says which workflow has a key. The asking node believes that none has only when most owners say so.</summary>
+    public Reply FindByKey(FindCommand find)
+    {
+        if (!call.Placement.Acts(find.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
+        if (store.Find(find.Bucket)?.HolderOf(find.Place, find.Namespace, find.Key) is not { } holder)
+            return new Refused(RefusalReason.NotFound, "KEY_NOT_FOUND", "No workflow in this namespace has that key.");
+        return FindTombstone(holder) is { } tombstone ? Deleted(holder, tombstone) : new Found(holder);
+    }
+
     /// <summary>Serves a read that needs nothing but the workflow's cells.</summary>
     public Reply Show<T>(T command, Func<WorkflowCells, T, Reply> show)
         where T : WorkflowCommand => Find(command) is { } cells ? show(cells, command) : WhyUnknown(command);
@@ -25,8 +34,7 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
     {
         var (id, acts) = (command.Id, call.Placement.Acts(command.Bucket));
         if (!acts && !call.IsDiskFull) return OwnerRefusals.NotOwner;
-        if (FindTombstone(id) is { } tombstone && EnumName.Of(CellPayloads.Tombstone(tombstone).Outcome) is var outcome)
-            return new(RefusalReason.NotFound, Collected, $"Workflow {id} ({outcome}) was deleted after its retention period, or by hand.");
+        if (FindTombstone(id) is { } tombstone) return Deleted(id, tombstone);
         // While its disk is full it is asked about buckets of others too.
         if (!acts) return DiskFull.CannotSay;
         if (store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
@@ -34,4 +42,8 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
             ? new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole workflow yet. Try again.")
             : new(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {id} in this namespace. Check the ID and the namespace.");
     }
+
+    private static Refused Deleted(WorkflowId id, Cell tombstone) => new(
+        RefusalReason.NotFound, Collected,
+        $"Workflow {id} ({EnumName.Of(CellPayloads.Tombstone(tombstone).Outcome)}) was deleted after its retention period, or by hand.");
 }

@@ -85,3 +85,9 @@ public sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
 /// <summary>This node cannot forget: some member was not heard of for more than twice the grace. Said once, and again after it had caught up.</summary>
 /// <param name="Lag">How far the horizon is behind.</param>
 public sealed record FloorLagging(TimeSpan Lag) : Notice;
+
+/// <summary>Ready tasks wait for what no worker has served for five minutes. Said by their planner, and again each hour.</summary>
+/// <param name="Tool">What they need.</param>
+/// <param name="Count">How many of them this node plans.</param>
+/// <param name="Why">What is missing, in a sentence or two.</param>
+public sealed record TasksUnserved(string Tool, int Count, string Why) : Notice;

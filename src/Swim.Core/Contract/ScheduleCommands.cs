@@ -107,12 +107,12 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 {
     internal static WireForm<ScheduleShown> Form => new(
         2,
-        static (ref to, reply) =>
+        static (ref to, reply, level) =>
         {
-            to.WriteOptional(reply.View, static (ref inner, view) => view.Write(ref inner));
+            ScheduleView.Form.Write(ref to, reply.View, level);
             to.Write((byte)reply.Acked);
         },
-        static (ref from) => new(from.ReadOptional(ScheduleView.Read), (AckLevel)from.ReadByte()));
+        static (ref from) => new(from.ReadOptional(ScheduleView.Form.Read), (AckLevel)from.ReadByte()));
 }
 
 /// <summary>Show the first schedules after a place.</summary>

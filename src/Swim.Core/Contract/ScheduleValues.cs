@@ -1,5 +1,6 @@
 using MessagePack;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -107,21 +108,28 @@ public sealed record ScheduleView(
     string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy,
     string Problem)
 {
-    internal static ScheduleView Read(ref MessagePackReader reader) => reader.ReadFields(8, static (ref from) =>
-        new ScheduleView(
-            from.ReadText(), from.ReadText(), ScheduleTiming.Read(ref from), from.ReadBoolean(),
-            ScheduleProgress.Read(ref from), TickRange.Read(ref from), from.ReadText(), from.ReadText()));
+    /// <summary>Of its runs, each as <c>name=value</c>. Owners before level 3 tell none.</summary>
+    public IReadOnlyList<string> Labels { get; init; } = [];
 
-    internal void Write(ref MessagePackWriter writer)
-    {
-        writer.WriteArrayHeader(8);
-        writer.Write(Name);
-        writer.Write(Workflow);
-        Timing.Write(ref writer);
-        writer.Write(IsPaused);
-        Progress.Write(ref writer);
-        Backfill.Write(ref writer);
-        writer.Write(SavedBy);
-        writer.Write(Problem);
-    }
+    internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(
+        8,
+        static (ref to, view) =>
+        {
+            to.Write(view.Name);
+            to.Write(view.Workflow);
+            view.Timing.Write(ref to);
+            to.Write(view.IsPaused);
+            view.Progress.Write(ref to);
+            view.Backfill.Write(ref to);
+            to.Write(view.SavedBy);
+            to.Write(view.Problem);
+        },
+        static (ref from) => new(
+            from.ReadText(), from.ReadText(), ScheduleTiming.Read(ref from), from.ReadBoolean(),
+            ScheduleProgress.Read(ref from), TickRange.Read(ref from), from.ReadText(), from.ReadText()))
+        .Then(
+            LanguageLevel.SkipsFields,
+            static view => view.Labels.Count > 0,
+            static (ref to, view) => to.WriteTexts(view.Labels),
+            static (ref from, view) => view with { Labels = from.ReadTexts() });
 }

@@ -141,6 +141,9 @@ public sealed class SchedulerCore
         TellGrants(outbox);
     }
 
+    /// <summary>A debugger has held the process for so long. That counts against the time limits of no handler.</summary>
+    public void OnHeldByDebugger(TimeSpan time) => _workers.Attempts.Excuse(time);
+
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {

@@ -27,6 +27,8 @@ internal enum CommandType : byte
     Admit = 15,
     WithPrincipal = 16,
     RevokeToken = 17,
+    Find = 18,
+    Input = 19,
 }
 
 /// <summary>The same for replies.</summary>
@@ -49,6 +51,8 @@ internal enum ReplyType : byte
     Namespaces = 15,
     ViewWithNames = 16,
     TokenRevoked = 17,
+    Found = 18,
+    Input = 19,
     NamespaceUse = 24,
 }
 
@@ -66,6 +70,8 @@ internal static class Calls
         Add(CommandType.Get, ViewCodec.Get, static (api, asker, command) => api.Gets.Serve(asker, command));
         Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.Show(command, LogViews.Of));
         Add(CommandType.History, HistoryCommand.Form, static (api, _, command) => api.Finder.Show(command, HistoryPages.Of));
+        Add(CommandType.Input, InputCommand.Form, static (api, _, command) => api.Finder.Show(command, InputViews.Of));
+        Add(CommandType.Find, FindCommand.Form, static (api, _, command) => api.Finder.FindByKey(command));
         Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Answer(command));
         Add(CommandType.Cancel, CancelCommand.Form, static (api, _, command) => api.Changes.Cancel(command));
         Add(CommandType.Signal, SignalCommand.Form, static (api, asker, command) => api.Changes.Signal(asker, command));
@@ -86,6 +92,8 @@ internal static class Calls
         Replies.Add(ReplyType.Listed, ListCodec.Page);
         Replies.Add(ReplyType.Logs, TaskViewCodec.Logs);
         Replies.Add(ReplyType.History, HistoryShown.Form);
+        Replies.Add(ReplyType.Input, InputShown.Form);
+        Replies.Add(ReplyType.Found, Found.Form);
         Replies.Add(ReplyType.Explained, Explained.Form);
         Replies.Add(ReplyType.CancelAccepted, CancelAccepted.Form);
         Replies.Add(ReplyType.Operated, Operated.Form);

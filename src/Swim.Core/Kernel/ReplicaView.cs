@@ -64,6 +64,12 @@ public abstract class ReplicaView
     /// <summary>How many tasks planned here have not started, ready or not.</summary>
     public long BacklogCount => Parts.Planner.Waiting.Backlog.Count;
 
+    /// <summary>How many tasks planned here wait for what no worker has served for five minutes.</summary>
+    public int UnservedCount => Parts.Planner.Waiting.Unserved.Count;
+
+    /// <summary>What this node plans that is not done, and when it next has to act by itself.</summary>
+    internal Outlook Outlook => new(Parts);
+
     /// <summary>Which workers the members have.</summary>
     public PoolDirectory Pools => Parts.Planner.Waiting.Offers.Directory;
 

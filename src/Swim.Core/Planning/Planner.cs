@@ -51,7 +51,7 @@ internal sealed class Planner
         Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
         _grants = new ClaimGrants(call, writes, Waiting, Claims, Majority, _ends);
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
-        _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries), _ends);
+        _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
         Commits = new AttemptCommits(store, writes, Claims, Majority, _ends, Moves, Notes, _flow);
     }
 

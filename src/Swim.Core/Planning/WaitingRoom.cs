@@ -36,6 +36,7 @@ internal sealed class WaitingRoom
         _demands = new Demands(call, store, Offers, Queue.Tasks);
         _preemptions = new Preemptions(call, Queue.Tasks, _demands);
         Credits = new CreditBook(call, Offers, _demands);
+        Unserved = new UnservedWork(call, Queue.Tasks, Offers);
     }
 
     public Backlog Backlog { get; }
@@ -52,6 +53,8 @@ internal sealed class WaitingRoom
     public Offers Offers { get; } = new();
 
     public CreditBook Credits { get; }
+
+    public UnservedWork Unserved { get; }
 
     /// <summary>Follows members and workers; before anything is planned.</summary>
     public void Follow()
@@ -106,6 +109,7 @@ internal sealed class WaitingRoom
         Limits.Tend();
         Credits.Tend();
         _preemptions.Tend();
+        Unserved.Tend();
     }
 
     /// <summary>Sends what a call has to say; at its end.</summary>

@@ -100,4 +100,7 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
 
     /// <summary>A push that is not acknowledged for so long is mended by a repair exchange of its bucket: 500 ms.</summary>
     public TimeSpan PushTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>A planner looks at a wait again after this time at the latest: its deadline is wall time, which may be set.</summary>
+    internal TimeSpan SleepMax { get; init; } = TimeSpan.FromMinutes(10);
 }

@@ -123,7 +123,7 @@ public sealed class RunState
         _ when EndedCount < _states.Length => Open,
         { IsCutShort: true } => _cells.Cause == StopCause.Timeout ? WorkflowState.Failed : WorkflowState.Cancelled,
         { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
-        _ => Rules.Main.Succeeded > 0 ? WorkflowState.Partial : WorkflowState.Failed,
+        _ => Rules.Main.Succeeded > (Jobs.IsDelayed(Definition) ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
     };
 
     /// <summary>What the written phase makes of it while a task is open, or while an end is not to be shown yet.</summary>

@@ -25,6 +25,9 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     /// <summary>Those that are held here and not deleted.</summary>
     public IEnumerable<ScheduleState> All => _entries.Keys.Select(id => ScheduleState.Of(call, store, id)).OfType<ScheduleState>();
 
+    /// <summary>When it next looks at one, in milliseconds since 1970.</summary>
+    public long NextMs => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.AtMs;
+
     public static bool Has(WorkflowId id) => id.Content == ScheduleCommand.Content;
 
     /// <summary>A cell of a schedule has changed.</summary>

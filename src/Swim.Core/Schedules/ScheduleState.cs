@@ -54,7 +54,10 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
         store.Find(id) is { IsSetAside: false } cells && StoredSchedule.Of(cells) is { } stored ? new(call, cells, stored) : null;
 
     public ScheduleView View(string problem) =>
-        new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem);
+        new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem)
+        {
+            Labels = cells.BytesOf(stored.Definition) is { } definition ? CanonicalWorkflow.LabelsOf(definition.Span) : [],
+        };
 
     /// <summary>A backfill goes on while no regular tick is due, also during a pause.</summary>
     public DueTick? Next()

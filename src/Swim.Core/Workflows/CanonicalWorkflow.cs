@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Control;
@@ -45,6 +46,21 @@ public static class CanonicalWorkflow
     /// </summary>
     public static int LevelOf(ReadOnlySpan<byte> canonical) => Split(canonical, out _);
 
+    /// <summary>The labels in these canonical bytes, as <see cref="RunLabels"/> has them. The tasks come later, and are not read.</summary>
+    internal static IReadOnlyList<string> LabelsOf(ReadOnlySpan<byte> canonical)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(canonical, new JsonReaderOptions { MaxDepth = 2 * DocumentLimits.DepthMax });
+            return reader.Read() && TrySkipTo(ref reader, "labels"u8) ? ReadLabels(ref reader) : [];
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        {
+            // Whoever runs the definition says what is wrong with it.
+            return [];
+        }
+    }
+
     /// <summary>
     /// The refusal of a definition that is too large together with the run's input and, where one is stored beside it, its plan; null when
     /// it is not.
@@ -57,6 +73,26 @@ public static class CanonicalWorkflow
             $"The definition has {definition} bytes in canonical form and its input {input.Length}; the limit for both together is "
             + $"{WorkflowLimits.DefinitionBytesMax}. Split the workflow, or pass large values by reference.",
             0, 0, "$");
+    }
+
+    // Names are sorted.
+    private static bool TrySkipTo(ref Utf8JsonReader reader, ReadOnlySpan<byte> name)
+    {
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && reader.ValueSpan.SequenceCompareTo(name) < 0)
+            reader.Skip();
+        return reader.TokenType == JsonTokenType.PropertyName && reader.ValueTextEquals(name) && reader.Read();
+    }
+
+    private static List<string> ReadLabels(ref Utf8JsonReader reader)
+    {
+        var labels = new List<string>();
+        while (labels.Count < RunLabels.CountMax && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var name = reader.GetString();
+            if (reader.Read()) labels.Add($"{name}={reader.GetString()}");
+        }
+
+        return labels;
     }
 
     // The level, and what follows it. One that is no number is none that this program could understand.

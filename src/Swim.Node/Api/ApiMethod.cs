@@ -10,7 +10,7 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api;
 
 /// <summary>A service of the protos, and what implements it.</summary>
-internal sealed record ApiService(ServiceDescriptor Descriptor, Func<NodeParts, object> Create);
+internal sealed record ApiService(ServiceDescriptor Descriptor, Func<IApiNode, object> Create);
 
 /// <summary>One row of <see cref="ApiMethods"/>: a method of a service, who may call it, and its route if HTTP has it too.</summary>
 internal sealed class ApiMethod(ApiService service, string name, Role role, HttpOperation? http = null)
@@ -26,21 +26,29 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
         field ??= new(name, Audience, role) { IsWatch = Descriptor is { IsServerStreaming: true, IsClientStreaming: false } };
 
     /// <summary>Null for a method that only gRPC has.</summary>
-    public HttpRoute? RouteOf(Task<NodeParts> parts)
+    public HttpRoute? RouteOf(Task<IApiNode> node)
     {
         if (http is null) return null;
         var operation = http with { Request = Descriptor.InputType, Response = Descriptor.OutputType };
         var answer = Answer ?? HttpAnswers.UsualFor(operation);
-        return new HttpRoute(operation, Rule, context => answer(new HttpExchange(context, operation, this, parts)));
+        return new HttpRoute(operation, Rule, context => answer(new HttpExchange(context, operation, this, node)));
     }
 
     /// <summary>Calls what gRPC clients call. It is found by the name that the rule has, so no route can get another's role.</summary>
-    public async Task<IMessage> CallAsync(NodeParts node, IMessage request, ServerCallContext context)
+    public async Task<IMessage> CallAsync(IApiNode node, IMessage request, ServerCallContext context)
+    {
+        var call = Invoke(node, [request, context]);
+        await call.ConfigureAwait(false);
+        return (IMessage)call.GetType().GetProperty(nameof(Task<>.Result))!.GetValue(call)!;
+    }
+
+    /// <summary>The same for a method that streams its answer.</summary>
+    public Task StreamAsync<T>(IApiNode node, IMessage request, IServerStreamWriter<T> answers, ServerCallContext context) =>
+        Invoke(node, [request, answers, context]);
+
+    private Task Invoke(IApiNode node, object[] arguments)
     {
         var target = service.Create(node);
-        var method = target.GetType().GetMethod(name)!;
-        var call = (Task)method.Invoke(target, BindingFlags.DoNotWrapExceptions, null, [request, context], null)!;
-        await call.ConfigureAwait(false);
-        return (IMessage)method.ReturnType.GetProperty(nameof(Task<>.Result))!.GetValue(call)!;
+        return (Task)target.GetType().GetMethod(name)!.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
     }
 }

@@ -1,4 +1,5 @@
 using Grpc.AspNetCore.Server;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Swim.Core.Primitives;
@@ -16,11 +17,11 @@ internal static class ApiMethods
 
     private static readonly ApiService Workflows = new(V1.Workflows.Descriptor, static node => new WorkflowsService(node));
     private static readonly ApiService Workers = new(V1.Workers.Descriptor, static node => new WorkersService(node));
-    private static readonly ApiService Cluster = new(V1.Cluster.Descriptor, static node => new ClusterService(node));
+    private static readonly ApiService Cluster = new(V1.Cluster.Descriptor, static node => new ClusterService(NodeParts.Of(node)));
     private static readonly ApiService Schedules = new(V1.Schedules.Descriptor, static node => new SchedulesService(node));
     private static readonly ApiService Namespaces = new(V1.Namespaces.Descriptor, static node => new NamespacesService(node));
-    private static readonly ApiService Peer = new(V1.Peer.Descriptor, static node => new PeerService(node));
-    private static readonly ApiService Join = new(V1.Join.Descriptor, static node => new JoinService(node));
+    private static readonly ApiService Peer = new(V1.Peer.Descriptor, static node => new PeerService(NodeParts.Of(node)));
+    private static readonly ApiService Join = new(V1.Join.Descriptor, static node => new JoinService(NodeParts.Of(node)));
 
     private static readonly int[] UsualRefusals = [400, 404, 429, 503, 504], ListRefusals = [400, 429, 503, 504];
 
@@ -81,6 +82,10 @@ internal static class ApiMethods
             Get(OneWorkflow + "/explain", "Explains why tasks do not run, as the workflow's planner knows it.")),
         new(Workflows, nameof(WorkflowsService.GetLogs), Role.Read,
             Get(OneWorkflow + "/logs", "Returns the log of one attempt of a task.")),
+        new(Workflows, nameof(WorkflowsService.GetInput), Role.Read,
+            Get(OneWorkflow + "/input", "Returns the input and the document of a workflow, or the arguments of one attempt.")),
+        new(Workflows, nameof(WorkflowsService.FindWorkflow), Role.Read,
+            Get("/v1/find", "Returns the ID of the workflow that has an idempotency key.")),
         new(Workers, nameof(WorkersService.ListWorkers), Role.Read, Get("/v1/workers", "Lists which workers serve which tasks.", []))
         { Audience = Audience.UsersAndNodes },
         new(Workflows, nameof(WorkflowsService.ListMerges), Role.Read,
@@ -125,6 +130,7 @@ internal static class ApiMethods
         new(Namespaces, nameof(NamespacesService.SetNamespace), Role.Admin,
             Post("/v1/namespaces/{name}", "Replaces the limits of a namespace.")),
 
+        new(Workers, nameof(WorkersService.ListDeclarations), Role.Read) { Audience = Audience.UsersAndNodes },
         new(Workers, nameof(WorkersService.Connect), Role.None) { Audience = Audience.Workers },
         new(Join, nameof(JoinService.FetchKey), Role.None) { Audience = Audience.Joiners },
         new(Peer, nameof(PeerService.Exchange), Role.None) { Audience = Audience.Nodes },
@@ -132,11 +138,13 @@ internal static class ApiMethods
         new(Peer, nameof(PeerService.Ping), Role.None) { Audience = Audience.Nodes },
     ];
 
-    private static readonly Dictionary<string, MethodRule> ByFullName =
-        All.ToDictionary(static method => method.Descriptor.FullName, static method => method.Rule);
+    private static readonly Dictionary<string, ApiMethod> ByFullName = All.ToDictionary(static method => method.Descriptor.FullName);
+
+    /// <summary>The row of a method of gRPC; null for one that is not in the protos.</summary>
+    public static ApiMethod? Find(IMethod method) => ByFullName.GetValueOrDefault($"{method.ServiceName}.{method.Name}");
 
     /// <summary>The HTTP routes, served by the node that <paramref name="parts"/> will be.</summary>
-    public static IReadOnlyList<HttpRoute> RoutesOf(Task<NodeParts> parts) =>
+    public static IReadOnlyList<HttpRoute> RoutesOf(Task<IApiNode> parts) =>
         [.. All.Select(method => method.RouteOf(parts)).OfType<HttpRoute>()];
 
     /// <summary>The rule of whatever is served on the node's ports. What has none is for nobody.</summary>
@@ -149,7 +157,7 @@ internal static class ApiMethods
             null => endpoint.Metadata.GetMetadata<MethodRule>(),
             { ServiceName: "grpc.health.v1.Health" } => new("Health", Audience.Probes),
             { Name: "ServerReflectionInfo" } method => new(method.Name, Audience.Users, Role.Read),
-            var method => ByFullName.GetValueOrDefault($"{method.ServiceName}.{method.Name}"),
+            var method => Find(method)?.Rule,
         };
         return rule ?? new(path, Audience.Nobody);
     }

@@ -6,7 +6,7 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api;
 
 /// <summary>One HTTP request to a method of the API: gathers the request message, and hands it to the service.</summary>
-internal sealed class HttpExchange(HttpContext http, HttpOperation operation, ApiMethod method, Task<NodeParts> parts)
+internal sealed class HttpExchange(HttpContext http, HttpOperation operation, ApiMethod method, Task<IApiNode> parts)
 {
     public HttpContext Http => http;
 
@@ -35,7 +35,7 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
     }
 
     /// <summary>A node that is still starting answers when it has.</summary>
-    public Task<NodeParts> NodeAsync() => parts.WaitAsync(http.RequestAborted);
+    public Task<IApiNode> NodeAsync() => parts.WaitAsync(http.RequestAborted);
 
     /// <summary>The service's answer to <see cref="Request"/>.</summary>
     public async Task<IMessage> CallAsync()

@@ -21,7 +21,7 @@ internal static class WatchAnswer
 
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
-    public static async Task WriteAsync(HttpContext context, NodeParts parts, WatchWorkflowRequest request)
+    public static async Task WriteAsync(HttpContext context, IApiNode parts, WatchWorkflowRequest request)
     {
         try
         {
@@ -37,7 +37,7 @@ internal static class WatchAnswer
     private static bool IsEventSource(HttpRequest request) =>
         HttpMethods.IsGet(request.Method) && request.Headers.Accept.Any(static accept => accept?.Contains(EventStream.ContentType, StringComparison.OrdinalIgnoreCase) is true);
 
-    private static async Task TellAsync(HttpContext context, NodeParts parts, WatchWorkflowRequest request)
+    private static async Task TellAsync(HttpContext context, IApiNode parts, WatchWorkflowRequest request)
     {
         var service = new WorkflowsService(parts);
         if (HttpMethods.IsHead(context.Request.Method))

@@ -16,7 +16,7 @@ internal static class ApiErrors
     public static RpcException Of(StatusCode status, string code, string message, bool retryable = false, TimeSpan retryAfter = default) =>
         Of(status, new() { Code = code, Message = message, Retryable = retryable, RetryAfterMs = (long)retryAfter.TotalMilliseconds });
 
-    private static RpcException Of(StatusCode status, V1.Error error)
+    public static RpcException Of(StatusCode status, V1.Error error)
     {
         var trailers = new Metadata { { Trailer, error.ToByteArray() } };
         // Stock clients with a retry policy wait for as long by themselves.

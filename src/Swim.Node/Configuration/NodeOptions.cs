@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Swim.Core.Cells;
@@ -188,6 +190,12 @@ public sealed record NodeOptions
         GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryMib is { } mib ? (long)mib << 20 : MemoryShares.Unbounded));
 
     internal StallTimes StallTimes { get; init; } = new();
+
+    /// <summary>The tools of the application that is this node.</summary>
+    internal IReadOnlySet<string> OwnTools { get; init; } = FrozenSet<string>.Empty;
+
+    /// <summary>Whether a debugger is attached. Only tests have another source.</summary>
+    internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
     /// <summary>Where the ticks of schedules come from. Only tests have another source.</summary>
     internal Func<string, string, ScheduleTicks?> TicksOf { get; init; } = CronTimes.Of;

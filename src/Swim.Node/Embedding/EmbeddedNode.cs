@@ -1,5 +1,7 @@
+using System.Collections.Frozen;
 using System.Diagnostics;
 using System.Net;
+using Grpc.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -7,6 +9,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Client.Handlers;
+using Swim.Client.Jobs;
+using Swim.Client.Security;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Serving;
@@ -16,7 +20,8 @@ namespace Swim.Node.Embedding;
 /// <summary>A node that starts before the other services of its application, and stops after them.</summary>
 internal sealed class EmbeddedNode(
     IOptions<SwimNodeOptions> options, IOptions<SwimWorkerOptions> worker, IConfiguration configuration, HandlerTable handlers,
-    ILoggerFactory loggers, IHostApplicationLifetime application) : IHostedLifecycleService, IHealthCheck, IAsyncDisposable, IDisposable
+    DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application)
+    : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(1);
@@ -28,11 +33,24 @@ internal sealed class EmbeddedNode(
     private readonly Lock _lock = new();
     private Task<NodeHost>? _starting;
     private long _stoppingSince;
+    private ServerAddress? _address;
 
     /// <summary>The node, once it has started.</summary>
     public Task<NodeParts> Parts => _parts.Task;
 
-    private NodeOptions Options => field ??= EmbeddedSettings.Read(options.Value, configuration);
+    public Task<IApiNode> Api => field ??= NodeParts.AsApiAsync(Parts);
+
+    public TimeProvider Time => TimeProvider.System;
+
+    // The call does not start the node: a migration that runs beside the application would find its directory locked.
+    public string? WhyNoneAnswers => _starting is not null ? null
+        : "This application has not started yet, and its node starts with it. Make the call later, for instance in a hosted service. "
+        + "To save a schedule at the start, use AddSchedule.";
+
+    private NodeOptions Options =>
+        field ??= EmbeddedSettings.Read(options.Value, configuration) with { OwnTools = handlers.Names.ToFrozenSet() };
+
+    private Func<string> OwnToken => field ??= () => Parts.Result.Security!.OwnToken;
 
     private NodeHost? Running =>
         _starting is { IsCompletedSuccessfully: true, Result: { Completion.IsCompleted: false } node } ? node : null;
@@ -44,16 +62,26 @@ internal sealed class EmbeddedNode(
         var settled = node?.Parts.Options ?? Options;
         var bind = IPAddress.Parse(settled.Bind);
         var host = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
-        client.Servers = [.. settled.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))
-            .Prepend(new(host.ToString(), node?.GrpcPort ?? settled.GrpcPort)).Distinct()];
-        if (node?.Parts.Security is { } security) client.TokenProvider = () => security.OwnToken;
+        var own = new ServerAddress(host.ToString(), node?.GrpcPort ?? settled.GrpcPort);
+        client.Servers = [.. settled.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(own).Distinct()];
+        _address = own;
+        if (node?.Parts.Security is not null) client.TokenProvider = OwnToken;
         else client.Token ??= "";
     }
 
-    // A node whose handlers are wrong should not become a member.
+    // A client that was given another token is judged by that, at the port.
+    public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions client, CancellationToken closed)
+    {
+        if (server != _address || Running is not { } node) return null;
+        var isOwn = node.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
+        return isOwn ? new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall } : null;
+    }
+
+    public Guid NewGuid() => Guid.NewGuid();
+
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        await handlers.CheckAsync().ConfigureAwait(false);
+        await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
         await StartOnceAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -104,10 +132,23 @@ internal sealed class EmbeddedNode(
 
     private async Task<NodeHost> StartNodeAsync()
     {
-        var node = await NodeHost.StartAsync(Options, loggers, CancellationToken.None).ConfigureAwait(false);
+        var node = await StartHostAsync().ConfigureAwait(false);
+        node.Parts.Declarations.Add([.. schedules.All.Select(static schedule => schedule.Declaration)]);
         _parts.SetResult(node.Parts);
         _ = EndWithAsync(node);
         return node;
+    }
+
+    private async Task<NodeHost> StartHostAsync()
+    {
+        try
+        {
+            return await NodeHost.StartAsync(Options, loggers, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (IOException fault) when (SettingNames.InPlaceOfFlags(fault.Message) is var message && message != fault.Message)
+        {
+            throw new IOException(message, fault);
+        }
     }
 
     // An application without its node would accept requests and run nothing. The node has logged why.

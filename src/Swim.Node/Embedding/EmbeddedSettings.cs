@@ -4,16 +4,17 @@ using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Configuration;
+using static Swim.Node.Configuration.SettingNames;
 
 namespace Swim.Node.Embedding;
 
 /// <summary>Makes a node's options from its application's code and configuration, by the table that <c>swim node</c> uses.</summary>
 internal static class EmbeddedSettings
 {
-    private const string Section = "Swim:Node";
-
-    /// <summary>Throws <see cref="OptionsValidationException"/> with all that is wrong.</summary>
-    public static NodeOptions Read(SwimNodeOptions code, IConfiguration configuration)
+    /// <summary>
+    /// Throws <see cref="OptionsValidationException"/> with all that is wrong. A simulated node opens no files and ports.
+    /// </summary>
+    public static NodeOptions Read(SwimNodeOptions code, IConfiguration configuration, bool isSimulated = false)
     {
         var (options, faults) = (new NodeOptions(), UnknownKeys(configuration).ToList());
         foreach (var setting in NodeSettings.All)
@@ -25,14 +26,11 @@ internal static class EmbeddedSettings
         }
 
         options = code.Node?.Invoke(options) ?? options;
-        faults.AddRange(options.Validate());
+        faults.AddRange(isSimulated ? options.Forgetting.Validate() : options.Validate());
         return faults.Count == 0
             ? options
-            : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults);
+            : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults.Select(InPlaceOfFlags));
     }
-
-    private static string KeyOf(NodeSetting setting) =>
-        string.Concat(setting.Name.Split('-').Select(CultureInfo.InvariantCulture.TextInfo.ToTitleCase));
 
     // The first that has a text counts.
     private static IEnumerable<(string Source, string? Text)> Sources(

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Client;
+using Swim.Client.Jobs;
 using Swim.Node.Api;
 using Swim.Node.Api.Pages;
 using Swim.Node.Calls;
@@ -29,9 +30,12 @@ public static class SwimNodeRegistration
         if (configure is not null) services.Configure(configure);
         if (!SwimWorkerRegistration.TryAddLink<LocalLink>(services)) return new SwimBuilder(services);
         services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
-        services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<EmbeddedNode>(SwimWorkerRegistration.Name);
-        services.AddSwimClient().AddOptions<SwimClientOptions>()
-            .Configure<EmbeddedNode>(static (client, node) => node.Configure(client));
+        services.AddSingleton<IOwnNode>(static all => all.GetRequiredService<EmbeddedNode>());
+        services.AddSingleton<ILocalNodes>(static all => all.GetRequiredService<IOwnNode>());
+        services.AddSingleton<IStartupFilter, AccessCheck>().AddHealthChecks().AddCheck<IOwnNode>(SwimWorkerRegistration.Name);
+        services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IOwnNode>(static (client, node) => node.Configure(client));
+        // Also without a schedule in the code: the last one may just have been taken out.
+        ScheduleKeeper.AddTo(services);
         return new SwimBuilder(services);
     }
 
@@ -42,12 +46,12 @@ public static class SwimNodeRegistration
     /// <exception cref="InvalidOperationException">The application is no node.</exception>
     public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim")
     {
-        var node = endpoints.ServiceProvider.GetService<EmbeddedNode>()
+        var node = endpoints.ServiceProvider.GetService<IOwnNode>()
             ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
-        var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(node.Parts));
+        var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(node.Api));
         foreach (var route in routes)
             group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync)));
-        group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Parts)));
+        group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Api)));
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
                 context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
@@ -55,9 +59,9 @@ public static class SwimNodeRegistration
     }
 
     // With TLS, the application's user is kept with the workflow and named in the audit trail.
-    private static RequestDelegate Audited(EmbeddedNode node, MethodRule rule, RequestDelegate handle) => async context =>
+    private static RequestDelegate Audited(IOwnNode node, MethodRule rule, RequestDelegate handle) => async context =>
     {
-        var gate = (await node.Parts.ConfigureAwait(false)).Security?.Gate;
+        var gate = (await node.Api.ConfigureAwait(false)).Gate;
         await (gate?.InvokeHostedAsync(context, rule, handle) ?? handle(context)).ConfigureAwait(false);
     };
 

@@ -6,7 +6,7 @@ namespace Swim.Node.Grpc;
 /// <summary>The gRPC server, and how large the messages of each service may be.</summary>
 internal static class GrpcSetup
 {
-    private const int RequestBytesMax = 40 << 20;
+    public const int RequestBytesMax = 40 << 20;
     private const int PeerMessageBytesMax = 32 << 20;
 
     public static void Add(IServiceCollection services) =>

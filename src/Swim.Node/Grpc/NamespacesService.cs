@@ -9,9 +9,9 @@ using Swim.V1;
 namespace Swim.Node.Grpc;
 
 /// <summary>The API's limits of namespaces.</summary>
-internal sealed class NamespacesService(NodeParts parts) : Namespaces.NamespacesBase
+internal sealed class NamespacesService(IApiNode node) : Namespaces.NamespacesBase
 {
-    private readonly CoreCalls _core = new(parts);
+    private readonly CoreCalls _core = new(node);
 
     public override async Task<NamespaceStatus> SetNamespace(SetNamespaceRequest request, ServerCallContext context)
     {

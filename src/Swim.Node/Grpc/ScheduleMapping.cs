@@ -58,6 +58,7 @@ internal static class ScheduleMapping
         BackfillLeft = CountOf(view.Backfill, view.Timing),
         SavedBy = view.SavedBy,
         Problem = view.Problem,
+        Labels = { RunLabels.ToMap(view.Labels) },
         Description = CronWords.Of(view.Timing.Cron),
         Warnings = { CronDialects.WarningsOf(view.Timing.Cron) },
     };

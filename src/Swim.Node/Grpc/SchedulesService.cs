@@ -2,7 +2,6 @@ using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
-using Swim.Node.Platform;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 using Swim.V1;
@@ -10,23 +9,27 @@ using Swim.V1;
 namespace Swim.Node.Grpc;
 
 /// <summary>The API's schedules: checks and translates, then asks the state core.</summary>
-internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.SchedulesBase
+internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBase
 {
-    private readonly CoreCalls _core = new(parts);
-    private readonly WorkflowCompiler _compiler = new(parts);
+    private readonly CoreCalls _core = new(node);
+    private readonly WorkflowCompiler _compiler = new(node);
 
-    private static long NowMs => HostClock.Now.WallMs;
+    private long NowMs => node.NowMs;
 
     public override async Task<Schedule> CreateSchedule(CreateScheduleRequest request, ServerCallContext context)
     {
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
-        var timing = ScheduleMapping.TimingOf(request, parts.Options.Forgetting.Grace, NowMs);
+        var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
         var (read, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
             throw ApiErrors.Invalid(
                 $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
         if (request.DryRun)
-            return ScheduleMapping.ToProto(new ScheduleView(request.Name, read.Name, timing, false, default, default, "", ""), NowMs);
+        {
+            var view = new ScheduleView(request.Name, read.Name, timing, false, default, default, "", "") { Labels = read.Labels };
+            return ScheduleMapping.ToProto(view, NowMs);
+        }
+
         command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = read.MembersLevel };
         return await ShowAsync(command, context).ConfigureAwait(false);
     }
@@ -51,7 +54,7 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
         var listed = await _core.AskAsync<SchedulesListed>(list, context).ConfigureAwait(false);
         return new ListSchedulesResponse
         {
-            Schedules = { listed.Schedules.Select(static one => ScheduleMapping.ToProto(one.View, NowMs)) },
+            Schedules = { listed.Schedules.Select(one => ScheduleMapping.ToProto(one.View, NowMs)) },
             NextPageToken = ListMapping.NextOf(listed),
             Incomplete = !listed.Missing.IsEmpty,
         };
@@ -63,7 +66,7 @@ internal sealed class SchedulesService(NodeParts parts) : V1.Schedules.Schedules
         var command = CommandOf(request.Namespace, request.Name, ScheduleAction.Trigger, context);
         command = command with
         {
-            RequestId = request.RequestId.Length > 0 ? request.RequestId : Guid.NewGuid().ToString("N"),
+            RequestId = request.RequestId.Length > 0 ? request.RequestId : node.NewGuid().ToString("N"),
             CountsForOverlap = request.CountForOverlap,
         };
         return new() { WorkflowId = (await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };

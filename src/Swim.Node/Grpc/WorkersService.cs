@@ -8,7 +8,7 @@ using Swim.Node.Serving;
 namespace Swim.Node.Grpc;
 
 /// <summary>The API's workers: checks and translates, for workers outside and for the handlers in this process alike.</summary>
-internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
+internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
 {
     /// <summary>Room for the largest output, however its JSON is escaped.</summary>
     public const int MessageBytesMax = 8 << 20;
@@ -23,19 +23,29 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
 
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {
-        var own = await parts.State.LookAtWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];
-        var members = parts.Membership.Members.Members;
+        var own = await node.LookAtWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];
         var others =
-            from catalog in parts.State.Pools.Catalogs
-            where !request.Local && catalog.Key != parts.Self && members.GetValueOrDefault(catalog.Key) is { IsLive: true }
+            from catalog in node.Pools.Catalogs
+            let member = node.FindMember(catalog.Key)
+            where !request.Local && catalog.Key != node.Self && member is { IsLive: true }
             from one in catalog.Value.Groups
-            select WorkerMapping.ToProto(one, catalog.Key, members[catalog.Key].Meta.Name);
-        var unconnected = parts.McpPools.Except(own.Select(static group => group.Pool))
+            select WorkerMapping.ToProto(one, catalog.Key, member.Meta.Name);
+        var unconnected = node.McpPools.Except(own.Select(static group => group.Pool))
             .Select(static pool => new WorkerGroup(0, pool, [], [], IsInProcess: true));
-        var groups = own.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, parts.Self, parts.Name)).Concat(others)
+        var groups = own.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name)).Concat(others)
             .Where(group => request.Pool.Length == 0 || group.Pool == request.Pool)
             .OrderBy(static group => group.Pool, StringComparer.Ordinal).ThenBy(static group => group.NodeName, StringComparer.Ordinal);
         return new V1.ListWorkersResponse { Groups = { groups } };
+    }
+
+    public override Task<V1.ListDeclarationsResponse> ListDeclarations(V1.ListDeclarationsRequest request, ServerCallContext context)
+    {
+        var call = ApiCall.Of(context);
+        call?.RequireUserUnless(request.Local);
+        var space = call?.Peer is null ? RequestText.NamespaceOf(request.Namespace, context) : request.Namespace;
+        return request.Local
+            ? Task.FromResult(new V1.ListDeclarationsResponse { Schedules = { node.Declarations.In(space) } })
+            : Declarations.GatherAsync(node, space, context.CancellationToken);
     }
 
     /// <summary>Serves one connection of a worker in this process, and gives why it ended.</summary>
@@ -65,19 +75,21 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
         bool isInProcess,
         ApiCall? call, CancellationToken cancel)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel, parts.Stopping);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel, node.Stopping);
         var messages = incoming.GetAsyncEnumerator(over.Token);
         try
         {
-            var hello = await HelloAsync(messages, over).ConfigureAwait(false) with { IsInProcess = isInProcess };
+            var said = await HelloAsync(messages, over).ConfigureAwait(false);
+            var hello = Check(said) with { IsInProcess = isInProcess };
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
-            var inputs = InputsAsync(messages, new ReturnedWorkflows(parts, call));
-            var why = await parts.State.Connections.ServeAsync(hello, inputs, WriteAsync, over).ConfigureAwait(false);
+            using var declared = node.Declarations.Add(Declarations.Of(said, call));
+            var inputs = InputsAsync(messages, new ReturnedWorkflows(node, call));
+            var why = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, WriteAsync, over).ConfigureAwait(false);
             if (why is not null) throw ApiErrors.Of(why);
         }
         catch (Exception fault) when (fault is OperationCanceledException or IOException)
         {
-            throw parts.Stopping.IsCancellationRequested
+            throw node.Stopping.IsCancellationRequested
                 ? ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true)
                 : ApiErrors.Of(StatusCode.Unavailable, "STREAM_ENDED", "The stream broke, or no hello came within 10 s.", true);
         }
@@ -86,15 +98,20 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
             await messages.DisposeAsync().ConfigureAwait(false);
         }
 
-        Task WriteAsync(WorkerOutput output) => write(WorkerMapping.ToProto(output, parts.Name), over.Token);
+        Task WriteAsync(WorkerOutput output) => write(WorkerMapping.ToProto(output, node.Name), over.Token);
     }
 
-    private static async Task<WorkerHello> HelloAsync(IAsyncEnumerator<V1.WorkerMessage> messages, CancellationTokenSource over)
+    private static async Task<V1.WorkerHello> HelloAsync(IAsyncEnumerator<V1.WorkerMessage> messages, CancellationTokenSource over)
     {
         over.CancelAfter(HelloPatience);
         if (!await messages.MoveNextAsync().ConfigureAwait(false) || messages.Current.Hello is not { } said)
             throw ApiErrors.Invalid("The first message of a worker must be its hello.");
         over.CancelAfter(Timeout.Infinite);
+        return said;
+    }
+
+    private static WorkerHello Check(V1.WorkerHello said)
+    {
         var hello = WorkerMapping.FromProto(said);
         var faults = string.Join('\n', HelloRules.FaultsIn(hello).Take(FaultsShownMax));
         return faults.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(faults));
@@ -105,7 +122,7 @@ internal sealed class WorkersService(NodeParts parts) : V1.Workers.WorkersBase
         while (await messages.MoveNextAsync().ConfigureAwait(false))
         {
             if (messages.Current is { Workflow: { } child, Token: var token })
-                yield return await returned.ReadAsync(WorkerMapping.TokenOf(token), child, parts.Stopping).ConfigureAwait(false);
+                yield return await returned.ReadAsync(WorkerMapping.TokenOf(token), child, node.Stopping).ConfigureAwait(false);
             else if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
         }
     }

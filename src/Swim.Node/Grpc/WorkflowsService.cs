@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Contract;
@@ -17,14 +16,14 @@ using static Swim.Node.Serving.RequestText;
 namespace Swim.Node.Grpc;
 
 /// <summary>The API's workflows: checks and translates, then asks the state core.</summary>
-internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.WorkflowsBase
+internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBase
 {
     private const int WaitMsMax = 30_000;
     private static readonly TimeSpan WatchWait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BehindPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly CoreCalls _core = new(parts);
-    private readonly WorkflowCompiler _compiler = new(parts);
+    private readonly CoreCalls _core = new(node);
+    private readonly WorkflowCompiler _compiler = new(node);
 
     public override async Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context)
     {
@@ -33,7 +32,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         var (read, definition, inputBytes) = await _compiler.CompileAsync(request, context).ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
-            : WorkflowId.FromRandom(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), definition, inputBytes);
+            : WorkflowId.FromRandom(StableHash.Of(node.NewGuid().ToString()), definition, inputBytes);
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
             By = ApiCall.Of(context)?.ActOn(id),
@@ -92,6 +91,31 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         return LogMapping.ToProto(await _core.AskAsync<LogsShown>(command, context).ConfigureAwait(false), request.From);
     }
 
+    public override async Task<FindWorkflowResponse> FindWorkflow(FindWorkflowRequest request, ServerCallContext context)
+    {
+        var space = NamespaceOf(request.Namespace, context);
+        Check("key", request.Key);
+        if (request.Key.Length == 0) throw ApiErrors.Invalid("key is missing: give the idempotency key of the submission.");
+        var found = await _core.AskAsync<Found>(new FindCommand(space, request.Key), context).ConfigureAwait(false);
+        return new FindWorkflowResponse { WorkflowId = found.Id.ToString() };
+    }
+
+    public override async Task<GetInputResponse> GetInput(GetInputRequest request, ServerCallContext context)
+    {
+        Check("task_id", request.TaskId);
+        if (request.Attempt < 0) throw ApiErrors.Invalid("attempt must not be negative.");
+        if (request.Attempt > 0 && request.TaskId.Length == 0) throw ApiErrors.Invalid("attempt needs task_id: name the task.");
+        var command = new InputCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt);
+        var shown = await _core.AskAsync<InputShown>(command, context).ConfigureAwait(false);
+        return new GetInputResponse
+        {
+            InputJson = Encoding.UTF8.GetString(shown.Input.Span),
+            DocumentJson = Encoding.UTF8.GetString(shown.Definition.Span),
+            ArgumentsJson = Encoding.UTF8.GetString(shown.Arguments.Span),
+            Attempt = shown.Attempt,
+        };
+    }
+
     public override async Task<ValidateWorkflowResponse> ValidateWorkflow(ValidateWorkflowRequest request, ServerCallContext context)
     {
         var (definition, problems) = await _compiler.ValidateAsync(request, context.CancellationToken).ConfigureAwait(false);
@@ -110,7 +134,8 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
     {
         var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         var feed = new WatchFeed(request.ResumeToken);
-        using var place = parts.Watches.Enter() ?? throw ApiErrors.Of(StatusCode.ResourceExhausted, "BUSY", $"This node already serves {WatchPlaces.Max} clients that watch workflows. Use another node.", true);
+        using var place = node.Watches.Enter() ?? throw ApiErrors.Of(StatusCode.ResourceExhausted, "BUSY",
+            $"This node already serves {WatchPlaces.Max} clients that watch workflows. Use another node.", true);
         for (var isOpen = false; ; isOpen = true)
         {
             var wait = isOpen ? WatchWait : TimeSpan.Zero;
@@ -143,7 +168,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
     {
         Check("event_id", request.EventId);
         if (!WaitTerms.IsName(request.Name)) throw ApiErrors.Invalid($"name must have {WaitTerms.NameRule}: give the event of 'wait_for'.");
-        var eventId = request.EventId.Length > 0 ? request.EventId : Guid.NewGuid().ToString("N");
+        var eventId = request.EventId.Length > 0 ? request.EventId : node.NewGuid().ToString("N");
         var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         var command = new SignalCommand(@namespace, id, request.Name, eventId, PayloadOf(request)) { By = ApiCall.Of(context)?.ActOn(id) };
         var reply = await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false);
@@ -195,7 +220,7 @@ internal sealed class WorkflowsService(NodeParts parts) : V1.Workflows.Workflows
         Check("request_id", requestId);
         if (Encoding.UTF8.GetByteCount(reason) > OperateCommand.ReasonBytesMax)
             throw ApiErrors.Invalid($"reason must have at most {OperateCommand.ReasonBytesMax} bytes.");
-        command = command with { RequestId = requestId.Length > 0 ? requestId : Guid.NewGuid().ToString("N"), Reason = reason };
+        command = command with { RequestId = requestId.Length > 0 ? requestId : node.NewGuid().ToString("N"), Reason = reason };
         return _core.AskAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(command.Id) }, context);
     }
 

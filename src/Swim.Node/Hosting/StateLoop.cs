@@ -26,6 +26,11 @@ namespace Swim.Node.Hosting;
 internal sealed class StateLoop : IDisposable
 {
     private const int InputsMax = 65_536;
+
+    // Timers are due several times within it.
+    private static readonly TimeSpan TimerGapMax = TimeSpan.FromMilliseconds(300);
+
+    private readonly Func<bool> _isDebugged;
     private readonly InputLoop _loop;
     private readonly StateKernel _kernel;
     private readonly ReplicaCore _replica;
@@ -52,11 +57,13 @@ internal sealed class StateLoop : IDisposable
     private volatile Refused? _refusal;
     private long _framesBytes;
     private bool _isToldFull;
+    private long? _timerTicks;
 
     public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
         (_kernel, _counters, _metrics, _log) = (new StateKernel(self, replica, scheduler), counters, metrics, log);
         (_replica, _scheduler) = (replica, scheduler);
+        _isDebugged = options.IsDebugged;
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
@@ -324,6 +331,8 @@ internal sealed class StateLoop : IDisposable
 
     private void OnTimer(Now now, NodeTimer timer)
     {
+        if (now.Since(_timerTicks ?? now.Ticks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
+        _timerTicks = now.Ticks;
         _kernel.OnTimer(now, timer);
         CarryOutputs();
     }

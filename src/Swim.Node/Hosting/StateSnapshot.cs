@@ -35,6 +35,9 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// <summary>Tasks planned here that have not started, ready or not.</summary>
     public long TasksQueued { get; init; }
 
+    /// <summary>Tasks planned here that wait for what no worker has served for five minutes.</summary>
+    public int TasksUnserved { get; init; }
+
     /// <summary>Members that are up and said last that they have another ring.</summary>
     public int OnOtherRings { get; init; }
 
@@ -111,6 +114,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     {
         TasksWaiting = replica.WaitingCount,
         TasksQueued = replica.BacklogCount,
+        TasksUnserved = replica.UnservedCount,
         WorkerAttempts = scheduler.WorkerAttempts,
         OnOtherRings = replica.OnOtherRings.Count,
         RingsAlone = replica.Keeper.RoundsAlone,

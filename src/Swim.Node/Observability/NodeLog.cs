@@ -42,6 +42,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case AttemptLost m: Work.Lost(m.Workflow, m.Task, m.Attempt, m.Executor); break;
             case AttemptPreempted m: Work.Preempted(m.Workflow, m.Task, m.Attempt, m.Executor); break;
             case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
+            case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
             case KeyYielded m: Work.Yielded(m.Workflow, m.Holder); break;
             case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;

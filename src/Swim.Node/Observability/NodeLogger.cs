@@ -1,5 +1,6 @@
 using System.Collections;
 using Microsoft.Extensions.Logging;
+using Swim.Node.Configuration;
 
 namespace Swim.Node.Observability;
 
@@ -10,6 +11,9 @@ namespace Swim.Node.Observability;
 /// </summary>
 internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 {
+    /// <summary>True in an application, which has settings in place of flags.</summary>
+    public bool NamesSettings { get; init; }
+
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => inner.BeginScope(state);
 
     public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);
@@ -19,7 +23,7 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
         if (!inner.IsEnabled(logLevel)) return;
         try
         {
-            var line = new Line<TState>(node, state, formatter);
+            var line = new Line<TState>(node, state, formatter, NamesSettings && eventId.Id != PoolLog.PrintedId);
             inner.Log(logLevel, eventId, line, Clean(exception), static (line, exception) => line.Format(exception));
         }
         catch (AggregateException)
@@ -40,7 +44,8 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
         public override string ToString() => text;
     }
 
-    private sealed class Line<TState>(string node, TState state, Func<TState, Exception?, string> formatter) : IReadOnlyList<KeyValuePair<string, object?>>
+    private sealed class Line<TState>(string node, TState state, Func<TState, Exception?, string> formatter, bool namesSettings)
+        : IReadOnlyList<KeyValuePair<string, object?>>
     {
         private readonly IReadOnlyList<KeyValuePair<string, object?>> _fields = state as IReadOnlyList<KeyValuePair<string, object?>> ?? [];
 
@@ -48,10 +53,10 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 
         // Some providers make their own text of the fields.
         public KeyValuePair<string, object?> this[int index] => index == 0 ? new("Node", node)
-            : _fields[index - 1] is { Value: string text } field ? new(field.Key, Clean(text))
+            : _fields[index - 1] is { Value: string text } field ? new(field.Key, Word(text))
             : _fields[index - 1];
 
-        public string Format(Exception? exception) => Clean(formatter(state, exception));
+        public string Format(Exception? exception) => Word(formatter(state, exception));
 
         public IEnumerator<KeyValuePair<string, object?>> GetEnumerator()
         {
@@ -61,5 +66,7 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
         public override string ToString() => Format(null);
+
+        private string Word(string text) => Clean(namesSettings ? SettingNames.InPlaceOfFlags(text) : text);
     }
 }

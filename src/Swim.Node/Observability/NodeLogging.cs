@@ -30,7 +30,8 @@ internal static class NodeLogging
     }
 
     /// <summary>The log of the node <paramref name="self"/>.</summary>
-    public static NodeLog LogOf(ILoggerFactory loggers, NodeId self) => new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()));
+    public static NodeLog LogOf(ILoggerFactory loggers, NodeId self, bool isInApplication = false) =>
+        new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { NamesSettings = isInApplication });
 
     private static void AddConsole(ILoggingBuilder logging, LogFormat format)
     {

@@ -4,15 +4,21 @@ using Swim.Core.Pools.Elastic;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines of the node's log about its elastic pools and MCP servers.</summary>
+/// <summary>The lines of the node's log about pools: elastic ones, MCP servers, and those that nobody serves.</summary>
 internal sealed partial class PoolLog(ILogger logger)
 {
+    /// <summary>The event whose text is a program's own.</summary>
+    public const int PrintedId = 1304;
+
     public void Exited(string worker, ExitReason reason, string how)
     {
         if (reason == ExitReason.Idle) Stopped(worker);
         else if (reason == ExitReason.Crashed) Crashed(worker, how);
         else Killed(worker, WordsOf(reason), how);
     }
+
+    [LoggerMessage(1117, LogLevel.Warning, "{Count} tasks wait for {Tool}, which no worker has served for five minutes. {Reason}")]
+    public partial void Unserved(int count, string tool, string reason);
 
     [LoggerMessage(1300, LogLevel.Information, "Worker {Worker} started as process {Process}")]
     public partial void Started(string worker, int process);

@@ -6,21 +6,21 @@ using Swim.Node.Security.Access;
 namespace Swim.Node.Serving;
 
 /// <summary>Asks the state core on behalf of a call.</summary>
-internal sealed class CoreCalls(NodeParts parts)
+internal sealed class CoreCalls(IApiNode node)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     /// <summary>Throws a refusal as the API's error. <paramref name="wait"/> is how long the command itself asks to wait.</summary>
     public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
-        if (!parts.Membership.IsReady)
+        if (!node.HasJoined)
             throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
                 "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
-        deadline.CancelAfter(wait + Patience);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
+        if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         try
         {
-            return await parts.State.AskAsync(command, deadline.Token).ConfigureAwait(false) switch
+            return await node.AskAsync(command, deadline.Token).ConfigureAwait(false) switch
             {
                 T reply => reply,
                 Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
@@ -29,7 +29,7 @@ internal sealed class CoreCalls(NodeParts parts)
                 _ => throw ApiErrors.Busy(),
             };
         }
-        catch (OperationCanceledException) when (parts.Stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (node.Stopping.IsCancellationRequested)
         {
             throw ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
         }

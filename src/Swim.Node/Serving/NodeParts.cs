@@ -1,11 +1,17 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Tools;
+using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Stalls;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
 using Swim.Node.Sealing;
 using Swim.Node.Security;
+using Swim.Node.Security.Access;
 using Swim.Node.Transport;
 
 namespace Swim.Node.Serving;
@@ -13,6 +19,7 @@ namespace Swim.Node.Serving;
 /// <summary>What the services need of their node.</summary>
 internal sealed record NodeParts(
     NodeOptions Options, NodeId Self, string Name, ulong ClusterId, long StartedTicks, MembershipLoop Membership, StateLoop State, Counters Counters)
+    : IApiNode
 {
     /// <summary>Places for followers of workflows.</summary>
     public WatchPlaces Watches { get; } = new();
@@ -52,7 +59,36 @@ internal sealed record NodeParts(
         : State.IsDiskFull ? "The node's disk is full; it accepts no writes. Free some space."
         : null;
 
-    /// <summary>True when a member that is up, or this node, can run <paramref name="tool"/>.</summary>
-    public bool CanSomebodyRun(string tool) =>
-        ToolCatalog.CapabilityFor(tool) is not { } capability || Membership.Members.Members.Values.Any(member => member.IsLive && member.Meta.Has(capability));
+    public IReadOnlySet<string> OwnTools => Options.OwnTools;
+
+    public DeclarationBook Declarations { get; } = new();
+
+    public bool HasJoined => Membership.IsReady;
+
+    public long NowMs => HostClock.Now.WallMs;
+
+    public IEnumerable<MemberRecord> Members => Membership.Members.Members.Values.Where(member => !Membership.IsForgotten(member));
+
+    public PoolDirectory Pools => State.Pools;
+
+    public Gate? Gate => Security?.Gate;
+
+    public bool HasDeadlines => !Options.IsDebugged();
+
+    /// <summary>The same node, for those that serve any kind.</summary>
+    public static async Task<IApiNode> AsApiAsync(Task<NodeParts> parts) => await parts.ConfigureAwait(false);
+
+    /// <summary>For what only a real node can answer.</summary>
+    public static NodeParts Of(IApiNode node) => node as NodeParts ?? throw ApiErrors.Of(
+        StatusCode.Unimplemented, "UNIMPLEMENTED", "A simulated node serves workflows, schedules and namespaces, but not this call.");
+
+    public MemberRecord? FindMember(NodeId node) => Membership.Members.Members.GetValueOrDefault(node);
+
+    public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => State.AskAsync(command, cancel);
+
+    public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => State.LookAtWorkersAsync();
+
+    public CallInvoker InvokerOf(MemberRecord member) => Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();
+
+    public Guid NewGuid() => Guid.NewGuid();
 }

@@ -10,13 +10,12 @@ using Swim.Node.Schemas;
 namespace Swim.Node.Serving;
 
 /// <summary>Compares the tasks of a submitted document with what workers serve.</summary>
-internal sealed class PoolCheck(NodeParts parts)
+internal sealed class PoolCheck(IApiNode node)
 {
     private const int NamedMax = 20;
     private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(2);
 
-    private IEnumerable<WorkerGroup> Groups =>
-        parts.State.Pools.GroupsOn(node => parts.Membership.Members.Members.GetValueOrDefault(node) is { IsLive: true });
+    private IEnumerable<WorkerGroup> Groups => node.Pools.GroupsOn(member => node.FindMember(member) is { IsLive: true });
 
     /// <summary>Reads a document by the rules of this cluster. One with unknown tasks is read again, for their places.</summary>
     public async Task<WorkflowReading> ReadAsync(
@@ -24,8 +23,8 @@ internal sealed class PoolCheck(NodeParts parts)
     {
         options = options with
         {
-            RetentionAbove = 2 * parts.Options.Forgetting.Grace,
-            AllowShell = parts.CanSomebodyRun(ToolCatalog.Shell),
+            RetentionAbove = 2 * node.Options.Forgetting.Grace,
+            AllowShell = node.Members.Any(static member => member.IsLive && member.Meta.Has(ToolCatalog.ShellCapability)),
             IsServed = IsServed,
             SchemaFaults = new ArgumentCheck(Groups).FaultsIn,
         };
@@ -43,12 +42,14 @@ internal sealed class PoolCheck(NodeParts parts)
 
     /// <summary>What its tasks would wait for, and what is probably a slip.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
-        NeedsOf(definition).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
+        NeedsOf(definition).Where(need => !IsOwn(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
             .Select(static missing => $"{missing} A task will wait.")
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
-    // True where a worker has the tool, or had it a moment ago.
-    private bool IsServed(string tool) => Groups.Any(group => group.Has(tool));
+    private bool IsOwn(TaskNeed need) => node.OwnTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
+
+    // True where a worker has the tool, had it a moment ago, or is about to connect from this process.
+    private bool IsServed(string tool) => node.OwnTools.Contains(tool) || Groups.Any(group => group.Has(tool));
 
     /// <summary>
     /// The tools that their pools do not have, and those of unknown MCP servers, each with its message. Before one is refused, all
@@ -60,7 +61,7 @@ internal sealed class PoolCheck(NodeParts parts)
             .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)))
             .Take(NamedMax).ToList();
         if (doubted.Count == 0) return [];
-        var asked = parts.Membership.Members.Members.Values.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
+        var asked = node.Members.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
         var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
         var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
         return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => !one.Why.IsEmpty).ToDictionary();
@@ -82,7 +83,7 @@ internal sealed class PoolCheck(NodeParts parts)
 
     private async Task<IEnumerable<V1.WorkerGroup>> AskAsync(MemberRecord member, CancellationToken cancel)
     {
-        var client = new V1.Workers.WorkersClient(parts.Channels.To(member.Meta.GrpcAddress));
+        var client = new V1.Workers.WorkersClient(node.InvokerOf(member));
         try
         {
             using var call =

@@ -10,9 +10,9 @@ using Swim.Node.Security.Access;
 namespace Swim.Node.Serving;
 
 /// <summary>Checks the workflows that the handlers of one worker return, as a submission is checked.</summary>
-internal sealed class ReturnedWorkflows(NodeParts parts, ApiCall? worker)
+internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
 {
-    private readonly WorkflowCompiler _compiler = new(parts);
+    private readonly WorkflowCompiler _compiler = new(node);
     private bool _hasLevel;
 
     public async Task<ResultInput> ReadAsync(string token, V1.ChildWorkflow child, CancellationToken cancel)
@@ -47,14 +47,14 @@ internal sealed class ReturnedWorkflows(NodeParts parts, ApiCall? worker)
     {
         if (worker is null || GuardedTools.LackedByWorker(worker.Grants, definition).FirstOrDefault() is not { } grant) return definition;
         var denial = worker.Lacks($"the grant {grant} for the worker");
-        parts.Security!.Gate.NoteRefusal(worker, denial);
+        node.Gate!.NoteRefusal(worker, denial);
         throw denial.ToException();
     }
 
     // The parent may be of a lower level.
     private async Task<TaskFailure?> RaiseLevelAsync(CancellationToken cancel)
     {
-        var reply = _hasLevel ? null : await parts.State.AskAsync(new RaiseLevelCommand(TaskFlow.Level), cancel).ConfigureAwait(false);
+        var reply = _hasLevel ? null : await node.AskAsync(new RaiseLevelCommand(TaskFlow.Level), cancel).ConfigureAwait(false);
         _hasLevel |= reply is LevelAccepted;
         var refusal = reply as Refused;
         return _hasLevel ? null : new TaskFailure(refusal?.Code ?? "BUSY", refusal?.Message ?? "The node is busy.", true);

@@ -16,11 +16,11 @@ internal sealed record WorkflowSource(string Document, string Format, IReadOnlyD
 internal sealed record CompiledWorkflow(WorkflowDefinition Read, byte[] Definition, byte[] Input);
 
 /// <summary>Checks documents by the rules of this cluster, within the node's memory for reading. Throws the API's errors.</summary>
-internal sealed class WorkflowCompiler(NodeParts parts)
+internal sealed class WorkflowCompiler(IApiNode node)
 {
     private const int ProblemsMax = 100;
 
-    private readonly PoolCheck _pools = new(parts);
+    private readonly PoolCheck _pools = new(node);
 
     /// <summary>With the submission's labels and consistency, and only with tools that its caller may use.</summary>
     public async Task<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
@@ -80,9 +80,9 @@ internal sealed class WorkflowCompiler(NodeParts parts)
     private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, CancellationToken cancel)
     {
         var bytes = ReadingRoom.BytesFor(texts);
-        return parts.Reading.WhyNever(bytes) is { } why
+        return node.Reading.WhyNever(bytes) is { } why
             ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, why)
-            : parts.Reading.EnterAsync(bytes, cancel);
+            : node.Reading.EnterAsync(bytes, cancel);
     }
 
     private static RpcException Refuse(IReadOnlyList<DocumentError> errors)

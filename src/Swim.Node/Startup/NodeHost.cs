@@ -101,6 +101,8 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>Among how many live members, itself one of them, this node serves and plans; 0 until it has exchanged state with all of them.</summary>
     public int PlansAmong => _state.PlansAmong;
 
+    internal NodeMetrics Metrics => _metrics;
+
     internal FaultLog Faults => _log.Faults;
 
     /// <summary>Ends when the node has stopped; faults when it had to: a broken invariant or a disk that fails. The process must end then.</summary>
@@ -167,7 +169,7 @@ public sealed class NodeHost : IAsyncDisposable
         var identity = Identity.Open(_disk);
         Id = identity.Id;
         _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);
-        _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id);
+        _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id, isInApplication: _loggers != null);
         _security = _options.HasTls ? new NodeSecurity(_options, Id, _counters, _log.Security) : null;
         _channels.Tls = _security?.Tls;
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
@@ -299,7 +301,7 @@ public sealed class NodeHost : IAsyncDisposable
         var builder = WebHosting.Create();
         NodeLogging.Configure(builder.Logging, _options);
         GrpcSetup.Add(builder.Services);
-        builder.Services.AddSingleton(_ => _parts.Task.Result);
+        builder.Services.AddSingleton(_ => _parts.Task.Result).AddSingleton<IApiNode>(_ => _parts.Task.Result);
         builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcPlaces));
         StandardServices.Add(builder.Services);
         builder.WebHost.ConfigureKestrel(kestrel =>

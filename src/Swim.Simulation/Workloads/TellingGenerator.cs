@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
-using Swim.Simulation.Nodes;
+using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Workloads;
 

@@ -49,6 +49,16 @@ public sealed class ScheduleCommandTests : IAsyncLifetime
         Assert.DoesNotContain("last run", (await ScheduleAsync("get", "s")).Out, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Deleting_warns_only_where_an_application_declares_the_schedule()
+    {
+        await ScheduleAsync("create", "by-hand", "-", "--cron", "@yearly");
+        await ScheduleAsync("create", "in-code", "-", "--cron", "@yearly", "--label", "declared-by=shop");
+
+        Assert.DoesNotContain("warning", (await ScheduleAsync("delete", "by-hand")).Error, StringComparison.Ordinal);
+        Assert.Contains("'shop' declares it, it comes back", (await ScheduleAsync("delete", "in-code")).Error, StringComparison.Ordinal);
+    }
+
     private async Task<CliRun> ScheduleAsync(params string[] args)
     {
         var run = await CliRun.OfAsync(Waiting, ["schedule", .. args, "-s", _server]);

@@ -12,6 +12,8 @@ internal sealed record Sample(string Text, Flow<Number, Number> Flow, Func<int, 
         Gen.Constant(new Sample("same", Same, static x => x)),
         Gen.Constant(new Sample("inc", Inc, static x => x + 1)),
         Gen.Constant(new Sample("note", Note, static x => x)),
+        Gen.Constant(new Sample("delay", Same.Delay(TimeSpan.FromMilliseconds(50)), static x => x)),
+        Gen.Constant(new Sample("urgent", Inc.WithPriority(SwimPriority.High), static x => x + 1)),
         Gen.Constant(new Sample("round", Same.Bind(Round), static x => (x + 2) / 3 * 3)),
         Gen.Choose(0, 9).Select(k => new Sample($"{k}", Same.Select(_ => new Number(k)), _ => k)),
         Gen.Choose(0, 9).Select(k => new Sample($"mix{k}", Same.Select(x => new Two(x, new Number(k))).Then(Mix), x => Mixed(x, k))));

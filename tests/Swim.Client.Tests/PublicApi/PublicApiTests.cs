@@ -5,7 +5,7 @@ using Xunit;
 namespace Swim.Client.Tests.PublicApi;
 
 /// <summary>
-/// Breaking changes are noticed: the public surface stands in two approved files. Run with SWIM_APPROVE=1 to write them anew, and look at
+/// Breaking changes are noticed: the public surface stands in approved files. Run with SWIM_APPROVE=1 to write them anew, and look at
 /// what changed before it is committed.
 /// </summary>
 public sealed class PublicApiTests
@@ -20,6 +20,10 @@ public sealed class PublicApiTests
     public void The_flows_are_as_approved() => AssertApproved(
         "Swim.Client.Flows.txt", [.. ApiText.OfNamespace(typeof(SwimClient).Assembly.Location, "Swim.Client.Flows")], mayGrow: false);
 
+    [Fact]
+    public void The_jobs_are_as_approved() => AssertApproved(
+        "Swim.Client.Jobs.txt", [.. ApiText.OfNamespace(typeof(SwimClient).Assembly.Location, "Swim.Client.Jobs")], mayGrow: false);
+
     /// <summary>What is added to a proto file breaks nobody, so it needs no approval.</summary>
     [Fact]
     public void The_protos_have_all_that_is_approved() =>
@@ -29,7 +33,7 @@ public sealed class PublicApiTests
 
     [Fact]
     public void Everything_else_that_is_public_is_generated_from_the_protos() =>
-        Assert.Equal(["Swim.Client", "Swim.Client.Flows", "Swim.V1"],
+        Assert.Equal(["Swim.Client", "Swim.Client.Flows", "Swim.Client.Jobs", "Swim.V1"],
             typeof(SwimClient).Assembly.GetExportedTypes().Select(static type => type.Namespace!).Distinct().Order(StringComparer.Ordinal));
 
     [Fact]

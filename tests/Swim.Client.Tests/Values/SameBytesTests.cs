@@ -41,7 +41,7 @@ public sealed class SameBytesTests
 
         Assert.Equal("""{"member_level":"Gold"}""", rig.Client.WriteJson(new { MemberLevel = Level.Gold }));
         Assert.True(rig.Client.ReadJson<Either<int, int>>("""{"is_left":true}""")!.IsLeft);
-        Assert.Same(JsonNamingPolicy.SnakeCaseLower, new FlowOptions().For(rig.Client).Json.PropertyNamingPolicy);
+        Assert.Same(JsonNamingPolicy.SnakeCaseLower, new FlowOptions().For(rig.Client.Json).Json.PropertyNamingPolicy);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Swim.Client;
 using Swim.Client.Flows;
+using Swim.Client.Jobs;
 using Xunit;
 
 namespace Swim.Cluster.Tests.OwnCode;
@@ -68,7 +69,26 @@ public sealed class FlowPageTests
         Assert.True((await client.StartAsync(order.Then(quote), pickup, options)).Workflow.IsExisting);
         var failed = await Assert.ThrowsAsync<WorkflowFailedException>(() => client.RunAsync(quote, new Order("Oslo", [])));
         Assert.Equal(("fare-1", 3), (failed.FailedTask!.Id, failed.Attempt));
+        await WaitAsync(client, quote, pickup);
     }
+
+    private static async Task WaitAsync(SwimClient client, Flow<Order, decimal> quote, Order wedding)
+    {
+        var approval = new SwimEvent<Approval>("approval");
+        var approved = quote.Delay(TimeSpan.FromMinutes(5))
+            .WaitFor(approval, TimeSpan.FromDays(3), (sum, answer) => new Offer(sum, answer.By));
+        await client.StartAsync(approved, wedding, new() { Name = "offer", Key = "order-7" });
+
+        // Later, in any process:
+        var run = await client.FindAsync("order-7");
+        await run!.SignalAsync(approval, new Approval(Approved: true, By: "ada"));
+
+        var waiting = await run!.StatusAsync();
+        Assert.Equal(("offer", V1.WorkflowState.Running), (waiting.Name, waiting.State));
+    }
+
+    public sealed record Approval(bool Approved, string By);
+    public sealed record Offer(decimal Sum, string By);
 
     public sealed record Line(string Cake, int Count);
     public sealed record Order(string Town, Line[] Lines, bool IsPickup = false);

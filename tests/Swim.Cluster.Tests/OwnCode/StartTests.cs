@@ -20,14 +20,14 @@ public sealed class StartTests
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => TestApp.NodeAsync(static swim => swim
             .AddTasks<Needy>().AddTasks<StartTests>().Configure(static options => options.Slots = 0)
             .AddTask("a:twice", static () => 1).AddTask("nopool", static () => 1).AddTask("http:mine", static () => 1)
-            .AddTask("a:time", static () => 1, attempts: 0, timeout: "30").AddTask("a:text", static (string text) => text)
-            .AddTask("a:service", static (IDisposable service) => 1).AddTask("a:two", static (Uri one, Version other) => 1)));
+            .AddTask("a:time", static () => 1, attempts: 0, timeout: "30")
+            .AddTask("a:service", static (IDisposable service) => 1).AddTask("a:two", static (int one, IHostEnvironment other) => 1)));
 
         string[] named =
         [
             "Needy cannot be created", "IFormatProvider", "StartTests has no method", "Slots (0)", "Needy.Run and AddTask(\"a:twice\")",
-            "'nopool' cannot", "'http:mine' cannot", "Attempts (0)", "Timeout '30'", "input String is none", "IDisposable cannot be read",
-            "Uri and Version", "Needy.Forget: nobody can wait",
+            "'nopool' cannot", "'http:mine' cannot", "Attempts (0)", "Timeout '30'", "IDisposable cannot be read",
+            "'other' is a service", "Needy.Forget: nobody can wait",
         ];
         Assert.All(named, text => Assert.Contains(text, refusal.Message));
     }

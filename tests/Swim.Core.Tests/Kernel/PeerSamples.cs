@@ -162,13 +162,20 @@ internal static class PeerSamples
         new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true }),
         new MemoryReport(1L << 36, 1L << 35),
         new AttemptHasKey(Attempt),
+        new Forward(1, new FindCommand("default", "order-7")),
+        new ForwardAnswer(1, new Found(Workflow)),
+        new Forward(1, new InputCommand("default", Workflow, "t", 2)),
+        new ForwardAnswer(1, new InputShown("1"u8.ToArray(), "{}"u8.ToArray(), "[]"u8.ToArray(), 2)),
     ];
 
     private static IEnumerable<PeerMessage> OfOperations()
     {
         var place = new ListPlace(new HlcTimestamp(77), Workflow);
         var facts = new RunFacts(["a=b"], true, Workflow) { OutputError = "CODE: why" };
-        var schedule = new ScheduleView("a", "name", new("@daily"), true, new(1, Workflow, 2, true, 3, 4), new(5, 6), "ada", "waits");
+        var schedule = new ScheduleView("a", "name", new("@daily"), true, new(1, Workflow, 2, true, 3, 4), new(5, 6), "ada", "waits")
+        {
+            Labels = ["declared-by=shop"],
+        };
         var task = ViewWithAttempts().Tasks[0] with { Progress = new TaskProgress(5, "half"), Child = Workflow };
         var stolen = new TaskRun(1, new NodeId(7), new NodeId(8), new HlcTimestamp(5), true, 77, "") { StolenFrom = new NodeId(9) };
         var merges = Report() with { Tasks = [Report().Tasks[0] with { Runs = [stolen] }] };

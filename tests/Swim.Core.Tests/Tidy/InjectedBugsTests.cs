@@ -16,7 +16,7 @@ public sealed partial class InjectedBugsTests
         Assert.False(typeof(InjectedBugs).IsVisible);
         Assert.False(typeof(Mutant).IsVisible);
         var friends = XDocument.Parse(Repository.Read("src/Swim.Core/Swim.Core.csproj")).Descendants("InternalsVisibleTo").Select(static friend => (string?)friend.Attribute("Include"));
-        Assert.Equal(["Swim.Core.Tests", "Swim.Simulation.Tests", "swim-sim"], friends.Order(StringComparer.Ordinal));
+        Assert.Equal(["Swim.Core.Tests", "Swim.Simulation.Cluster", "Swim.Simulation.Tests", "swim-sim"], friends.Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed partial class InjectedBugsTests
     [Fact]
     public void Only_Core_and_the_simulator_name_the_hook() => Assert.Equal([],
         Repository.Files("src", ".cs")
-            .Where(static file => !file.StartsWith("src/Swim.Core/", StringComparison.Ordinal) && !file.StartsWith("src/Swim.Simulation/", StringComparison.Ordinal))
+            .Where(static file => !file.StartsWith("src/Swim.Core/", StringComparison.Ordinal) && !file.StartsWith("src/Swim.Simulation", StringComparison.Ordinal))
             .Where(static file => Names().IsMatch(Repository.Read(file))));
 
     [Fact]

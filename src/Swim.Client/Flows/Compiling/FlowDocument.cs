@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -10,23 +9,51 @@ namespace Swim.Client.Flows.Compiling;
 /// </summary>
 internal sealed class FlowDocument
 {
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     private readonly Dictionary<string, int> _uses = new(StringComparer.Ordinal);
 
-    public static string Write(Term flow, FlowOptions options)
+    /// <summary>True while the body of a loop is written.</summary>
+    public bool IsInLoop { get; private set; }
+
+    public static string Write(Term flow, IReadOnlyList<Term> cleanUps, FlowOptions options)
     {
         var head = new JsonObject { ["name"] = options.Name }
             .With("timeout", Spelling.Milliseconds(options.Timeout) is { } ms ? $"{ms}ms" : null)
-            .With("consistency", options.NeedsMajority ? "majority" : null);
-        return new FlowDocument().AddBody(head, flow.Apply(Variable("$INPUT"), options.Json)).ToJsonString(Plain);
+            .With("consistency", options.NeedsMajority ? "majority" : null)
+            .With("priority", Spelling.Of(options.Priority))
+            .With("max_concurrency", options.MaxConcurrency);
+        var (document, input) = (new FlowDocument(), Variable("$INPUT"));
+        document.AddBody(head, flow.Apply(input, options.Json));
+        var last = cleanUps.SelectMany(cleanUp => cleanUp.Apply(input, options.Json).After).ToList();
+        return Spelling.TextOf(head.With("finally", last.Count == 0 ? null : document.WriteAll(last)));
     }
 
     public static Port Loop(Port list, Term each, int? maxConcurrency, JsonSerializerOptions json)
     {
         var end = each.Apply(Variable("$ITEM"), json);
-        return new PlannedTask("map", list.After, document =>
-            document.AddBody(new JsonObject { ["foreach"] = list.Value.Write() }.With("max_concurrency", maxConcurrency), end)).Output;
+        return new PlannedTask("map", list.After, document => document.WriteLoop(list, end, maxConcurrency)).Output;
+    }
+
+    /// <summary>A loop whose output is its <see cref="FlowCounts"/>. <paramref name="tolerance"/> is a number, a share or null.</summary>
+    public static Port CountingLoop(Port list, Term each, int? maxConcurrency, JsonNode? tolerance, JsonSerializerOptions json)
+    {
+        var end = new Port(Wire.Of(true), each.Apply(Variable("$ITEM"), json).After);
+        var counts = new Contract(typeof(FlowCounts), json).Build(
+            (nameof(FlowCounts.Total), new Wire.Computed(() => "$GROUP.total")),
+            (nameof(FlowCounts.Succeeded), new Wire.Computed(() => "$GROUP.succeeded")),
+            (nameof(FlowCounts.Failed), new Wire.Computed(() => "$GROUP.failed")));
+        return new PlannedTask("each", list.After, document => document.WriteLoop(list, end, maxConcurrency)
+            .With("complete", tolerance is null ? null : new JsonObject { ["tolerate"] = tolerance.DeepClone() })
+            .With("aggregate", counts.Write())).Output;
+    }
+
+    /// <summary>Adds the tasks that <paramref name="end"/> waits for, and its value as the output.</summary>
+    public JsonObject AddBody(JsonObject fields, Port end)
+    {
+        // A document needs a task.
+        if (end.After.Count == 0) end = end.AsTask().Output;
+        fields["tasks"] = WriteAll(end.After);
+        fields["output"] = end.Value.Write();
+        return fields;
     }
 
     private static Port Variable(string name) => new(new Wire.Computed(() => name, IsVariable: true), []);
@@ -45,14 +72,16 @@ internal sealed class FlowDocument
         }
     }
 
-    private JsonObject AddBody(JsonObject fields, Port end)
+    private JsonObject WriteLoop(Port list, Port end, int? maxConcurrency)
     {
-        // A document needs a task.
-        if (end.After.Count == 0) end = end.AsTask().Output;
-        fields["tasks"] = new JsonArray([.. InOrder(end.After).Select(Write)]);
-        fields["output"] = end.Value.Write();
-        return fields;
+        var wasInLoop = IsInLoop;
+        IsInLoop = true;
+        var loop = AddBody(new JsonObject { ["foreach"] = list.Value.Write() }.With("max_concurrency", maxConcurrency), end);
+        IsInLoop = wasInLoop;
+        return loop;
     }
+
+    private JsonArray WriteAll(IEnumerable<PlannedTask> last) => new([.. InOrder(last).Select(Write)]);
 
     private JsonObject Write(PlannedTask task)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -50,6 +51,12 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after,
 
     public string? Id { get; set; }
 
+    /// <summary>The event that it waits for; null for none.</summary>
+    public AwaitedEvent? Event { get; init; }
+
+    /// <summary>The names of the events that it and the tasks before it wait for; known once it is written.</summary>
+    private ImmutableHashSet<string> Awaited { get; set; } = [];
+
     public Port Output => field ??= new(new Wire.Computed(() => $"$OUTPUT[{Id}]", IsVariable: true), [this]);
 
     public static JsonObject Echo(Wire value) =>
@@ -57,6 +64,8 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after,
 
     public JsonObject Write(FlowDocument document)
     {
+        Awaited = after.Select(static one => one.Awaited).Distinct().DefaultIfEmpty([]).Aggregate(static (all, more) => all.Union(more));
+        if (Event is not null) Awaited = Event.AddTo(Awaited, document.IsInLoop);
         var task = fields(document);
         task.Insert(0, "id", Id);
         return task.With("depends_on", after.Count == 0 ? null : new JsonArray([.. after.Select(static one => (JsonNode?)one.Id)]));

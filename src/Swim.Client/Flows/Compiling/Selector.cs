@@ -7,25 +7,17 @@ namespace Swim.Client.Flows.Compiling;
 internal delegate Wire Shape(Wire[] parameters, JsonSerializerOptions json);
 
 /// <summary>Reads a lambda that only rearranges values. Nodes run no C#, so anything else is refused.</summary>
-internal sealed class Selector(LambdaExpression lambda) : ExpressionVisitor
+internal sealed class Selector(LambdaExpression lambda)
 {
-    private bool _hasSeenParameter;
-
     public static Shape Read(LambdaExpression selector)
     {
         ArgumentNullException.ThrowIfNull(selector);
         return new Selector(selector).ShapeOf(selector.Body, selector.ReturnType);
     }
 
-    protected override Expression VisitParameter(ParameterExpression node)
-    {
-        _hasSeenParameter |= lambda.Parameters.Contains(node);
-        return node;
-    }
-
     private static Shape Constant(Expression part, Type type)
     {
-        var value = Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: true)();
+        var value = Lambdas.Evaluate(part);
         return (_, json) => Wire.Of(JsonSerializer.SerializeToNode(value, json.GetTypeInfo(type)));
     }
 
@@ -39,7 +31,7 @@ internal sealed class Selector(LambdaExpression lambda) : ExpressionVisitor
 
     private Shape ShapeOf(Expression part, Type type) => part switch
     {
-        _ when !UsesParameter(part) => Constant(part, type),
+        _ when !Lambdas.Uses(part, lambda.Parameters) => Constant(part, type),
         _ when part.Type != type => Upcast(ShapeOf(part, part.Type), part.Type, type),
         ParameterExpression parameter => (values, _) => values[lambda.Parameters.IndexOf(parameter)],
         MemberExpression { Expression: { } whole } member => Pick(whole, member.Member.Name),
@@ -50,13 +42,6 @@ internal sealed class Selector(LambdaExpression lambda) : ExpressionVisitor
         UnaryExpression { NodeType: ExpressionType.Convert } cast when KeepsJson(cast.Operand.Type, type) => ShapeOf(cast.Operand, type),
         _ => throw new ArgumentException($"A flow can pick properties and build records and arrays. Compute '{part}' in a step."),
     };
-
-    private bool UsesParameter(Expression part)
-    {
-        _hasSeenParameter = false;
-        Visit(part);
-        return _hasSeenParameter;
-    }
 
     private Shape Pick(Expression whole, string member)
     {

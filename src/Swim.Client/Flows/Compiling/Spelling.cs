@@ -1,3 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
@@ -6,6 +9,13 @@ namespace Swim.Client.Flows.Compiling;
 /// <summary>How names and texts are written in a document.</summary>
 internal static partial class Spelling
 {
+    /// <summary>The longest wait that a document can have.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromDays(3_650);
+
+    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static string TextOf(JsonObject document) => document.ToJsonString(Plain);
+
     public static string Embed(string expression) => "${{ " + expression + " }}";
 
     public static string Quote(string text) => $"'{Special().Replace(text, static unit => $"\\x{(int)unit.Value[0]:x2}")}'";
@@ -21,6 +31,13 @@ internal static partial class Spelling
         .Select(static unit => char.IsAsciiLetterOrDigit(unit) || unit == '-' ? unit : '_'));
 
     public static JsonNode? Milliseconds(TimeSpan? time) => (long?)time?.TotalMilliseconds;
+
+    public static string Duration(TimeSpan time) => FormattableString.Invariant($"{(long)time.TotalMilliseconds}ms");
+
+    /// <summary>One of several words, such as <c>cancel_running</c>; null for none.</summary>
+    [return: NotNullIfNotNull(nameof(choice))]
+    public static string? Of<T>(T? choice)
+        where T : struct, Enum => choice is { } given ? JsonNamingPolicy.SnakeCaseLower.ConvertName(given.ToString()) : null;
 
     /// <summary>Adds a field unless it is null.</summary>
     public static JsonObject With(this JsonObject fields, string name, JsonNode? value)

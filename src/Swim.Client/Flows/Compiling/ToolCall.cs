@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Handlers;
@@ -9,6 +11,11 @@ internal sealed record ToolCall(string Tool)
 {
     public bool TakesInput { get; init; } = true;
 
+    /// <summary>
+    /// For a handler with plain parameters: each with its value. Null where the properties of the input are the arguments.
+    /// </summary>
+    public IReadOnlyList<(ParameterInfo Parameter, Shape Value)>? Parameters { get; init; }
+
     public bool PassesInput { get; init; }
 
     public int? Attempts { get; init; }
@@ -19,14 +26,35 @@ internal sealed record ToolCall(string Tool)
 
     public bool IsAtMostOnce { get; init; }
 
+    public SwimPriority? Priority { get; init; }
+
+    public ImmutableList<StepLimit> Concurrency { get; init; } = [];
+
+    public ImmutableList<StepLimit> Rates { get; init; } = [];
+
     public Port Apply<TIn, TOut>(Port input, JsonSerializerOptions json)
     {
         if (typeof(TOut).IsAssignableTo(typeof(ITaskResult)))
             throw new InvalidOperationException($"{Tool} returns a TaskResult: put it into the flow with Bind.");
-        var arguments = TakesInput ? new Contract(typeof(TIn), json).AsArguments(input.Value, Tool) : null;
-        var task = new PlannedTask(Spelling.NameOf(Tool), input.After, _ => Write(arguments));
+        var arguments = TakesInput ? ArgumentsOf<TIn>(input.Value, json) : null;
+        var task = new PlannedTask(Spelling.NameOf(Tool), input.After, _ => Write(arguments)
+            .With("priority", Spelling.Of(Priority))
+            .With("concurrency", Write(Concurrency, input.Value, json))
+            .With("rate", Write(Rates, input.Value, json)));
         return PassesInput ? new Port(input.Value, [task]) : task.Output;
     }
+
+    private Wire ArgumentsOf<TIn>(Wire input, JsonSerializerOptions json) =>
+        Parameters is { } all && new HandlerInputs(all.Select(static one => one.Parameter)).RecordFor(json) is null
+            ? new Wire.Members(all.ToDictionary(one => HandlerInputs.NameOf(one.Parameter, json), one => one.Value([input], json)))
+            : new Contract(typeof(TIn), json).AsArguments(input, Tool);
+
+    // The key begins with the tool, or steps that are limited by the same customer would block each other.
+    private JsonArray? Write(ImmutableList<StepLimit> limits, Wire input, JsonSerializerOptions json) => limits.IsEmpty ? null : new(
+    [
+        .. limits.Select(limit =>
+            new JsonObject { ["key"] = Subjects.Join(Tool, limit.By?.Invoke([input], json)), ["max"] = limit.Max.DeepClone() }),
+    ]);
 
     private JsonObject Write(Wire? arguments) => new JsonObject { ["tool"] = Tool }
         .With("arguments", arguments?.Write())
@@ -36,3 +64,6 @@ internal sealed record ToolCall(string Tool)
 
     private JsonObject WriteRetry() => new JsonObject { ["max_attempts"] = Attempts }.With("backoff_ms", Spelling.Milliseconds(Backoff));
 }
+
+/// <summary>A limit of a step: a number at once or a rate, for its tool as a whole or for each subject.</summary>
+internal sealed record StepLimit(JsonNode Max, Shape? By);

@@ -27,7 +27,7 @@ internal static class FactsCodec
         writer.WriteTexts(isErrorALabel ? [.. facts.Labels, ErrorLabel + facts.OutputError] : facts.Labels);
         writer.Write(facts.IsPaused);
         writer.WriteId(facts.Parent ?? default);
-        writer.WriteOptional(facts.Schedule, static (ref to, view) => view.Write(ref to));
+        ScheduleView.Form.Write(ref writer, facts.Schedule, level);
     }
 
     private static RunFacts ReadFields(ref MessagePackReader reader)
@@ -35,7 +35,7 @@ internal static class FactsCodec
         var labels = reader.ReadTexts().ToLookup(static label => label.StartsWith(ErrorLabel, StringComparison.Ordinal));
         return new RunFacts([.. labels[false]], reader.ReadBoolean(), reader.ReadId().OrNull())
         {
-            Schedule = reader.ReadOptional(ScheduleView.Read),
+            Schedule = reader.ReadOptional(ScheduleView.Form.Read),
             OutputError = labels[true].FirstOrDefault(ErrorLabel)[ErrorLabel.Length..],
         };
     }

@@ -51,6 +51,14 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
         OnAlive(now);
     }
 
+    /// <summary>That much time does not count against its limits.</summary>
+    public void Excuse(TimeSpan time)
+    {
+        _deadlineTicks += time.Ticks;
+        _aliveTicks += time.Ticks;
+        _stoppedTicks += time.Ticks;
+    }
+
     /// <summary>Its handler gave a sign of life.</summary>
     public void OnAlive(Now now) => (_aliveTicks, _returns) = (now.Ticks, 0);
 

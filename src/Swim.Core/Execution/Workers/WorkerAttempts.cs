@@ -73,6 +73,12 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         return true;
     }
 
+    /// <summary>That much time does not count against the attempts that run.</summary>
+    public void Excuse(TimeSpan time)
+    {
+        foreach (var attempt in _attempts.Values) attempt.Excuse(time);
+    }
+
     public void OnKey(ExecutorCall call, AttemptId id) => Running(id)?.OnKey(call.Now);
 
     public void OnLeases(ExecutorCall call, LeaseExtended extended)

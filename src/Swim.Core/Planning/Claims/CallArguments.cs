@@ -2,8 +2,10 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Planning.Claims;
@@ -24,9 +26,30 @@ internal readonly record struct CallArguments(byte[] Json, TaskFailure? Failure,
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
         var cell = cells.Find(CellKind.Inputs, key);
         if (cell is null && cells.Definition!.Tasks[attempt.Task].Inputs.Count > 0) return null;
-        var given = cell is null ? [] : RunPayloads.Inputs(cell).Inputs.Select(GivenEnd.Of).ToList();
-        return Of(new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = attempt.Attempt, Given = given });
+        return Of(ScopeOf(cells, attempt.Task, attempt.Generation, attempt.Attempt, cell));
     }
+
+    /// <summary>
+    /// For people: as that attempt got them or would get them, with each secret as it is written. Null where the task has not started
+    /// and still needs the ends of others.
+    /// </summary>
+    public static CallArguments? ToShow(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
+    {
+        var wanted = RunPayloads.InputsKey(task.Index, generation, attempt, 0, NodeId.None).B;
+        var claims = cells.OfTask(CellKind.Inputs, task.Index).Where(cell => cell.Key.Subkey.B == wanted).ToList();
+        if (claims.Count == 0 && task.Inputs.Any(input => !cells.Run![input].IsTerminal())) return null;
+        // Both sides of a partition may have made this attempt.
+        var executor = cells.StatusOf(task.Index)?.Detail.Executor;
+        var claim = claims.Find(cell => RunPayloads.Inputs(cell).Executor == executor) ?? claims.FirstOrDefault();
+        return Of(ScopeOf(cells, task.Index, generation, attempt, claim), Variables.SecretMarker[..^1]);
+    }
+
+    private static ValueScope ScopeOf(WorkflowCells cells, int task, int generation, int attempt, Cell? inputs) => new(cells, task)
+    {
+        Generation = generation,
+        Attempt = attempt,
+        Given = inputs is null ? [] : [.. RunPayloads.Inputs(inputs).Inputs.Select(GivenEnd.Of)],
+    };
 
     private static CallArguments Of(ValueScope scope, string mark = "")
     {

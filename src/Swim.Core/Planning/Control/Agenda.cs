@@ -6,16 +6,13 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>When the planner comes back to a workflow or a task although none of its cells changed.</summary>
-internal sealed class Agenda(Deadlines deadlines)
+internal sealed class Agenda(Deadlines deadlines, TimeSpan sleepMax)
 {
     // In the place of a task's index: the workflow as a whole.
     private const int Work = -1;
     private const int Timeout = -2;
 
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
-
-    // Deadlines are wall time, which may be set meanwhile.
-    private static readonly TimeSpan SleepMax = TimeSpan.FromMinutes(10);
 
     public static bool IsWhole(TaskRef due) => due.Task < 0;
 
@@ -32,7 +29,7 @@ internal sealed class Agenda(Deadlines deadlines)
     public void Later(WorkflowId workflow, int task = Work) => deadlines.Add(new TaskRef(workflow, task), Patience);
 
     public void After(long ms, WorkflowId workflow, int task = Timeout) =>
-        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(ms, SleepMax.TotalMilliseconds)));
+        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(ms, sleepMax.TotalMilliseconds)));
 
     public void Drop(WorkflowId workflow, int task = Timeout) => deadlines.Remove(new TaskRef(workflow, task));
 }

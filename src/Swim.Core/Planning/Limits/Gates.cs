@@ -25,6 +25,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private readonly PermitBook _permits = new(call);
     private readonly Queue<TaskRef> _moved = [];
 
+    /// <summary>How many tasks wait for limits, or hold them.</summary>
+    public int Count => _passages.Count;
+
     /// <summary>True when the attempt may have a slot. If not, <see cref="TakeMoved"/> gives its task once it may.</summary>
     public bool Lets(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Queue;
 
@@ -33,7 +34,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
     /// <summary>The workflow was planned.</summary>
     public void Follow(WorkflowCells cells, RunState run)
     {
-        var (count, hasEnded) = (run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait), run.Outcome.IsTerminal());
+        var (count, hasEnded) = (CountOf(run), run.Outcome.IsTerminal());
         var isNew = !_counts.TryGetValue(cells.Id, out var before) && cells.Lineage is null;
         var (more, workflows) = (count - before.Tasks, hasEnded || cells.Lineage is not null ? 0 : 1);
         Count += more;
@@ -54,6 +55,11 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         foreach (var id in gone) Drop(id);
         return gone.Count > 0 ? gone : null;
     }
+
+    // A job that is not due yet asks nothing of the workers.
+    private static int CountOf(RunState run) => Jobs.IsDelayed(run.Definition) && !run[Jobs.Wait].IsTerminal()
+        ? 0
+        : run.CountOf(TaskState.Pending) + run.CountOf(TaskState.RetryWait);
 
     private void Drop(WorkflowId id)
     {

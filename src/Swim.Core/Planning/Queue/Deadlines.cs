@@ -12,6 +12,10 @@ internal sealed class Deadlines(ReplicaCall call)
     /// <summary>When the first is due.</summary>
     public long NextTicks => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.Ticks;
 
+    /// <summary>Those that are due by then, in their order.</summary>
+    public IEnumerable<TaskRef> DueBy(long ticks) =>
+        _ordered.TakeWhile(one => one.Ticks <= ticks).Select(static one => new TaskRef(one.Workflow, one.Task));
+
     public void Add(TaskRef task, TimeSpan after)
     {
         Remove(task);

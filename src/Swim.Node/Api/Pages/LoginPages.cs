@@ -34,7 +34,7 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
     {
         var call = http.Features.GetRequiredFeature<ApiCall>();
         if (call.Doubt != Denial.NoToken) call.Denied = WhyNot(call);
-        return WhyNot(call) is null ? OverviewPage.WriteAsync(http, parts, LogoutForm) : FormAsync(call);
+        return WhyNot(call) is null ? OverviewPage.WriteAsync(http, NodeParts.AsApiAsync(parts), LogoutForm) : FormAsync(call);
     }
 
     private async Task LoginAsync(HttpContext http)

@@ -36,6 +36,8 @@ internal sealed class NodeGauges
         OfState(meter, "swim_draining", static look => look.IsDraining ? 1 : 0, "1 while the node accepts no new tasks.");
         OfState(meter, "swim_tasks_waiting", static look => look.TasksWaiting, "Tasks planned here that wait for a free slot.");
         OfState(meter, "swim_tasks_queued", static look => look.TasksQueued, "Tasks planned here that have not started, ready or not.");
+        OfState(meter, "swim_tasks_unserved", static look => look.TasksUnserved,
+            "Tasks planned here that wait for what no worker has served for five minutes.");
         OfState(meter, "swim_workflows", static look => look.Workflows, "Workflows stored here.");
         OfState(meter, "swim_workflows_running", static look => look.WorkflowsRunning, "Workflows stored here that have not ended.");
         OfState(meter, "swim_memory_held_bytes", static look => look.HeldBytes, "Memory that the workflows stored here take.");

@@ -13,13 +13,14 @@ internal static class OverviewPage
 {
     private const int WorkflowsShown = 50;
 
-    public static async Task WriteAsync(HttpContext context, Task<NodeParts> parts, string footer = "")
+    public static async Task WriteAsync(HttpContext context, Task<IApiNode> parts, string footer = "")
     {
         var (node, call) = (await parts.ConfigureAwait(false), new HttpCall(context, context.RequestAborted));
         var request = RequestOf(context, ApiCall.Of(call)?.Grants ?? Grants.All);
         var workflows = await new WorkflowsService(node).ListWorkflows(request, call).ConfigureAwait(false);
         var workers = await new WorkersService(node).ListWorkers(new(), call).ConfigureAwait(false);
-        var members = await new ClusterService(node).GetMembers(new(), call).ConfigureAwait(false);
+        var members =
+            new V1.GetMembersResponse { Members = { node.Members.Select(one => ProtoMapping.ToProto(one, node.Self, null, false)) } };
         var root = Text(HttpRoute.BaseOf(context.Request, ""));
         var head = $"""<p>As node {Text(node.Name)} sees it. <a href="{root}/openapi.json">API</a></p>""";
         await HtmlPage.WriteAsync(context, head + Tables(root, workflows, workers, members) + footer).ConfigureAwait(false);

@@ -46,6 +46,16 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
+    /// <summary>For a call of the application's own client, which comes without a socket and counts as one with the node's token.</summary>
+    public Task InvokeOwnAsync(HttpContext http, MethodRule rule, RequestDelegate next)
+    {
+        var call = new ApiCall(http, rule);
+        Callers.TakeToken(call, security.OwnToken);
+        if (options.Tls == TlsMode.On) call.Denied = CallerCheck.Judge(call);
+        else call.Grants = Grants.All;
+        return ServeAsync(call, next);
+    }
+
     /// <summary>For one message of a stream that goes on.</summary>
     public void NoteRefusal(ApiCall call, Denial denial)
     {

@@ -1,0 +1,44 @@
+using Swim.Client;
+using Swim.Client.Jobs;
+using Swim.Testing;
+using Xunit;
+
+namespace Shop.Tests;
+
+public sealed class FaultTests
+{
+    [Fact]
+    public Task An_order_is_charged_once_whatever_fails() => SwimTestCluster.ExploreAsync(8, new() { Nodes = 3 }, async options =>
+    {
+        await using var shop = new TestShop(options);
+
+        var order = await shop.OrderAsync(20);
+
+        Assert.Equal("shipped", await shop.CreateClient().GetStringAsync(order));
+        Assert.Single(shop.Done("charge"));
+        Assert.Single(shop.Done("mail"));
+    });
+
+    [Fact]
+    public async Task Exploring_finds_a_handler_that_ignores_its_idempotency_key()
+    {
+        var found = await Assert.ThrowsAsync<SwimExplorationException>(() => SwimTestCluster.ExploreAsync(50, async options =>
+        {
+            var charges = new List<decimal>();
+            await using var cluster = new SwimTestCluster(options, swim => swim.AddTasks<CarelessTasks>().Services.AddSingleton(charges));
+
+            await cluster.Client.EnqueueAsync<CarelessTasks>(t => t.Charge(20));
+            await cluster.SettleAsync();
+
+            Assert.Single(charges);
+        }));
+
+        Assert.Contains("was killed just after shop:charge had returned", found.Message);
+    }
+
+    private sealed class CarelessTasks(List<decimal> charges)
+    {
+        [SwimTask("shop:charge")]
+        public void Charge(decimal amount) => charges.Add(amount);
+    }
+}

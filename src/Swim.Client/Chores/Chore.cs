@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Swim.Client.Chores;
+
+/// <summary>
+/// Work that a program does again and again beside its own, such as relaying an outbox. It has no loop and no timer, so that a test can
+/// run it on a virtual clock.
+/// </summary>
+internal abstract class Chore : IHealthCheck
+{
+    /// <summary>There is something to do now.</summary>
+    public event Action? Woken;
+
+    /// <summary>The longest time between two rounds.</summary>
+    public abstract TimeSpan Period { get; }
+
+    /// <summary>True if its work comes from outside, where nothing may wake it. A test then runs it before the cluster rests.</summary>
+    public virtual bool Polls => false;
+
+    /// <summary>What an operator should look at; null for nothing.</summary>
+    protected abstract string? Problem { get; }
+
+    public void Wake() => Woken?.Invoke();
+
+    /// <summary>Does what is due. Gives the time after which what is left should be tried again; null if nothing is.</summary>
+    public abstract Task<TimeSpan?> RunAsync(CancellationToken cancel);
+
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+        Task.FromResult(Problem is { } problem ? HealthCheckResult.Degraded(problem) : HealthCheckResult.Healthy());
+}

@@ -1,0 +1,35 @@
+using System.Threading.Channels;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Swim.Client.Chores;
+
+/// <summary>Runs the chores of a program while it runs, each in a loop of its own.</summary>
+internal sealed class ChoreService(IServiceProvider services) : BackgroundService
+{
+    /// <summary>Adds a chore with its health check, unless it is there.</summary>
+    public static void Add<T>(IServiceCollection services, string healthCheck)
+        where T : Chore
+    {
+        if (services.Any(static service => service.ServiceType == typeof(T))) return;
+        services.AddSingleton<T>().AddSingleton<Chore>(static all => all.GetRequiredService<T>());
+        services.AddHostedService<ChoreService>().AddHealthChecks().AddCheck<T>(healthCheck);
+    }
+
+    // They are made only now: a chore needs the client, and making that may start the program's node.
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.WhenAll(services.GetServices<Chore>().Select(chore => RepeatAsync(chore, stoppingToken)));
+
+    private static async Task RepeatAsync(Chore chore, CancellationToken stopping)
+    {
+        var wakes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+        chore.Woken += () => wakes.Writer.TryWrite(true);
+        while (!stopping.IsCancellationRequested)
+        {
+            var again = await chore.RunAsync(stopping).ConfigureAwait(false);
+            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+            pause.CancelAfter(again < chore.Period ? again.Value : chore.Period);
+            await ((Task)wakes.Reader.ReadAsync(pause.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+
+namespace Swim.Client.Flows.Compiling;
+
+/// <summary>
+/// The event of a wait. One event meets every wait of its name, so waits that must not end together need different names.
+/// </summary>
+/// <param name="Name">Without the subject.</param>
+/// <param name="Subject">What tells it from others of that name; null for nothing.</param>
+/// <param name="Timeout">How long the wait may take.</param>
+internal sealed record AwaitedEvent(string Name, Wire? Subject, TimeSpan? Timeout)
+{
+    private string Text => Subjects.Join(Name, Subject);
+
+    public JsonObject Write() => new()
+    {
+        ["wait_for"] = new JsonObject { ["event"] = Text }.With("timeout", Timeout is { } time ? Spelling.Duration(time) : null),
+    };
+
+    /// <exception cref="InvalidOperationException">One event would meet this wait and another.</exception>
+    public ImmutableHashSet<string> AddTo(ImmutableHashSet<string> before, bool isInLoop)
+    {
+        if (isInLoop && Subject is not Wire.Computed)
+        {
+            throw new InvalidOperationException(
+                $"In a loop, one '{Name}' would end the waits of all elements. "
+                + "Add 'by: x => x.Id' to the wait, and send the event with For(id).");
+        }
+
+        return !before.Contains(Text) ? before.Add(Text) : throw new InvalidOperationException(
+            $"One '{Name}' would end two waits in a row, since events are kept. Give the second wait an event of another name.");
+    }
+}

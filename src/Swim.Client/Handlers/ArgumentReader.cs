@@ -1,0 +1,98 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Swim.Client.Values;
+using Swim.V1;
+
+namespace Swim.Client.Handlers;
+
+/// <summary>
+/// Makes the inputs of a handler from the arguments of its task, or tells the author of the workflow why they do not fit.
+/// </summary>
+internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson json)
+{
+    /// <summary>A value for each input.</summary>
+    /// <exception cref="TaskFailedException">The arguments do not fit.</exception>
+    public object?[] Read()
+    {
+        if (handler.Inputs.All.Count == 0) return [];
+        if (handler.Inputs.RecordFor(json.Options) is { } record) return [ReadRecord(record)];
+        using var arguments = JsonDocument.Parse(task.ArgumentsJson);
+        return [.. handler.Inputs.All.Select(parameter => ReadByName(parameter, arguments.RootElement))];
+    }
+
+    private static string NameOf(Type type) => (Nullable.GetUnderlyingType(type) ?? type).Name.Split('`')[0];
+
+    private static object? DefaultOf(ParameterInfo parameter) =>
+        parameter.DefaultValue is { } value && Nullable.GetUnderlyingType(parameter.ParameterType) is { IsEnum: true } choice
+            ? Enum.ToObject(choice, value)
+            : parameter.DefaultValue;
+
+    private object? ReadRecord(Type type)
+    {
+        var contract = json.Options.GetTypeInfo(type);
+        try
+        {
+            return json.Read(task.ArgumentsJson, type);
+        }
+        catch (Exception fault) when (fault is JsonException or NotSupportedException)
+        {
+            throw Unfit(WhyNot(contract, fault), contract.Properties.Select(static one => (one.Name, one.PropertyType)), fault);
+        }
+    }
+
+    private string WhyNot(JsonTypeInfo input, Exception fault)
+    {
+        if (fault is JsonException { Path: { Length: > 1 } path })
+            return $"the argument '{path.TrimStart('$', '.')}' does not fit {input.Type.Name}";
+        using var arguments = JsonDocument.Parse(task.ArgumentsJson);
+        var given = arguments.RootElement.EnumerateObject().Select(static one => one.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return input.Properties.FirstOrDefault(property => property.IsRequired && !given.Contains(property.Name)) is { } missing
+            ? $"the argument '{missing.Name}' is missing"
+            : $"the arguments do not fit {input.Type.Name}";
+    }
+
+    private object? ReadByName(ParameterInfo parameter, JsonElement arguments)
+    {
+        var name = HandlerInputs.NameOf(parameter, json.Options);
+        if (Find(arguments, name) is not { } given) return InPlaceOf(parameter, name);
+        try
+        {
+            return json.Read(given.GetRawText(), parameter.ParameterType);
+        }
+        catch (Exception fault) when (fault is JsonException or NotSupportedException)
+        {
+            throw Unfit($"the argument '{name}' does not fit {NameOf(parameter.ParameterType)}", Parameters(), fault);
+        }
+    }
+
+    private JsonElement? Find(JsonElement arguments, string name)
+    {
+        if (arguments.TryGetProperty(name, out var exact)) return exact;
+        if (!json.Options.PropertyNameCaseInsensitive) return null;
+        return arguments.EnumerateObject().Where(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            .Select(static one => (JsonElement?)one.Value).FirstOrDefault();
+    }
+
+    // As for the constructor of a record: a parameter is required unless it has a default or is nullable.
+    private object? InPlaceOf(ParameterInfo parameter, string name)
+    {
+        if (parameter.HasDefaultValue) return DefaultOf(parameter);
+        return new NullabilityInfoContext().Create(parameter).WriteState != NullabilityState.NotNull
+            ? null
+            : throw Unfit($"the argument '{name}' is missing", Parameters(), null);
+    }
+
+    private IEnumerable<(string Name, Type Type)> Parameters() =>
+        handler.Inputs.All.Select(parameter => (HandlerInputs.NameOf(parameter, json.Options), parameter.ParameterType));
+
+    // During a rollout, another version of the handler may be able to read them.
+    private TaskFailedException Unfit(string why, IEnumerable<(string Name, Type Type)> takes, Exception? cause)
+    {
+        var list = string.Join(", ", takes.Select(static one => $"{one.Name} ({NameOf(one.Type)})"));
+        return new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {why}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause)
+        {
+            Retryable = handler.Settings.RetryInvalidArguments || task.TaskId == Jobs.JobDocument.TaskId,
+        };
+    }
+}

@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Swim.Client.Handlers;
+using Swim.Client.Values;
+using Swim.Core.Workflows.Tools;
+using Swim.V1;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>One call of <c>AddSchedule</c>, or without <paramref name="Write"/> of <c>RemoveSchedule</c>.</summary>
+internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJson, CreateScheduleRequest>? Write);
+
+/// <summary>What other instances are told of a schedule, and the request that saves it; null for one that is to be removed.</summary>
+internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateScheduleRequest? Request);
+
+/// <summary>The schedules that this instance of an application declares.</summary>
+internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable handlers, ILoggerFactory loggers)
+{
+    /// <summary>The label that names the application to which a schedule belongs.</summary>
+    public const string Label = "declared-by";
+
+    public const string DefaultNamespace = "default";
+
+    public const int CountMax = 1_000;
+
+    private readonly List<string> _faults = [];
+
+    public string Application { get; } = services.GetRequiredService<IOptions<SwimWorkerOptions>>().Value.Application
+        ?? services.GetService<IHostEnvironment>()?.ApplicationName ?? AppDomain.CurrentDomain.FriendlyName;
+
+    public IReadOnlyList<DeclaredSchedule> All
+    {
+        get
+        {
+            lock (_faults) return field ??= Read();
+        }
+    }
+
+    public WorkerHello AddTo(WorkerHello hello)
+    {
+        hello.Schedules.Add(All.Select(static schedule => schedule.Declaration));
+        return hello;
+    }
+
+    /// <summary>Throws with all that is wrong. Only a node can tell <paramref name="whyNot"/> for an expression or a time zone.</summary>
+    public void Check(Func<CreateScheduleRequest, string?>? whyNot = null)
+    {
+        var ofNode =
+            from request in All.Select(static schedule => schedule.Request).OfType<CreateScheduleRequest>()
+            let fault = whyNot?.Invoke(request)
+            where fault is not null
+            select $"'{request.Name}': {fault}";
+        List<string> faults = [.. ofNode, .. _faults];
+        if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The schedules cannot be declared:")));
+    }
+
+    // The order of labels says nothing.
+    private static string HashOf(CreateScheduleRequest request)
+    {
+        var sorted = request.Clone();
+        sorted.Labels.Clear();
+        foreach (var (name, value) in request.Labels.OrderBy(static label => label.Key, StringComparer.Ordinal))
+            sorted.Labels[name] = value;
+        return Convert.ToHexStringLower(SHA256.HashData(sorted.ToByteArray()), 0, 16);
+    }
+
+    private List<DeclaredSchedule> Read()
+    {
+        var json = new ValueJson(handlers.Json, loggers.CreateLogger<SwimClient>());
+        var all = services.GetServices<ScheduleInCode>().Select(one => Read(one, json)).OfType<DeclaredSchedule>()
+            .DistinctBy(static one => one.Declaration).ToList();
+        foreach (var same in all.GroupBy(static one => (one.Declaration.Namespace, one.Declaration.Name)).Where(same => same.Count() > 1))
+            _faults.Add($"'{same.Key.Name}' is declared in {same.Count()} ways: keep one AddSchedule or RemoveSchedule.");
+        if (all.Count > CountMax) _faults.Add($"An application can declare {CountMax} schedules. Save more with CreateScheduleAsync.");
+        return all;
+    }
+
+    private DeclaredSchedule? Read(ScheduleInCode schedule, ValueJson json)
+    {
+        var space = string.IsNullOrEmpty(schedule.Namespace) ? DefaultNamespace : schedule.Namespace;
+        var declaration = new ScheduleDeclaration { Application = Application, Namespace = space, Name = schedule.Name };
+        if (!WorkerTool.IsName(schedule.Name))
+            _faults.Add($"'{schedule.Name}' cannot be the name of a schedule: use {WorkerTool.NameRule}.");
+        try
+        {
+            return Complete(declaration, schedule.Write?.Invoke(json));
+        }
+        catch (Exception fault) when (fault is ArgumentException or InvalidOperationException or NotSupportedException)
+        {
+            _faults.Add($"'{schedule.Name}': {fault.Message}");
+            return null;
+        }
+    }
+
+    private DeclaredSchedule Complete(ScheduleDeclaration declaration, CreateScheduleRequest? request)
+    {
+        declaration.Removes = request is null;
+        if (request is null) return new DeclaredSchedule(declaration, null);
+        request.Namespace = declaration.Namespace;
+        request.Name = declaration.Name;
+        request.Labels[Label] = Application;
+        declaration.Hash = HashOf(request);
+        return new DeclaredSchedule(declaration, request);
+    }
+}

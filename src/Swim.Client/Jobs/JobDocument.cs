@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers;
+using Swim.Client.Values;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>Writes a job as a workflow of one task, with a wait before it if it is delayed. Nodes of 0.3 can run it.</summary>
+internal static class JobDocument
+{
+    /// <summary>The ID of a job's task, by which nodes and handlers know a job.</summary>
+    public const string TaskId = "swim-job";
+
+    /// <summary>About four hours in all.</summary>
+    public const int UsualAttempts = 15;
+
+    /// <summary>About four minutes in all: ticks are skipped while a run goes on.</summary>
+    public const int ScheduledAttempts = 8;
+
+    private const string WaitId = "delay";
+
+    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
+    private static readonly TimeSpan UsualTimeout = TimeSpan.FromMinutes(30);
+
+    /// <exception cref="ArgumentException">An option is out of range, or an argument cannot be passed as JSON.</exception>
+    public static Submission Write(JobCall call, JobOptions options, ValueJson json, int usualAttempts = UsualAttempts)
+    {
+        if (FaultIn(options) is { } fault) throw new ArgumentException(fault, nameof(options));
+        var arguments = JobArguments.Of(call, json);
+        var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = arguments.References }
+            .With("retry", RetryOf(options.Attempts ?? (call.Task.HasAttempts ? null : usualAttempts)))
+            .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(call.Task) ? null : UsualTimeout)))
+            .With("priority", Spelling.Of(options.Priority))
+            .With("concurrency", options.ConcurrencyKey is { } key ? Spelling.AsText(key) : null);
+        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = TasksOf(task, options), ["output"] = $"$OUTPUT[{TaskId}]" };
+        var request = new V1.SubmitWorkflowRequest
+        {
+            Document = Spelling.TextOf(document),
+            Format = "json",
+            InputJson = arguments.InputJson,
+            Namespace = options.Namespace,
+            IdempotencyKey = options.Key ?? "",
+            Labels = { options.Labels?.ToDictionary() ?? [] },
+        };
+        return new Submission(request) { Name = call.Task.Name, Aliases = call.Task.Aliases ?? [], HasBusinessKey = options.Key != null };
+    }
+
+    private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
+
+    private static JsonObject RetryOf(int? attempts) => new JsonObject()
+        .With("max_attempts", attempts)
+        .With("backoff_ms", Spelling.Milliseconds(FirstWait))
+        .With("max_backoff_ms", Spelling.Milliseconds(LongestWait));
+
+    private static JsonArray TasksOf(JsonObject task, JobOptions options)
+    {
+        if (WaitOf(options) is not { } wait) return [task];
+        return [new JsonObject { ["id"] = WaitId, ["wait_for"] = wait }, task.With("depends_on", new JsonArray(WaitId))];
+    }
+
+    private static JsonObject? WaitOf(JobOptions options) => options switch
+    {
+        { At: { } time } when time > DateTimeOffset.UnixEpoch =>
+            new() { ["time"] = time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture) },
+        { Delay: { TotalMilliseconds: >= 1 } delay } => new() { ["delay"] = Spelling.Duration(delay) },
+        _ => null,
+    };
+
+    private static string? FaultIn(JobOptions options) => options switch
+    {
+        { Delay: not null, At: not null } => "Set Delay or At, not both.",
+        { Delay: { } delay } when delay > Spelling.WaitMax => $"Delay ({delay}) can be up to {Spelling.WaitMax.Days} days.",
+        { Attempts: < 1 or > HandlerRules.AttemptsMax } => $"Attempts ({options.Attempts}) must be 1 to {HandlerRules.AttemptsMax}.",
+        { Timeout: { } timeout } when timeout.TotalMilliseconds < 1 || timeout > HandlerRules.TimeoutMax =>
+            $"Timeout ({timeout}) must be from 1 ms to {HandlerRules.TimeoutMax.Days} days.",
+        { ConcurrencyKey: "" } => "ConcurrencyKey is empty: give a text, or null for none.",
+        _ => Submission.FaultInKey(options.Key),
+    };
+}

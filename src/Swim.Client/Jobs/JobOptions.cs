@@ -1,0 +1,35 @@
+namespace Swim.Client.Jobs;
+
+/// <summary>How one job is run. What is null here is up to the handler's <see cref="SwimTaskAttribute"/>, or has its default.</summary>
+public sealed record JobOptions
+{
+    /// <summary>It starts after this time; at once if that is zero or less.</summary>
+    public TimeSpan? Delay { get; init; }
+
+    /// <summary>It starts at this time; at once if that has passed.</summary>
+    public DateTimeOffset? At { get; init; }
+
+    /// <summary>
+    /// Names one run, such as <c>remind-7</c>. A second call with this key gives the first job, even if the code or the arguments have
+    /// changed. Keys are shared in a namespace.
+    /// </summary>
+    public string? Key { get; init; }
+
+    /// <summary>Default <see cref="SwimPriority.Normal"/>.</summary>
+    public SwimPriority? Priority { get; init; }
+
+    /// <summary>Labels to find it by.</summary>
+    public IReadOnlyDictionary<string, string>? Labels { get; init; }
+
+    /// <summary>Failures after which it is FAILED, 1 to 1,000. Default 15, with waits that double from 2 s to 1 h.</summary>
+    public int? Attempts { get; init; }
+
+    /// <summary>How long one attempt may run, up to 7 days. Default 30 minutes.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>Of all jobs with this text, one runs at a time.</summary>
+    public string? ConcurrencyKey { get; init; }
+
+    /// <summary>Where it lives; empty: the default namespace.</summary>
+    public string Namespace { get; init; } = "";
+}

@@ -1,0 +1,110 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>
+/// Brings one schedule into line with its declaration. Code owns the settings, and operators own the pause. Design:
+/// docs/internals/execution.md.
+/// </summary>
+internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client, ILogger log)
+{
+    private readonly ScheduleDeclaration _own = declared.Declaration;
+    private readonly ScheduleRequest _named = new() { Namespace = declared.Declaration.Namespace, Name = declared.Declaration.Name };
+    private DateTimeOffset? _waitsSince;
+
+    /// <summary>Why it is not as declared; null if it is, or waits for a rollout to end.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>False after a failure that may pass soon.</summary>
+    public async Task<bool> TryKeepAsync(CancellationToken cancel)
+    {
+        try
+        {
+            Report(await KeepAsync(cancel).ConfigureAwait(false), LogLevel.Error);
+            return true;
+        }
+        catch (SwimException failure)
+        {
+            Report(failure.Message, failure.Retryable ? LogLevel.Warning : LogLevel.Error);
+            return !failure.Retryable;
+        }
+    }
+
+    // Gives the problem. Only most owners can say that there is no such schedule, so an instance that is cut off creates nothing.
+    private async Task<string?> KeepAsync(CancellationToken cancel)
+    {
+        var stored = await FindAsync(cancel).ConfigureAwait(false);
+        if (stored?.Labels.GetValueOrDefault(DeclaredSchedules.Label) is { } owner && owner != _own.Application)
+            return $"It belongs to the application '{owner}'. Choose another name, or delete that schedule.";
+        var isAsDeclared = declared.Request is { } request
+            ? await TryCreateAsync(request, cancel).ConfigureAwait(false)
+            : stored is null or { Paused: true };
+        if (isAsDeclared) _waitsSince = null;
+        else await ChangeIfAgreedAsync(cancel).ConfigureAwait(false);
+        if (isAsDeclared && stored is null && !_own.Removes) ScheduleLog.Changed(log, _own.Name, "created");
+        return null;
+    }
+
+    private async Task<Schedule?> FindAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await client.GetScheduleAsync(_named, cancel).ConfigureAwait(false);
+        }
+        catch (SwimException unknown) when (unknown.Status == StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    // Saving the same one again changes nothing.
+    private async Task<bool> TryCreateAsync(CreateScheduleRequest request, CancellationToken cancel)
+    {
+        try
+        {
+            await client.CreateScheduleAsync(request, cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (SwimException other) when (other.Status == StatusCode.AlreadyExists)
+        {
+            return false;
+        }
+    }
+
+    // Otherwise old and new instances would overwrite each other, and each change can drop a tick.
+    private async Task ChangeIfAgreedAsync(CancellationToken cancel)
+    {
+        var all = await client.ListDeclarationsAsync(_own.Namespace, cancel).ConfigureAwait(false);
+        var differs = all.Schedules.Any(other => (other.Application, other.Name) == (_own.Application, _own.Name) && !other.Equals(_own));
+        if (differs || all.Incomplete.Length > 0)
+        {
+            Wait(differs ? "Another instance of this application declares it differently." : all.Incomplete);
+            return;
+        }
+
+        if (declared.Request is { } request)
+            await client.CreateScheduleAsync(new(request) { Replace = true }, cancel).ConfigureAwait(false);
+        else await client.DeleteScheduleAsync(_named, cancel).ConfigureAwait(false);
+        ScheduleLog.Changed(log, _own.Name, _own.Removes ? "deleted" : "replaced");
+        _waitsSince = null;
+    }
+
+    private void Wait(string why)
+    {
+        var now = client.Surroundings.Time.GetUtcNow();
+        var isLong = now - _waitsSince >= ScheduleKeeper.Patience;
+        if (_waitsSince is not null && !isLong) return;
+        ScheduleLog.Waits(log, isLong ? LogLevel.Warning : LogLevel.Information, _own.Name, why);
+        _waitsSince = now;
+    }
+
+    private void Report(string? why, LogLevel level)
+    {
+        var problem = why is null ? null : $"The schedule '{_own.Name}' is not as declared. {why}";
+        if (why is not null && problem != Problem) ScheduleLog.Failed(log, level, _own.Name, why);
+        Problem = problem;
+    }
+}

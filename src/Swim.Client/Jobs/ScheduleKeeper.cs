@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swim.Client.Chores;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>
+/// Keeps the schedules of a cluster as the application declares them, and says where it cannot. A failure never stops the application:
+/// two instances that start together may well find no node ready.
+/// </summary>
+internal sealed class ScheduleKeeper : Chore
+{
+    /// <summary>A rollout may take so long before it is worth a word.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+
+    private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromMinutes(1));
+
+    private readonly List<KeptSchedule> _schedules;
+    private readonly OrphanSearch _orphans;
+    private volatile string? _problem;
+    private int _failures;
+
+    public ScheduleKeeper(DeclaredSchedules declared, SwimClient client, ILoggerFactory loggers)
+    {
+        var log = loggers.CreateLogger("Swim.Schedules");
+        _schedules = [.. declared.All.Select(schedule => new KeptSchedule(schedule, client, log))];
+        _orphans = new OrphanSearch(declared, client, log);
+    }
+
+    public override TimeSpan Period => TimeSpan.FromMinutes(1);
+
+    protected override string? Problem => _problem;
+
+    public static void AddTo(IServiceCollection services) => ChoreService.Add<ScheduleKeeper>(services, "swim-schedules");
+
+    public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
+    {
+        var isWorthRepeating = false;
+        foreach (var schedule in _schedules)
+        {
+            isWorthRepeating |= !await schedule.TryKeepAsync(cancel).ConfigureAwait(false);
+            Tell();
+        }
+
+        await _orphans.SearchIfDueAsync(cancel).ConfigureAwait(false);
+        Tell();
+        _failures = isWorthRepeating ? _failures + 1 : 0;
+        return isWorthRepeating ? Backoff.After(_failures, TimeSpan.Zero) : null;
+    }
+
+    private void Tell() => _problem = _schedules.Find(static schedule => schedule.Problem is not null)?.Problem ?? _orphans.Problem;
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Grpc.Core;
+using Swim.V1;
+
+namespace Swim.Client;
+
+/// <summary>A request that is ready to be sent, with what only its client needs to know.</summary>
+internal sealed partial record Submission(SubmitWorkflowRequest Request)
+{
+    private const int KeyBytesMax = 255;
+
+    /// <summary>The name of the workflow; null where only its document tells it.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Names that the same work had before, or will have.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    /// <summary>True where the key names one run of this name, whatever the document and the input are now.</summary>
+    public bool HasBusinessKey { get; init; }
+
+    /// <summary>The trace in which it was made, where it is sent later.</summary>
+    public TraceHeaders Trace { get; init; }
+
+    /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>
+    public static string? FaultInKey(string? key) => key is null
+        || (Encoding.UTF8.GetByteCount(key) is > 0 and <= KeyBytesMax && !key.Any(char.IsControl))
+            ? null
+            : $"Key must have 1 to {KeyBytesMax} bytes and no control characters, or be null.";
+
+    /// <summary>Stores the workflow, or gives the run that has its business key.</summary>
+    public async Task<WorkflowHandle> StartAsync(SwimClient client, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.StartAsync(this, cancel).ConfigureAwait(false);
+        }
+        catch (SwimException taken) when (HasBusinessKey && taken.Code == "KEY_TAKEN" && HolderOf(taken) is { } holder)
+        {
+            // A run that is deleted has no name any more. Its tombstone is as durable as it was.
+            var run = await HeadOfAsync(client, holder, cancel).ConfigureAwait(false);
+            if (run is not null && run.Name != Name && !Aliases.Contains(run.Name)) throw TakenByOther(taken, run);
+            return new WorkflowHandle(client, holder, Request.Namespace) { IsExisting = true, Acked = run?.Durable ?? AckLevel.K };
+        }
+    }
+
+    // Nodes before 0.4 name it only in the text.
+    private static string? HolderOf(SwimException taken) =>
+        taken.Holder ?? (WorkflowId().Match(taken.Message) is { Success: true } id ? id.Value : null);
+
+    [GeneratedRegex("[0-9a-f]{32}")]
+    private static partial Regex WorkflowId();
+
+    private async Task<Workflow?> HeadOfAsync(SwimClient client, string id, CancellationToken cancel)
+    {
+        var request = new GetWorkflowRequest { Namespace = Request.Namespace, WorkflowId = id, PageSize = 1 };
+        try
+        {
+            return await client.Caller.PageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false);
+        }
+        catch (SwimException gone) when (gone.Code == CallFailure.Collected)
+        {
+            return null;
+        }
+    }
+
+    private SwimException TakenByOther(SwimException taken, Workflow run)
+    {
+        var message = $"The key '{Request.IdempotencyKey}' belongs to workflow {run.WorkflowId}, which is '{run.Name}' and not '{Name}'. "
+            + "Keys are shared in a namespace: give each kind of work its own prefix.";
+        return new SwimException(StatusCode.AlreadyExists, taken.Code, message, retryable: false, inner: taken) { Holder = run.WorkflowId };
+    }
+}

@@ -1,0 +1,42 @@
+using System.Text.Json;
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client.Handlers;
+
+namespace Swim.Client;
+
+/// <summary>What a client knows of its program, beside its options.</summary>
+/// <param name="HandlerJson">The JSON options of the program's handlers; null if it has none.</param>
+/// <param name="Nodes">The nodes in the same process; null for none.</param>
+internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNodes? Nodes)
+{
+    public static Surroundings None { get; } = new(null, null);
+
+    /// <summary>The clock by which the cluster counts delays.</summary>
+    public TimeProvider Time => Nodes?.Time ?? TimeProvider.System;
+
+    public static Surroundings Of(IServiceProvider services) =>
+        new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>());
+
+    /// <summary>A key that nothing else has.</summary>
+    public string NewKey() => NewGuid().ToString("N");
+
+    public Guid NewGuid() => Nodes?.NewGuid() ?? Guid.NewGuid();
+}
+
+/// <summary>The node of an application, or the simulated nodes of a test.</summary>
+internal interface ILocalNodes
+{
+    TimeProvider Time { get; }
+
+    /// <summary>What to say in place of the usual advice where no server answers; null for nothing.</summary>
+    string? WhyNoneAnswers { get; }
+
+    /// <summary>
+    /// Calls that server without a socket, until the client is <paramref name="closed"/>. Null where a client with these options has to
+    /// connect.
+    /// </summary>
+    CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed);
+
+    Guid NewGuid();
+}

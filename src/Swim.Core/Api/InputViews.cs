@@ -1,0 +1,37 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Claims;
+using Swim.Core.Runs.Control;
+
+namespace Swim.Core.Api;
+
+/// <summary>Shows what a workflow or an attempt was given. Arguments are not stored: they are made again, of the same results.</summary>
+internal static class InputViews
+{
+    /// <summary>The answer to a command about a workflow whose definition has arrived.</summary>
+    public static Reply Of(WorkflowCells top, InputCommand command)
+    {
+        if (command.Task.Length > 0) return OfTask(new TaskSearch(top, command.Task), command.Attempt);
+        return top.Input is { } input && top.BytesOf(top.Submission!.Definition) is { } definition
+            ? new InputShown(input, definition, default, 0)
+            : OwnerRefusals.NotYet;
+    }
+
+    private static Reply OfTask(TaskSearch search, int asked)
+    {
+        if (search.Only is not var (cells, task)) return search.Refusal();
+        var status = cells.StatusOf(task.Index);
+        var (generation, latest) = (status?.Generation ?? 0, status?.Attempt ?? 0);
+        if (asked > latest) return NotKnown($"Task '{task.Id}' has no attempt {asked}: it has had {latest}.");
+        var attempt = asked == 0 ? latest : asked;
+        return CallArguments.ToShow(cells, task, generation, Math.Max(1, attempt)) switch
+        {
+            null => NotKnown($"The arguments of '{task.Id}' need the outputs of other tasks, and it has not started."),
+            { Failure: null } arguments => new InputShown(default, default, arguments.Json, attempt),
+            { Failure: var failure } when failure == FlowCodes.NotHereYet => OwnerRefusals.NotYet,
+            { Failure: var failure } => NotKnown($"The arguments of '{task.Id}' cannot be made. {failure.Message}"),
+        };
+    }
+
+    private static Refused NotKnown(string why) => new(RefusalReason.FailedPrecondition, "ARGUMENTS_NOT_KNOWN", why);
+}

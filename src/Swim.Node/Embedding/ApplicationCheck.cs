@@ -1,0 +1,32 @@
+using Grpc.Core;
+using Swim.Client.Handlers;
+using Swim.Client.Jobs;
+using Swim.Core.Workflows;
+using Swim.Node.Configuration;
+using Swim.Node.Grpc;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Finds what is wrong with the handlers and the schedules of an application, before its node becomes a member.</summary>
+internal static class ApplicationCheck
+{
+    /// <exception cref="InvalidOperationException">The message names all faults.</exception>
+    public static async Task RunAsync(HandlerTable handlers, DeclaredSchedules schedules, Func<NodeOptions> options, TimeProvider time)
+    {
+        await handlers.CheckAsync().ConfigureAwait(false);
+        schedules.Check(request => FaultIn(request, options().Forgetting.Grace, time.GetUtcNow()));
+    }
+
+    private static string? FaultIn(V1.CreateScheduleRequest request, TimeSpan grace, DateTimeOffset now)
+    {
+        try
+        {
+            ScheduleMapping.TimingOf(request, grace, now.ToUnixTimeMilliseconds());
+            return RunLabels.FaultOf(request.Labels);
+        }
+        catch (RpcException refusal)
+        {
+            return refusal.Status.Detail.Replace("with --zone (time_zone in the API)", "as Zone of the options", StringComparison.Ordinal);
+        }
+    }
+}

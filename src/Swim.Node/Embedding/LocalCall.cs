@@ -1,0 +1,91 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Net;
+using Google.Protobuf;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swim.Node.Api;
+using Swim.Node.Calls;
+using Swim.Node.Configuration;
+using Swim.Node.Grpc;
+using Swim.Node.Http;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>One call without a socket. It has the limits, the errors and the audit trail of one that comes over gRPC.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
+internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions options, CancellationToken closed)
+{
+    private readonly CancellationTokenSource _ending = new();
+
+    public delegate Task Serving(ApiMethod api, IMessage request, ServerCallContext context);
+
+    /// <inheritdoc cref="LocalInvoker.OnEnded"/>
+    public Action<string, string>? OnEnded { get; init; }
+
+    public void Cancel() => _ending.Cancel();
+
+    /// <summary>Throws nothing but <see cref="RpcException"/>.</summary>
+    public async Task RunAsync(IMessage request, Serving serve)
+    {
+        using var byCaller = options.CancellationToken.Register(Cancel);
+        using var byClient = closed.Register(Cancel);
+        if (options.Deadline is { } deadline && node.HasDeadlines) _ending.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
+        var bytes = request.ToByteArray();
+        // Checking a large document takes long, and the caller's thread may be that of a user interface.
+        var failure = await Task.Run(() => PassGateAsync(bytes, serve), CancellationToken.None).ConfigureAwait(false);
+        _ending.CancelAfter(Timeout.Infinite);
+        OnEnded?.Invoke(method.FullName, (failure?.StatusCode ?? StatusCode.OK).ToString());
+        if (failure is not null) throw WithSettingNames(failure);
+    }
+
+    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    private static RpcException WithSettingNames(RpcException failure)
+    {
+        if (failure.Trailers.GetValueBytes(ApiErrors.Trailer) is not { } bytes) return failure;
+        var error = V1.Error.Parser.ParseFrom(bytes);
+        error.Message = SettingNames.InPlaceOfFlags(error.Message);
+        return ApiErrors.Of(failure.StatusCode, error);
+    }
+
+    private async Task<RpcException?> PassGateAsync(byte[] request, Serving serve)
+    {
+        var api = ApiMethods.Find(method)!;
+        var http = new DefaultHttpContext { RequestAborted = _ending.Token, Connection = { RemoteIpAddress = IPAddress.Loopback } };
+        foreach (var header in options.Headers ?? []) http.Request.Headers[header.Key] = header.Value;
+        RpcException? failure = null;
+        await (node.Gate?.InvokeOwnAsync(http, api.Rule, ServeAsync) ?? ServeAsync(http)).ConfigureAwait(false);
+        return failure ?? http.Features.Get<ApiCall>()?.Denied?.ToException();
+
+        async Task ServeAsync(HttpContext context)
+        {
+            failure = await TryServeAsync(api, request, serve, new HttpCall(context, _ending.Token)).ConfigureAwait(false);
+            context.Response.Headers.GrpcStatus = ((int)(failure?.StatusCode ?? StatusCode.OK)).ToString(CultureInfo.InvariantCulture);
+        }
+    }
+
+    // The service gets a copy made of bytes, so that it sees the texts as any other node would.
+    private async Task<RpcException?> TryServeAsync(ApiMethod api, byte[] request, Serving serve, HttpCall context)
+    {
+        if (request.Length > GrpcSetup.RequestBytesMax)
+            return ApiErrors.Of(
+                StatusCode.ResourceExhausted, "RESOURCE_EXHAUSTED", $"A request can have {GrpcSetup.RequestBytesMax} bytes.");
+        try
+        {
+            await serve(api, api.Descriptor.InputType.Parser.ParseFrom(request), context).WaitAsync(_ending.Token).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception) when (_ending.IsCancellationRequested)
+        {
+            var isWished = options.CancellationToken.IsCancellationRequested || closed.IsCancellationRequested || options.Deadline is null;
+            return new RpcException(new Status(isWished ? StatusCode.Cancelled : StatusCode.DeadlineExceeded, ""));
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            return fault as RpcException ?? new RpcException(new Status(StatusCode.Unknown, fault.Message, fault));
+        }
+    }
+}

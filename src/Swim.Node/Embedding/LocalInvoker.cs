@@ -1,0 +1,87 @@
+using System.Threading.Channels;
+using Google.Protobuf;
+using Grpc.Core;
+using Swim.Node.Serving;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Lets a gRPC client call the services of a node in its own process, without a socket.</summary>
+/// <param name="node">Whose services.</param>
+/// <param name="closed">Ends the calls that are under way.</param>
+internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : CallInvoker
+{
+    private static readonly Task<Metadata> NoHeaders = Task.FromResult(Metadata.Empty);
+
+    /// <summary>Told the route and the status of each call that has ended.</summary>
+    public Action<string, string>? OnEnded { get; init; }
+
+    public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
+    {
+        var call = new LocalCall(node, method, options, closed) { OnEnded = OnEnded };
+        return new(AnswerAsync(), NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
+
+        async Task<TResponse> AnswerAsync()
+        {
+            IMessage? answer = null;
+            await call.RunAsync(
+                (IMessage)request, async (api, copy, context) => answer = await api.CallAsync(node, copy, context).ConfigureAwait(false))
+                .ConfigureAwait(false);
+            return (TResponse)answer!;
+        }
+    }
+
+    public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
+    {
+        var call = new LocalCall(node, method, options, closed) { OnEnded = OnEnded };
+        var pipe = new Pipe<TResponse>();
+        _ = pipe.CloseAfterAsync(call.RunAsync((IMessage)request, (api, copy, context) =>
+        {
+            pipe.Ending = context.CancellationToken;
+            return api.StreamAsync(node, copy, pipe, context);
+        }));
+        return new(pipe, NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
+    }
+
+    public override TResponse BlockingUnaryCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw NotUsed(method);
+
+    public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
+
+    public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
+
+    private static NotSupportedException NotUsed(IMethod method) => new($"The client does not call {method.Name} in this way.");
+
+    // Holds one message, so that a slow reader slows the service down.
+    private sealed class Pipe<T> : IServerStreamWriter<T>, IAsyncStreamReader<T>
+    {
+        private readonly Channel<T> _messages = Channel.CreateBounded<T>(1);
+        private RpcException? _failure;
+
+        public CancellationToken Ending { get; set; }
+
+        public WriteOptions? WriteOptions { get; set; }
+
+        public T Current { get; private set; } = default!;
+
+        public Task WriteAsync(T message) => _messages.Writer.WriteAsync(message, Ending).AsTask();
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            if (!await _messages.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
+                return _failure is null ? false : throw _failure;
+            Current = await _messages.Reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+
+        public async Task CloseAfterAsync(Task call)
+        {
+            await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _failure = call.Exception?.InnerException as RpcException;
+            _messages.Writer.Complete();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Grpc.Core;
+using Swim.Client.Jobs;
+using Swim.Core.Membership;
+using Swim.Node.Calls;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+using Swim.V1;
+using MemberState = Swim.Core.Membership.MemberState;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Gathers which schedules the running applications declare. Nothing is stored: what an instance declares ends with it.</summary>
+internal static class Declarations
+{
+    private const int AskedAtOnceMax = 64;
+    private const int BytesMax = 1_024;
+    private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(2);
+
+    /// <summary>Those of a worker, in the namespaces that its token has.</summary>
+    public static IReadOnlyList<ScheduleDeclaration> Of(WorkerHello hello, ApiCall? call) =>
+        hello.Schedules.Count <= DeclaredSchedules.CountMax && hello.Schedules.All(static one => one.CalculateSize() <= BytesMax)
+            ? [.. hello.Schedules.Where(one => call?.Grants.Covers(one.Namespace) != false)]
+            : throw ApiErrors.Invalid($"A worker can declare {DeclaredSchedules.CountMax} schedules, in {BytesMax} bytes each.");
+
+    /// <summary>Those of all members. The answer is complete only if most are up, and all of those have answered.</summary>
+    public static async Task<ListDeclarationsResponse> GatherAsync(IApiNode node, string @namespace, CancellationToken cancel)
+    {
+        var members = node.Members.Where(static member => member.State != MemberState.Left).ToList();
+        var live = members.FindAll(static member => member.IsLive);
+        var all = node.Declarations.In(@namespace).ToHashSet();
+        var why = live.Count * 2 > members.Count ? null : $"Only {live.Count} of {members.Count} members are up.";
+        foreach (var some in live.Where(member => member.Id != node.Self).Chunk(AskedAtOnceMax))
+        {
+            if (why is not null) break;
+            var answers = await Task.WhenAll(some.Select(member => AskAsync(node, member, @namespace, cancel))).ConfigureAwait(false);
+            all.UnionWith(answers.SelectMany(static answer => answer.Schedules));
+            why = Array.Find(answers, static answer => answer.Incomplete.Length > 0)?.Incomplete;
+        }
+
+        return new ListDeclarationsResponse { Schedules = { all }, Incomplete = why ?? "" };
+    }
+
+    private static async Task<ListDeclarationsResponse> AskAsync(IApiNode node, MemberRecord member, string space, CancellationToken cancel)
+    {
+        var request = new ListDeclarationsRequest { Namespace = space, Local = true };
+        try
+        {
+            using var call = new V1.Workers.WorkersClient(node.InvokerOf(member))
+                .ListDeclarationsAsync(request, null, DateTime.UtcNow + AskPatience, cancel);
+            return await call.ConfigureAwait(false);
+        }
+        catch (RpcException failure)
+        {
+            // Under TLS, an older node takes a method that it does not know for one of users.
+            var isOlder = failure.StatusCode == StatusCode.Unimplemented || member.Meta.Level < node.FindMember(node.Self)?.Meta.Level;
+            return new() { Incomplete = $"Member {member.Meta.Name} {(isOlder ? "has an older version" : "did not answer")}." };
+        }
+    }
+}

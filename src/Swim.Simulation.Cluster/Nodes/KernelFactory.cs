@@ -1,0 +1,25 @@
+using Swim.Core.Execution;
+using Swim.Core.Kernel;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Simulation.Nodes;
+
+/// <summary>Builds the two cores of a life as the real node does.</summary>
+internal static class KernelFactory
+{
+    /// <summary>The state core.</summary>
+    public static ReplicaCore Replica(NodeSetup setup, SimWorld world, Prng prng) =>
+        new(world.Settings(SettingsOf(setup, world)), prng);
+
+    private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
+    {
+        Forgetting = world.Forgetting,
+        Aging = SimWorld.Aging,
+        WritersFull = world.WritersFull,
+        Level = setup.Meta.Level,
+    };
+
+    /// <summary>The scheduling core.</summary>
+    public static SchedulerCore Scheduler(NodeSetup setup) => new(setup.Meta.Slots);
+}

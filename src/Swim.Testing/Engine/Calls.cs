@@ -1,0 +1,138 @@
+using Swim.Core.Api;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>
+/// The commands that the API's services have given to simulated nodes. Time runs while one is unanswered. A long poll is different: it
+/// waits outside, and is looked at only when the cluster has nothing else to do, so its moment does not depend on a real thread.
+/// </summary>
+internal sealed class Calls
+{
+    private static readonly Refused Down = new(RefusalReason.Unavailable, "UNREACHABLE", "This simulated node was killed.");
+
+    private static readonly Refused Rests = new(
+        RefusalReason.FailedPrecondition, "TEST_CLUSTER_RESTS",
+        "The test cluster rests, and this workflow has not ended: it waits for a time, an event or a worker. Call AdvanceAsync, or send "
+        + "the event, before you wait for its result. ExplainAsync says what it waits for.");
+
+    private readonly Machines _machines;
+    private readonly List<Call> _held = [];
+    private readonly HashSet<Call> _asked = [];
+    private readonly List<Call> _polls = [];
+
+    public Calls(Machines machines)
+    {
+        _machines = machines;
+        machines.Killed += OnKilled;
+    }
+
+    public bool HasUnanswered => _held.Count > 0 || _asked.Count > 0;
+
+    public void Add(Call call)
+    {
+        if (!call.IsPoll)
+        {
+            Ask(call);
+            return;
+        }
+
+        _polls.Add(call);
+        call.Turn?.OnWaiting?.Invoke();
+        call.Turn?.Polls += 1;
+    }
+
+    /// <summary>Its caller has given up.</summary>
+    public void Drop(Call call)
+    {
+        if (_polls.Remove(call)) call.Turn?.Polls -= 1;
+    }
+
+    /// <summary>Lets time run for those that are unanswered.</summary>
+    public void Step()
+    {
+        _machines.Pace.Step();
+        List<Call> held = [.. _held];
+        _held.Clear();
+        held.ForEach(Ask);
+    }
+
+    /// <summary>Asks for one poll whose workflow may have changed since it was last looked at; false if there is none.</summary>
+    public bool TryLookFor(bool isOfTurns)
+    {
+        var changes = _machines.Pace.Changes;
+        if (_polls.Find(poll => poll.Turn is not null == isOfTurns && poll.SeenChanges != changes) is not { } due) return false;
+        due.SeenChanges = changes;
+        Ask(due);
+        return true;
+    }
+
+    /// <summary>Nothing has happened for a long real time, and nothing will: a message is better than a test that hangs.</summary>
+    public void GiveUpPolls()
+    {
+        foreach (var poll in _polls.FindAll(static poll => poll.Turn is null)) Answer(poll, Rests);
+    }
+
+    private static bool HasNews(GetCommand get, Reply reply) =>
+        reply is not Shown { View: var view } || view.State.IsTerminal() || (get.Known != 0 && get.Known != view.Fingerprint());
+
+    private void Ask(Call call)
+    {
+        var node = _machines.Nodes[call.Node];
+        if (node.Serves)
+        {
+            _asked.Add(call);
+            node.Ask(call.Command is GetCommand get ? get with { Wait = TimeSpan.Zero } : call.Command, reply => OnReply(call, reply));
+        }
+        else if (_machines.IsStarting(call.Node))
+        {
+            _held.Add(call);
+        }
+        else
+        {
+            Answer(call, Down);
+        }
+    }
+
+    private void OnReply(Call call, Reply reply)
+    {
+        _asked.Remove(call);
+        if (!call.IsPoll || HasNews((GetCommand)call.Command, reply)) Answer(call, reply);
+    }
+
+    private void OnKilled(int node)
+    {
+        foreach (var call in _asked.Where(call => call.Node == node).ToList()) OnReply(call, Down);
+    }
+
+    private void Answer(Call call, Reply reply)
+    {
+        Drop(call);
+        call.Turn?.Renew();
+        call.Answer.TrySetResult(reply);
+    }
+}
+
+/// <summary>One command for one node.</summary>
+/// <param name="node">Its index.</param>
+/// <param name="command">As a service has made it.</param>
+/// <param name="turn">The handler or chore that asks; null for the test, and for the application's endpoints.</param>
+internal sealed class Call(int node, Command command, Turn? turn)
+{
+    public int Node => node;
+
+    public Command Command => command;
+
+    public Turn? Turn => turn;
+
+    public bool IsPoll => command is GetCommand get && get.Wait > TimeSpan.Zero;
+
+    public bool IsRead => TimeJumps.IsRead(command);
+
+    /// <summary>For a poll: how many changes the cluster had when it was last looked at.</summary>
+    public long? SeenChanges { get; set; }
+
+    public TaskCompletionSource<Reply> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+}

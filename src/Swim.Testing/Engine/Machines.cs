@@ -1,0 +1,143 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Observability;
+using Swim.Simulation;
+using Swim.Simulation.Nodes;
+using Swim.Simulation.Time;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>The simulated nodes and their network, and what a test can do to them.</summary>
+internal sealed class Machines
+{
+    private readonly SimCluster _cluster;
+    private readonly long[] _startsUntil;
+
+    // Within this time the members have noticed a change, and have repaired their replicas.
+    private readonly TimeSpan _settling;
+    private Action<SimNode> _onStarted = static _ => { };
+
+    public Machines(Setting setting)
+    {
+        var (count, seed) = (setting.Test.Nodes, (ulong)setting.Test.Seed);
+        _settling = TimeSpan.FromSeconds(count > 1 ? 20 : 2);
+        _startsUntil = new long[count];
+        _cluster = new SimCluster(seed, seed, [.. Enumerable.Range(0, count).Select(index => SetupOf(setting, index))]);
+        _cluster.World.Replicas = setting.Node.Replicas;
+        _cluster.World.Tools = (_, tool, arguments) => setting.Stubs.Run(tool, arguments);
+        var jumps = new TimeJumps(_cluster, drawn => setting.Node.ForReplica(drawn.Self, drawn.ClusterId));
+        // The clock shows the start of the test when the nodes have booted.
+        var ahead = setting.Test.Start - DateTimeOffset.FromUnixTimeMilliseconds(_cluster.TrueMs) - _settling;
+        foreach (var node in Nodes) node.ClockAhead = ahead;
+        Pace = new Pace(_cluster, jumps, ticks => setting.Time.Elapsed = new TimeSpan(Math.Max(0, ticks - _settling.Ticks)));
+        LogTo(setting.Services.GetRequiredService<ILoggerFactory>());
+    }
+
+    public event Action<int>? Killed;
+
+    public IReadOnlyList<SimNode> Nodes => _cluster.Nodes;
+
+    public Timeline Timeline => _cluster.Timeline;
+
+    public Pace Pace { get; }
+
+    /// <summary>Starts all nodes. <paramref name="onStarted"/> is told of each start, also of later ones.</summary>
+    public void Boot(Action<SimNode> onStarted)
+    {
+        _onStarted = onStarted;
+        foreach (var node in Nodes) Start(node.Index);
+        Pace.RunUntil(_settling.Ticks);
+    }
+
+    public Prng Draw(string purpose) => _cluster.Draw(purpose);
+
+    public IReadOnlyList<NodeSight> Look() =>
+    [
+        .. Nodes.Select(static node => new NodeSight(
+            node.Index, node.Id, node.IsUp, node.Members ?? MembersSnapshot.Empty, node.Replica?.Pools ?? PoolDirectory.Empty)),
+    ];
+
+    /// <summary>True while a node that does not serve may be expected to, without the test doing anything.</summary>
+    public bool IsStarting(int node) => Pace.Ticks < _startsUntil[node];
+
+    public void Kill(int node)
+    {
+        _startsUntil[node] = 0;
+        if (!Nodes[node].IsUp) return;
+        Nodes[node].Crash(losesPower: false);
+        Pace.KeepRunning(_settling);
+        Killed?.Invoke(node);
+    }
+
+    public void Restart(int node, TimeSpan after = default)
+    {
+        Kill(node);
+        _startsUntil[node] = Pace.Ticks + (after + _settling).Ticks;
+        Later(after, () => Start(node));
+    }
+
+    /// <summary>Between these nodes and all others; for ever, or for that long.</summary>
+    public void Cut(IReadOnlyList<int> side, TimeSpan? time = null)
+    {
+        var (cuts, others) = (_cluster.Network.Cuts, Enumerable.Range(0, Nodes.Count).Except(side).ToList());
+        cuts.Cut(side, others);
+        cuts.Cut(others, side);
+        Pace.KeepRunning(_settling);
+        if (time is null) return;
+        Later(time.Value, () =>
+        {
+            cuts.Mend(side, others);
+            cuts.Mend(others, side);
+        });
+    }
+
+    public void Heal()
+    {
+        _cluster.Network.Cuts.Clear();
+        foreach (var node in Nodes) Start(node.Index);
+        Pace.KeepRunning(_settling);
+    }
+
+    private static NodeSetup SetupOf(Setting setting, int index)
+    {
+        var drawn = NodeSetup.Draw((ulong)setting.Test.Seed, index, setting.Test.Nodes);
+        var meta = drawn.Meta with
+        {
+            Name = NodeSight.NameOf(index),
+            Zone = "",
+            Slots = setting.Node.Slots,
+            Capabilities = OwnMeta.CapabilitiesOf(setting.Node),
+        };
+        return drawn with { Meta = meta, WallSkew = TimeSpan.Zero };
+    }
+
+    private void Start(int node)
+    {
+        if (Nodes[node].IsUp) return;
+        Nodes[node].Start();
+        _startsUntil[node] = Pace.Ticks + _settling.Ticks;
+        _onStarted(Nodes[node]);
+    }
+
+    private void Later(TimeSpan after, Action act)
+    {
+        Pace.KeepRunning(after + _settling);
+        _cluster.Post(EventKind.Fault, -1, after, act);
+    }
+
+    // Each jump looks like a pause to the nodes, and what they say of that would only mislead.
+    private void LogTo(ILoggerFactory loggers)
+    {
+        var logs = Nodes.Select(node => NodeLogging.LogOf(loggers, node.Id, isInApplication: true)).ToList();
+        _cluster.Notices.Watch = (node, notice) =>
+        {
+            if (notice is TaskMoved or AttemptLost or WorkflowEnded or WinnerFlipped or KeyYielded or TasksUnserved)
+                logs[node].Notice(notice);
+        };
+    }
+}

@@ -1,0 +1,70 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Embedding;
+using Swim.Node.Hosting;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>A simulated node as the services of the API see it. Without an <paramref name="index"/>, the first that is up.</summary>
+internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
+{
+    public NodeOptions Options => nodes.Options;
+
+    public NodeId Self => Sight.Id;
+
+    public string Name => Sight.Name;
+
+    // A call waits for a node that is starting.
+    public bool HasJoined => true;
+
+    public long NowMs => nodes.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public IEnumerable<MemberRecord> Members => Sight.Members.Members.Values;
+
+    public PoolDirectory Pools => Sight.Pools;
+
+    public IReadOnlyList<string> McpPools => [];
+
+    public IReadOnlySet<string> OwnTools => Options.OwnTools;
+
+    public DeclarationBook Declarations => nodes.Declarations;
+
+    public WatchPlaces Watches => field ??= new();
+
+    public ReadingRoom Reading => nodes.Driver.Reading;
+
+    public Gate? Gate => null;
+
+    public CancellationToken Stopping => nodes.Driver.Stopping;
+
+    public bool HasDeadlines => false;
+
+    private NodeSight Sight =>
+        nodes.Driver.Sights is var all && index is { } own ? all[own] : all.FirstOrDefault(static one => one.IsUp, all[0]);
+
+    public MemberRecord? FindMember(NodeId node) => Sight.Members.Members.GetValueOrDefault(node);
+
+    public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => nodes.Driver.AskAsync(Sight.Index, command, cancel);
+
+    public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() =>
+        Task.FromResult<IReadOnlyList<WorkerGroup>?>([.. Pools.GroupsOn(node => node == Self)]);
+
+    public CallInvoker InvokerOf(MemberRecord member) =>
+        new LocalInvoker(new SimulatedApi(nodes, nodes.Driver.Sights.First(sight => sight.Id == member.Id).Index), Stopping);
+
+    public Guid NewGuid() => nodes.NewGuid();
+}
+
+/// <summary>What other threads may see of a simulated node.</summary>
+internal sealed record NodeSight(int Index, NodeId Id, bool IsUp, MembersSnapshot Members, PoolDirectory Pools)
+{
+    public string Name => NameOf(Index);
+
+    public static string NameOf(int index) => FormattableString.Invariant($"node-{index}");
+}

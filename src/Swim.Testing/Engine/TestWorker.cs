@@ -1,0 +1,111 @@
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client.Handlers;
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
+using Swim.Node.Grpc;
+using Swim.Node.Secrets;
+using Swim.Node.Serving;
+using Swim.Simulation.Nodes;
+using Swim.Simulation.Time;
+using Swim.Simulation.Workers;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>The application's handlers in one life of one simulated node. They run as in a real node, but each as a turn.</summary>
+internal sealed class TestWorker(Setting setting, Machines machines, Turns turns, Faults faults, SimNode node)
+{
+    private static readonly TimeSpan LinkDelay = TimeSpan.FromMilliseconds(0.05);
+    private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ResultDelayMax = TimeSpan.FromMilliseconds(20);
+
+    private readonly ProcessLife _life = node.Process!.Life;
+    private readonly string _name = NodeSight.NameOf(node.Index);
+    private readonly Prng _prng = machines.Draw($"results of {node.Index} from {machines.Pace.Ticks}");
+    private readonly Dictionary<string, Turn> _attempts = [];
+    private WorkerStream _stream = null!;
+    private WorkerSecrets _secrets = null!;
+
+    public void Connect()
+    {
+        var handlers = setting.Services.GetRequiredService<HandlerTable>();
+        if (handlers.Count == 0) return;
+        machines.Killed += OnKilled;
+        var hello = WorkerMapping.FromProto(handlers.Hello($"{_name}-{machines.Pace.Ticks}", [])) with { IsInProcess = true };
+        _secrets = new WorkerSecrets(new SecretStore(setting.Node.Secrets), hello);
+        Open(hello);
+    }
+
+    private void Open(WorkerHello hello)
+    {
+        _stream = new WorkerStream(machines.Timeline, node, LinkDelay, output => OnOutput(output, hello));
+        _stream.Send(hello);
+    }
+
+    private void OnOutput(WorkerOutput output, WorkerHello hello)
+    {
+        switch (_life.IsOver ? null : _secrets.Fill(output, _stream.Send))
+        {
+            case PingWorker:
+                _stream.Send(new WorkerHeartbeat());
+                break;
+            case DismissWorker:
+                After(ConnectPause, () => Open(hello));
+                break;
+            case AssignToWorker assign:
+                Queue(assign.Token, WorkerMapping.ToProto(assign, _name).Assignment);
+                break;
+            case CancelAtWorker cancel:
+                _attempts.GetValueOrDefault(cancel.Token)?.Stop();
+                break;
+            case ReleaseWorker release when _attempts.Remove(release.Token, out var turn):
+                turn.Stop();
+                break;
+        }
+    }
+
+    private void OnKilled(int killed)
+    {
+        if (killed != node.Index) return;
+        machines.Killed -= OnKilled;
+        foreach (var turn in _attempts.Values) turn.Stop();
+    }
+
+    private void Queue(string token, V1.Assignment task)
+    {
+        var outbox = new AttemptOutbox(token, static _ => { });
+        turns.Add(_attempts[token] = new Turn($"The handler of {task.Tool}", stop => RunAsync(token, task, outbox, stop))
+        {
+            OnWaiting = () => SendNotes(outbox),
+        });
+    }
+
+    // On a thread of the pool.
+    private async Task<Action> RunAsync(string token, V1.Assignment task, AttemptOutbox outbox, CancellationToken stop)
+    {
+        var end = await setting.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);
+        end.Token = token;
+        var api = new SimulatedApi(setting.Services.GetRequiredService<TestNodes>(), node.Index);
+        var result = end.Workflow is { } child
+            ? await new ReturnedWorkflows(api, null).ReadAsync(token, child, CancellationToken.None).ConfigureAwait(false)
+            : (ResultInput)WorkerMapping.FromProto(end)!;
+        return () => OnReturned(task, outbox, result);
+    }
+
+    private void OnReturned(V1.Assignment task, AttemptOutbox outbox, ResultInput result)
+    {
+        if (_life.IsOver) return;
+        SendNotes(outbox);
+        After(_prng.Between(TimeSpan.Zero, ResultDelayMax), () => _stream.Send(_secrets.Guard(result)));
+        machines.Pace.KeepRunning(2 * ResultDelayMax);
+        if (result.Kind == AttemptOutcomeKind.Succeeded) faults.OnSucceeded(node.Index, task);
+    }
+
+    private void SendNotes(AttemptOutbox outbox)
+    {
+        foreach (var note in outbox.Take()) _stream.Send(_secrets.Guard(WorkerMapping.FromProto(note)!));
+    }
+
+    private void After(TimeSpan delay, Action act) =>
+        machines.Timeline.After(delay, new SimEvent(EventKind.Worker, node.Index, _life, default, act));
+}

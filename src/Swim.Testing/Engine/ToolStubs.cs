@@ -1,0 +1,36 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Client;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>Stands for the tools that would leave the process.</summary>
+internal sealed class ToolStubs
+{
+    private static readonly string[] Tools = [ToolCatalog.HttpGet, ToolCatalog.HttpPost, ToolCatalog.Shell];
+
+    private readonly ConcurrentDictionary<string, Func<JsonObject, object?>> _answers = new();
+
+    public void Set(string tool, Func<JsonObject, object?> answer) => _answers[tool] = Tools.Contains(tool)
+        ? answer
+        : throw new ArgumentException($"Only {string.Join(", ", Tools)} can be stubbed. Add a handler for '{tool}'.", nameof(tool));
+
+    /// <summary>Null for a tool that needs no stub.</summary>
+    public ToolOutcome? Run(string tool, JsonObject arguments)
+    {
+        if (!Tools.Contains(tool)) return null;
+        if (!_answers.TryGetValue(tool, out var answer))
+            return ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, $"A test cluster does not run {tool}. Call Stub(\"{tool}\", ...).");
+        try
+        {
+            return ToolOutcome.Succeeded(JsonSerializer.SerializeToNode(answer(arguments), JsonSerializerOptions.Web));
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            var own = fault as TaskFailedException;
+            return ToolOutcome.Failed(own?.Code ?? fault.GetType().Name, fault.Message, own?.Retryable ?? true);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+
+namespace Swim.Testing.Engine;
+
+/// <summary>
+/// Runs the application's code, one piece at a time and on real threads, while virtual time stands still. A piece that waits for a workflow
+/// lets the next one run.
+/// </summary>
+internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
+{
+    private readonly Queue<Turn> _waiting = new();
+    private readonly List<Turn> _running = [];
+
+    public bool HasNext => _waiting.Count > 0;
+
+    public bool HasRunning => _running.Count > 0;
+
+    public void Add(Turn turn) => _waiting.Enqueue(turn);
+
+    public Turn StartNext()
+    {
+        var turn = _waiting.Dequeue();
+        _running.Add(turn);
+        turn.Renew();
+        _ = Task.Run(turn.RunAsync).ContinueWith(run => post(_ => End(turn, run)), TaskScheduler.Default);
+        return turn;
+    }
+
+    /// <summary>How long the one that runs may still take; null if none does.</summary>
+    /// <exception cref="TimeoutException">It has taken too long.</exception>
+    public TimeSpan? TimeToWait()
+    {
+        if (_running.Find(static turn => turn.Polls == 0) is not { } active) return null;
+        if (Debugger.IsAttached) return patience;
+        var left = patience - Stopwatch.GetElapsedTime(active.ActiveSince);
+        return left > TimeSpan.Zero ? left : throw new TimeoutException(
+            $"{active.Name} has not returned within {patience.TotalSeconds} s of real time. A test cluster runs one handler at a time, "
+            + "and its clock stands still meanwhile: a handler cannot wait for another handler, for the test, or for virtual time.");
+    }
+
+    public void StopAll() => _running.ForEach(static turn => turn.Stop());
+
+    private void End(Turn turn, Task<Action> run)
+    {
+        _running.Remove(turn);
+        run.GetAwaiter().GetResult()();
+    }
+}
+
+/// <summary>One attempt of a handler, or one round of a chore.</summary>
+/// <param name="name">What messages call it.</param>
+/// <param name="run">Runs it. The action that it gives is then done on the driver's thread.</param>
+[SuppressMessage("Design", "CA1001", Justification = "A stop may come while it ends, and the source holds no timer.")]
+internal sealed class Turn(string name, Func<CancellationToken, Task<Action>> run)
+{
+    private static readonly AsyncLocal<Turn?> Flowing = new();
+
+    private readonly CancellationTokenSource _stop = new();
+    private volatile bool _hasEnded;
+
+    /// <summary>The turn whose code is calling; null for that of the test, and for work that a handler has left behind.</summary>
+    public static Turn? Current => Flowing.Value is { _hasEnded: false } turn ? turn : null;
+
+    public string Name => name;
+
+    /// <summary>How many of its calls wait for a workflow.</summary>
+    public int Polls { get; set => (field, ActiveSince) = (value, Stopwatch.GetTimestamp()); }
+
+    /// <summary>Since when it has run without waiting for the cluster.</summary>
+    public long ActiveSince { get; private set; }
+
+    /// <summary>Told before it waits for a workflow.</summary>
+    public Action? OnWaiting { get; init; }
+
+    public void Stop() => _ = _stop.CancelAsync();
+
+    /// <summary>Its time begins anew.</summary>
+    public void Renew() => ActiveSince = Stopwatch.GetTimestamp();
+
+    public async Task<Action> RunAsync()
+    {
+        Flowing.Value = this;
+        try
+        {
+            return await run(_stop.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _hasEnded = true;
+        }
+    }
+}

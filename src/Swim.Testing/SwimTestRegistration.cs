@@ -1,0 +1,55 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Swim.Client;
+using Swim.Client.Chores;
+using Swim.Client.Handlers;
+using Swim.Node.Embedding;
+using Swim.Testing.Engine;
+
+namespace Swim.Testing;
+
+/// <summary>Puts a <see cref="SwimTestCluster"/> into an application.</summary>
+public static class SwimTestRegistration
+{
+    private static readonly Type[] Replaced = [typeof(EmbeddedNode), typeof(WorkerService), typeof(ChoreService)];
+
+    /// <summary>
+    /// Replaces the application's node, or the cluster that it connects to, by simulated nodes. Its handlers, schedules, outboxes and
+    /// services stay. Call it after the application's own registrations, as in <c>ConfigureTestServices</c>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The application does not use Swim, or has not said so yet.</exception>
+    public static IServiceCollection AddSwimTestCluster(this IServiceCollection services, SwimTestOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        options ??= new SwimTestOptions();
+        options.Validate();
+        if (!services.Any(static service => service.ServiceType == typeof(SwimClient)))
+        {
+            throw new InvalidOperationException(
+                "AddSwimTestCluster must come after AddSwimNode, AddSwimWorker or AddSwimClient. Call it in ConfigureTestServices.");
+        }
+
+        // A program that is only a client gets an empty set of handlers.
+        _ = new SwimBuilder(services);
+        foreach (var service in services.Where(IsReplaced).ToList()) services.Remove(service);
+        services.RemoveAll<INodeLink>().RemoveAll<EmbeddedNode>().RemoveAll<IOwnNode>().RemoveAll<ILocalNodes>().RemoveAll<TestNodes>();
+        services.AddSingleton(all => new TestNodes(options, all)).AddHostedService(static all => all.GetRequiredService<TestNodes>());
+        services.AddSingleton<IOwnNode>(static all => all.GetRequiredService<TestNodes>());
+        services.AddSingleton<ILocalNodes>(static all => all.GetRequiredService<TestNodes>());
+        services.TryAddSingleton(static all => new SwimTestCluster(all));
+        services.AddOptions<SwimClientOptions>().PostConfigure<TestNodes>(static (client, nodes) => nodes.Configure(client));
+        return services.PostConfigure<HealthCheckServiceOptions>(ReplaceHealthCheck);
+    }
+
+    private static bool IsReplaced(ServiceDescriptor service) =>
+        service is { IsKeyedService: false } && service.ServiceType == typeof(IHostedService)
+        && Replaced.Contains(service.ImplementationType ?? service.ImplementationFactory?.Method.ReturnType);
+
+    private static void ReplaceHealthCheck(HealthCheckServiceOptions health)
+    {
+        foreach (var check in health.Registrations.Where(static check => check.Name == SwimWorkerRegistration.Name))
+            check.Factory = static all => all.GetRequiredService<TestNodes>();
+    }
+}

@@ -1,0 +1,28 @@
+using Xunit;
+
+namespace Swim.Core.Tests.Tidy;
+
+/// <summary>These pages quote samples/shop, which is compiled and tested. So their C# stays right.</summary>
+public sealed class ShopQuotesTests
+{
+    private static readonly string[] Files =
+        ["App/Program.cs", "App/Orders.cs", "App/OrderTasks.cs", "App/ShopDb.cs", "Tests/CheckoutTests.cs"];
+
+    [Theory]
+    [InlineData("README.md")]
+    [InlineData("docs/guide/quickstart.md")]
+    [InlineData("docs/guide/outbox.md")]
+    [InlineData("docs/guide/schedules.md")]
+    public void Each_line_of_code_is_in_the_shop(string page)
+    {
+        var shop = Files.SelectMany(static file => LinesOf(Repository.Read($"samples/shop/{file}"))).ToHashSet();
+
+        var quoted = Repository.Read(page).Split("```csharp")[1..].SelectMany(static block => LinesOf(block.Split("```")[0])).ToList();
+
+        Assert.NotEmpty(quoted);
+        Assert.Empty(quoted.Except(shop));
+    }
+
+    private static IEnumerable<string> LinesOf(string code) => code.Split('\n').Select(static line => line.Trim().TrimEnd(';'))
+        .Where(static line => line.Length > 0 && !line.StartsWith("//", StringComparison.Ordinal));
+}
