@@ -33,6 +33,17 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         return new JobArguments($"{{{string.Join(',', members)}}}", references);
     }
 
+    public static string ReferenceTo(string name) => name.Length > 0 && name.All(char.IsAsciiLetter)
+        ? $"$INPUT.{name}"
+        : Spelling.Embed($"$INPUT[{Spelling.Quote(name)}]");
+
+    /// <summary>The input with a further member, which is no argument. Neither text may need escaping.</summary>
+    public string InputWith(string name, string text)
+    {
+        var members = InputJson.Trim()[1..^1].Trim();
+        return $"{{{members}{(members.Length > 0 ? "," : "")}\"{name}\":\"{text}\"}}";
+    }
+
     private static JobArguments OfRecord(JobCall call, ParameterInfo parameter, ValueJson json)
     {
         var input = Write(call, parameter, call.Values[0], json);
@@ -48,10 +59,6 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         foreach (var member in written.RootElement.EnumerateObject()) references[member.Name] = ReferenceTo(member.Name);
         return new JobArguments(input, references);
     }
-
-    private static string ReferenceTo(string name) => name.Length > 0 && name.All(char.IsAsciiLetter)
-        ? $"$INPUT.{name}"
-        : Spelling.Embed($"$INPUT[{Spelling.Quote(name)}]");
 
     private static string Write(JobCall call, ParameterInfo parameter, object? value, ValueJson json) =>
         Guard(call, parameter, () => json.Write(value, parameter.ParameterType));

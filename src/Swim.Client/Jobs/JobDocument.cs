@@ -20,6 +20,9 @@ internal static class JobDocument
 
     private const string WaitId = "delay";
 
+    // The time is a member of the input, so that a node reads and keeps one document for all delayed jobs of a handler.
+    private const string Due = "swim-due";
+
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromMinutes(30);
@@ -34,12 +37,14 @@ internal static class JobDocument
             .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(call.Task) ? null : UsualTimeout)))
             .With("priority", Spelling.Of(options.Priority))
             .With("concurrency", options.ConcurrencyKey is { } key ? Spelling.AsText(key) : null);
-        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = TasksOf(task, options), ["output"] = $"$OUTPUT[{TaskId}]" };
+        var wait = WaitOf(options);
+        var tasks = wait is { Field: var field } ? Delayed(task, field) : [task];
+        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" };
         var request = new V1.SubmitWorkflowRequest
         {
             Document = Spelling.TextOf(document),
             Format = "json",
-            InputJson = arguments.InputJson,
+            InputJson = wait is { Value: var due } ? arguments.InputWith(Due, due) : arguments.InputJson,
             Namespace = options.Namespace,
             IdempotencyKey = options.Key ?? "",
             Labels = { options.Labels?.ToDictionary() ?? [] },
@@ -54,17 +59,17 @@ internal static class JobDocument
         .With("backoff_ms", Spelling.Milliseconds(FirstWait))
         .With("max_backoff_ms", Spelling.Milliseconds(LongestWait));
 
-    private static JsonArray TasksOf(JsonObject task, JobOptions options)
-    {
-        if (WaitOf(options) is not { } wait) return [task];
-        return [new JsonObject { ["id"] = WaitId, ["wait_for"] = wait }, task.With("depends_on", new JsonArray(WaitId))];
-    }
+    private static JsonArray Delayed(JsonObject task, string field) =>
+    [
+        new JsonObject { ["id"] = WaitId, ["wait_for"] = new JsonObject { [field] = JobArguments.ReferenceTo(Due) } },
+        task.With("depends_on", new JsonArray(WaitId)),
+    ];
 
-    private static JsonObject? WaitOf(JobOptions options) => options switch
+    private static (string Field, string Value)? WaitOf(JobOptions options) => options switch
     {
         { At: { } time } when time > DateTimeOffset.UnixEpoch =>
-            new() { ["time"] = time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture) },
-        { Delay: { TotalMilliseconds: >= 1 } delay } => new() { ["delay"] = Spelling.Duration(delay) },
+            ("time", time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)),
+        { Delay: { TotalMilliseconds: >= 1 } delay } => ("delay", Spelling.Duration(delay)),
         _ => null,
     };
 
