@@ -90,9 +90,11 @@ internal sealed class Driver : IDisposable
     public async Task<Reply?> AskAsync(int node, Command command, CancellationToken cancel)
     {
         var call = new Call(node, command, Turn.Current);
-        using var giving = cancel.Register(() => Post(_ => _calls.Drop(call)));
         Post(_ => OnCall(call));
-        if (await Task.WhenAny(call.Answer.Task, _ended.Task).WaitAsync(cancel).ConfigureAwait(false) == call.Answer.Task)
+        var first = Task.WhenAny(call.Answer.Task, _ended.Task).WaitAsync(cancel);
+        // A token calls the last callback first. Were that the wait's, this one would be disposed before it has run.
+        using var giving = cancel.Register(() => Post(_ => _calls.Drop(call)));
+        if (await first.ConfigureAwait(false) == call.Answer.Task)
             return await call.Answer.Task.ConfigureAwait(false);
         throw ApiErrors.Of(StatusCode.FailedPrecondition, "TEST_CLUSTER_STOPPED", _ended.Task.Exception!.InnerException!.Message);
     }

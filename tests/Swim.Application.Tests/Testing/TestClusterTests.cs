@@ -119,6 +119,29 @@ public sealed class TestClusterTests
         Assert.Equal(new Receipt(7, "en"), await run.ResultAsync<Receipt>());
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task The_cluster_waits_for_a_handler_that_has_given_up_waiting_for_a_job(bool isGivenUpBefore)
+    {
+        using var giving = new CancellationTokenSource();
+        var hasEnded = false;
+        await using var cluster = Clusters.Mailing(out _, swim => swim.AddTask("shop:charge", async (TaskContext task) =>
+        {
+            var client = task.Services.GetRequiredService<SwimClient>();
+            var job = await client.EnqueueAsync<Mailer>(m => m.Send(7), new() { Delay = TimeSpan.FromDays(1) });
+            if (isGivenUpBefore) await giving.CancelAsync();
+            await ((Task)job.ResultAsync(giving.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(500);
+            hasEnded = true;
+        }));
+        await cluster.Client.StartAsync(Charge);
+        await cluster.SettleAsync();
+
+        await giving.CancelAsync();
+        await cluster.SettleAsync();
+
+        Assert.True(hasEnded);
+    }
+
     [Fact]
     public async Task Real_time_in_a_handler_is_no_timeout_and_its_log_is_kept()
     {
