@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
@@ -14,23 +15,21 @@ namespace Swim.Client.Jobs;
 /// <param name="References">The arguments of the task.</param>
 internal sealed record JobArguments(string InputJson, JsonObject References)
 {
+    // What a node gives to one task.
+    private const int BytesMax = 2 << 20;
+
     private static readonly string Tick = Spelling.Embed("$RUN.scheduled_time");
 
-    /// <exception cref="ArgumentException">A value cannot be passed as JSON; the message names it.</exception>
+    /// <exception cref="ArgumentException">A value cannot be passed as JSON, or all are too large; the message says which.</exception>
     public static JobArguments Of(JobCall call, ValueJson json)
     {
-        var inputs = call.Inputs.All;
-        if (inputs is [var only] && call.Values[0] != JobCall.Tick && Guard(call, only, () => call.Inputs.RecordFor(json.Options)) != null)
-            return OfRecord(call, only, json);
-        var (members, references) = (new List<string>(), new JsonObject());
-        foreach (var (parameter, value) in inputs.Zip(call.Values))
-        {
-            var name = HandlerInputs.NameOf(parameter, json.Options);
-            references[name] = value == JobCall.Tick ? Tick : ReferenceTo(name);
-            if (value != JobCall.Tick) members.Add($"\"{JsonEncodedText.Encode(name)}\":{Write(call, parameter, value, json)}");
-        }
-
-        return new JobArguments($"{{{string.Join(',', members)}}}", references);
+        var arguments = call.Inputs.All is [var only] && call.Values[0] != JobCall.Tick
+            && Guard(call, only, () => call.Inputs.RecordFor(json.Options)) != null ? OfRecord(call, only, json) : ByName(call, json);
+        // A node would store the job, and fail it only when it is due.
+        if (Encoding.UTF8.GetByteCount(arguments.InputJson) <= BytesMax || LeastBytesOf(arguments.InputJson) <= BytesMax) return arguments;
+        throw new ArgumentException(
+            $"The arguments of {call.Task.Name} take more than {BytesMax >> 20} MiB as JSON. Pass an ID, and load the rest in the handler.",
+            nameof(call));
     }
 
     public static string ReferenceTo(string name) => name.Length > 0 && name.All(char.IsAsciiLetter)
@@ -42,6 +41,35 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
     {
         var members = InputJson.Trim()[1..^1].Trim();
         return $"{{{members}{(members.Length > 0 ? "," : "")}\"{name}\":\"{text}\"}}";
+    }
+
+    // A node counts neither white space nor needless escapes.
+    private static long LeastBytesOf(string json)
+    {
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(json), new JsonReaderOptions { MaxDepth = int.MaxValue });
+        var bytes = 0L;
+        while (reader.Read())
+        {
+            bytes += reader.ValueIsEscaped ? Encoding.UTF8.GetByteCount(reader.GetString()!) : reader.ValueSpan.Length;
+            // Its quotes, and the comma or colon after it.
+            if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName) bytes += 3;
+            else if (reader.TokenType is JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False or JsonTokenType.Null) bytes++;
+        }
+
+        return bytes;
+    }
+
+    private static JobArguments ByName(JobCall call, ValueJson json)
+    {
+        var (members, references) = (new List<string>(), new JsonObject());
+        foreach (var (parameter, value) in call.Inputs.All.Zip(call.Values))
+        {
+            var name = HandlerInputs.NameOf(parameter, json.Options);
+            references[name] = value == JobCall.Tick ? Tick : ReferenceTo(name);
+            if (value != JobCall.Tick) members.Add($"\"{JsonEncodedText.Encode(name)}\":{Write(call, parameter, value, json)}");
+        }
+
+        return new JobArguments($"{{{string.Join(',', members)}}}", references);
     }
 
     private static JobArguments OfRecord(JobCall call, ParameterInfo parameter, ValueJson json)

@@ -152,6 +152,20 @@ public sealed class JobTests
     }
 
     [Fact]
+    public async Task Arguments_that_no_task_can_take_are_refused_at_the_call_and_needless_escapes_do_not_count()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.Configure(static o => o.Json.Encoder = null));
+        var (tooLarge, escaped) = (new string('x', 2 << 20), new string('<', (2 << 20) - 100));
+
+        await AssertRefusedAsync("Pass an ID", () => cluster.Client.EnqueueAsync<Mailer>(m => m.Any(1, tooLarge)));
+        await AssertRefusedAsync("2 MiB", () => cluster.Client.EnqueueAsync<Mailer>(m => m.Write(new Letter("ada", tooLarge))));
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Any(1, escaped));
+        await cluster.SettleAsync();
+
+        Assert.Single(journal.Lines);
+    }
+
+    [Fact]
     public async Task A_job_has_the_json_options_of_the_handlers()
     {
         await using var cluster = Clusters.Mailing(out _, static swim =>
