@@ -3,6 +3,7 @@ using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Swim.Client;
 
 namespace Swim.EntityFrameworkCore;
 
@@ -36,6 +37,14 @@ internal sealed class UnsavedIds(DbContext db) : ExpressionVisitor
         return node.Update(Expression.Convert(passed, owner.Type));
     }
 
+    // A provider has to translate a query, and cannot do that with a check in it. So its values are checked now, and it stays as it is.
+    protected override Expression VisitUnary(UnaryExpression node)
+    {
+        if (node.NodeType != ExpressionType.Quote) return base.VisitUnary(node);
+        new CapturedIds(this).Visit(node);
+        return node;
+    }
+
     // An entity that is not added yet has no temporary value either.
     private static bool IsUnsaved(EntityEntry entry, IProperty property) => entry.Property(property).IsTemporary
         || (property.IsPrimaryKey() && property.ValueGenerated.HasFlag(ValueGenerated.OnAdd) && !entry.IsKeySet);
@@ -43,4 +52,14 @@ internal sealed class UnsavedIds(DbContext db) : ExpressionVisitor
     private IEntityType? TypeOf(object? value) =>
         value is not null && db.Model.FindRuntimeEntityType(value.GetType()) is { HasSharedClrType: false } type && !type.IsOwned()
             && type.FindPrimaryKey() is not null ? type : null;
+
+    private sealed class CapturedIds(UnsavedIds ids) : ExpressionVisitor
+    {
+        protected override Expression VisitMember(MemberExpression node)
+        {
+            if (node is { Member: PropertyInfo, Expression: MemberExpression { Member: FieldInfo, Expression: ConstantExpression } owner })
+                ids.Check(Lambdas.Evaluate(owner), node.Member.Name);
+            return base.VisitMember(node);
+        }
+    }
 }

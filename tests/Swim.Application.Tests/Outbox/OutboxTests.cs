@@ -64,6 +64,37 @@ public sealed class OutboxTests(Databases databases)
         db.Enqueue<Mailer>(m => m.Send(added.Id));
     }
 
+    [Fact]
+    public async Task An_argument_may_be_a_query_and_an_unsaved_id_in_it_is_refused()
+    {
+        await using var db = ShopDb.Open(await databases.NewAsync(Databases.Sqlite));
+        var order = db.Add(new Order { Item = "book" }).Entity;
+
+        db.Enqueue<Mailer>(m => m.Send(db.Orders.Count(other => other.Item == order.Item)));
+
+        Assert.Contains("no value yet", WhyNot(() => db.Enqueue<Mailer>(m => m.Send(db.Orders.Count(other => other.Id < order.Id)))));
+        Assert.Equal(2, await db.SaveChangesAsync());
+    }
+
+    [Fact]
+    public async Task A_row_whose_run_was_deleted_meanwhile_goes_and_starts_nothing()
+    {
+        await using var cluster = Start(await databases.NewAsync(Databases.Sqlite));
+        var db = ContextOf(cluster);
+        await db.OrderAsync();
+        var row = db.Outbox.Local.Single();
+        await cluster.AdvanceAsync(TimeSpan.FromDays(7.5));
+        Assert.Empty((await cluster.Client.ListAsync(new())).Workflows);
+
+        db.ChangeTracker.Clear();
+        db.Add(row);
+        await db.SaveChangesAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromDays(2));
+
+        Assert.Empty(db.Outbox);
+        Assert.Single(db.Shipments);
+    }
+
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData]
     public async Task A_refused_row_keeps_its_error_lets_others_pass_and_goes_when_it_is_taken(string kind)
     {
