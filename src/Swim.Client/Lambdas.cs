@@ -11,7 +11,7 @@ internal static class Lambdas
     {
         ConstantExpression constant => constant.Value,
         MemberExpression { Member: FieldInfo field, Expression: ConstantExpression { Value: { } closure } } => field.GetValue(closure),
-        _ => Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: true)(),
+        _ => Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: !HasSpan(part))(),
     };
 
     /// <summary>The part without the conversions around it.</summary>
@@ -23,6 +23,25 @@ internal static class Lambdas
         var search = new Search(parameters);
         search.Visit(part);
         return search.HasFound;
+    }
+
+    // C# 14 binds array.Contains(x) to a method of spans, which the interpreter cannot run.
+    private static bool HasSpan(Expression part)
+    {
+        var search = new SpanSearch();
+        search.Visit(part);
+        return search.HasFound;
+    }
+
+    private sealed class SpanSearch : ExpressionVisitor
+    {
+        public bool HasFound { get; private set; }
+
+        public override Expression? Visit(Expression? node)
+        {
+            HasFound |= node?.Type.IsByRefLike == true;
+            return base.Visit(node);
+        }
     }
 
     private sealed class Search(IReadOnlyCollection<ParameterExpression> parameters) : ExpressionVisitor

@@ -3,6 +3,18 @@ namespace Swim.Application.Tests.Jobs;
 public sealed class JobTests
 {
     [Fact]
+    public async Task An_argument_may_call_a_method_of_spans()
+    {
+        await using var cluster = Clusters.Mailing(out var journal);
+        int[] german = [7, 8];
+
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(7, german.Contains(7) ? "de" : "en"));
+        await cluster.SettleAsync();
+
+        Assert.Equal(["send 7 de"], journal.Lines);
+    }
+
+    [Fact]
     public async Task A_job_calls_its_method_with_the_values_of_the_call()
     {
         await using var cluster = Clusters.Mailing(out var journal);
