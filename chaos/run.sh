@@ -4,11 +4,11 @@
 #   chaos/run.sh SCENARIO [--seconds N] [--seed N] [--without-sync]
 #   chaos/run.sh --all [--seconds N]    all of them; exits 0 only if each was run and held
 #   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER [--seconds N] [--seed N]
-# SCENARIO: kill | kill-loop | restart-all | pause | power-loss | disk-full | partition-symmetric | partition-majority
+# SCENARIO: kill | kill-loop | restart-all | pause | power-loss | disk-full | partition-symmetric | partition-majority | payments
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). kill-loop and power-loss go
 # through few rounds below 4 and through many above. --seed: of what is chosen at random. --without-sync: from the start of the
 # load on no sync of a node does anything (strace): power-loss, alone, must fail. It needs root, ext4 and loop devices, disk-full root
-# and tmpfs, partition-* root and `ip`: what they make of that they remove again. --older: an earlier version, as a commit to build or
+# and tmpfs, partition-* and payments root and `ip`: what they make of that they remove again. --older: an earlier version, as a commit to build or
 # a folder with its swim.dll; `upgrade` goes from it to this one node by node, and back. The last line of standard output is one JSON object.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
@@ -17,7 +17,7 @@ for scenario in "$ROOT"/chaos/scenarios/*.sh; do source "$scenario"; done
 cd "$ROOT"
 
 readonly CHAOS="$ROOT/chaos/Swim.Chaos/bin/Release/net10.0/swim-chaos.dll"
-readonly SCENARIOS=(kill kill-loop restart-all pause power-loss disk-full partition-symmetric partition-majority)
+readonly SCENARIOS=(kill kill-loop restart-all pause power-loss disk-full partition-symmetric partition-majority payments)
 readonly NODES=(n0 n1 n2 n3 n4) RATE=15
 # Two private networks: one on which the nodes talk, which is cut, and one on which their clients reach them.
 readonly PEER_NET=10.213.1 CLIENT_NET=10.213.0

@@ -10,6 +10,7 @@
 #   scripts/bench.sh flow [SLOTS of each node, default 16]       large loops, fan-ins, chains and many waits on three nodes
 #   scripts/bench.sh schedules [SLOTS of each node, default 16]  how late 10,000 schedules start on three nodes
 #   scripts/bench.sh delayed                                     memory, restart and lateness of an application with 100,000 delayed jobs
+#   scripts/bench.sh adapt [SEEDS, default 20] [PART...]         what is gained where things fail, simulated; parts: breaker, limit, routing
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
@@ -22,7 +23,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|state|gossip|ring|membership'
+readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|adapt|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -48,6 +49,10 @@ if [[ $NAME == membership ]]; then
   serf="$(find_serf)"
   if [[ -z $serf ]]; then echo "no serf to compare with: neither installed nor to be had from Debian" >&2; fi
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll membership "$COMMIT" "$WORK" "$ROOT/src/Swim.Cli/bin/Release/net10.0/swim.dll" ${serf:+"$serf"}
+  exit
+fi
+if [[ $NAME == adapt ]]; then
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll adapt "$COMMIT" "${2:-20}" "${@:3}"
   exit
 fi
 if [[ $NAME == gossip || $NAME == ring ]]; then

@@ -107,6 +107,27 @@ ask 'count_over_time(swim_refusals_total{reason="NotFound"}[1m])' '>1'
 if swim get 00000000000000000000000000000000 --server "${NODE_GRPC[n]}" >/dev/null 2>&1; then die "a workflow is found that nobody submitted"; fi
 ask 'increase(swim_refusals_total{reason="NotFound"}[1m])' '>0'
 
+# The dashboard: stages, a breaker that opens, and an undo. Twice, since a rate needs a series that was there before.
+cat >"$WORK/saga.yaml" <<'DOCUMENT'
+stages:
+  - id: book
+    tasks: [{ id: hold, tool: "builtin:echo", arguments: { value: 1 }, compensate: { tool: "builtin:echo", arguments: { value: 0 } } }]
+  - id: pay
+    depends_on: [book]
+    tasks:
+      - id: charge
+        tool: builtin:fail
+        arguments: { message: no luck }
+        retry: { max_attempts: 2, backoff_ms: 1 }
+        circuit_breaker: { failures: 1, reset: 200ms }
+DOCUMENT
+run saga $EXIT_WORKFLOW_FAILED
+ask 'swim_undos_total{result="Succeeded"}' 1
+ask 'swim_breaker_transitions_total{category="builtin",to="Open"}' 2
+ask 'swim_stage_seconds_count{stage="pay"}' 1
+ask 'sum(swim_task_failures_total{tool="builtin:fail"})' $((2 * BAD + 2))
+run saga $EXIT_WORKFLOW_FAILED
+"$PYTHON" "$CLIENTS/dashboard.py" "$AT" docs/operations/grafana-dashboard.json
 # And that it can say no.
 kill_node n
 ask 'up{job="swim"}' 0

@@ -4,6 +4,7 @@ using Swim.Client;
 
 // Called by chaos/run.sh, which makes the faults:
 //   swim-chaos load SERVERS HISTORY SINK RATE CONSISTENCY    submits until it is told to end
+//   swim-chaos pay SERVERS BANK SECONDS               the same with orders that roll back, and then checks the bank
 //   swim-chaos detect SERVERS NAME,... STATE SECONDS  how long until each server sees these members in that state
 //   swim-chaos check SERVERS HISTORY SINK SECONDS SCENARIO DETECT_MS    the scorecard
 //   swim-chaos owners SERVERS CARD LOOK...            the same with what `swim log inspect --buckets -o json` said of each node; 3: they differ, or a node does not say who they are
@@ -13,6 +14,9 @@ switch (args)
     case ["load", var servers, var history, var sink, var rate, var consistency]:
         await new Workload(Servers(servers), history, sink, int.Parse(rate, CultureInfo.InvariantCulture), consistency).RunAsync();
         return 0;
+    case ["pay", var servers, var bank, var seconds]:
+        using (var payments = new Payments(Servers(servers), bank, TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture))))
+            return await payments.RunAsync() ? 0 : 1;
     case ["detect", var servers, var names, var state, var seconds]:
         var patience = TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture));
         var elapsed = await Detection.OfAsync(Servers(servers), names.Split(','), state, patience);

@@ -66,6 +66,9 @@ public static class CommandLine
         root.Add(SignalCommand.Create(runner));
         root.Add(SignalCommand.CreateApprove(runner));
         root.Add(RetryCommand.Create(runner));
+        root.Add(RollbackCommands.Rollback(runner));
+        root.Add(RollbackCommands.Waive(runner));
+        root.Add(DeadLettersCommand.Create(runner));
         root.Add(OperateCommands.Pause(runner));
         root.Add(OperateCommands.Resume(runner));
         root.Add(OperateCommands.Delete(runner));

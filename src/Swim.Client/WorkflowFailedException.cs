@@ -8,7 +8,7 @@ public sealed class WorkflowFailedException : Exception
 {
     /// <summary>The end of that workflow, as an exception.</summary>
     public WorkflowFailedException(Workflow workflow)
-        : base(MessageOf(workflow)) => (Workflow, FailedTask) = (workflow, FirstFailed(workflow));
+        : base(MessageOf(workflow) + OfRollback(workflow.Rollback)) => (Workflow, FailedTask) = (workflow, FirstFailed(workflow));
 
     /// <summary>The workflow as it ended, with the outputs of the tasks that did succeed.</summary>
     public Workflow Workflow { get; }
@@ -30,6 +30,14 @@ public sealed class WorkflowFailedException : Exception
         ArgumentNullException.ThrowIfNull(workflow);
         return workflow.Tasks.Where(static task => task.State == TaskState.Failed).MinBy(static task => task.FinishedUnixMs);
     }
+
+    private static string OfRollback(Rollback? rollback) => rollback switch
+    {
+        null => "",
+        { Failed: > 0, Effects: [{ Error: { } error } first, ..] } =>
+            $" ROLLBACK_FAILED: the undo of '{first.Task}' failed with {error.Code}: {error.Message}",
+        _ => $" Effects undone: {rollback.Undone}; unknown: {rollback.Unknown}.",
+    };
 
     private static string MessageOf(Workflow workflow)
     {

@@ -55,6 +55,7 @@ internal sealed class WorkflowFollow(string workflowId, string @namespace)
         for (var i = 0; i < workflow.Tasks.Count; i++) workflow.Tasks[i] = news.GetValueOrDefault(workflow.Tasks[i].Id, workflow.Tasks[i]);
         (workflow.State, workflow.OutputJson, workflow.FinishedUnixMs, workflow.Durable) = (delta.State, delta.OutputJson, delta.FinishedUnixMs, delta.Durable);
         workflow.OutputError = delta.OutputError;
+        workflow.Rollback = delta.Rollback;
         (workflow.SupersededBy, workflow.Merges, workflow.Paused) = (delta.SupersededBy, delta.Merges, delta.Paused);
     }
 }

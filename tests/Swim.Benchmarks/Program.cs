@@ -26,6 +26,14 @@ if (args is ["state", var built, var work, .. var only])
     return state.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+if (args is ["adapt", var source, var seedCount, .. var chosen] && int.TryParse(seedCount, out var seeds))
+{
+    var experiments = AdaptBenchmark.Parts.Where(part => chosen.Length == 0 || chosen.Contains(part.Name));
+    var gains = experiments.SelectMany(part => AdaptBenchmark.Worst(part.Run, seeds)).ToList();
+    Report.Write(Console.Out, "adapt", source, gains);
+    return gains.Count > 0 && gains.All(measure => measure.IsReached) ? 0 : 1;
+}
+
 if (args is ["gossip", var compiled])
 {
     var gossip = GossipBenchmark.Run();

@@ -65,6 +65,21 @@ public sealed class LeaveTests
     }
 
     [Fact]
+    public async Task A_caller_that_is_slow_to_ask_again_still_hears_that_the_node_has_left()
+    {
+        await using var cluster = await TestCluster.StartAsync(2);
+        using var leaver = cluster.Client(1);
+        await leaver.LeaveAsync(new LeaveRequest());
+        using var other = cluster.Client(0);
+        await TestCluster.UntilAsync(
+            "it has left", async () => (await other.MembersAsync()).Members.Any(static member => member.State == MemberState.Left));
+
+        await Task.Delay(500);
+
+        Assert.True((await leaver.LeaveAsync(new LeaveRequest())).Left);
+    }
+
+    [Fact]
     public async Task The_last_node_cannot_leave()
     {
         await using var cluster = await TestCluster.StartAsync(1);

@@ -7,6 +7,12 @@ namespace Shop;
 /// <summary>The steps of a checkout. Each may run twice, so each does no harm then.</summary>
 internal sealed class OrderTasks(ShopDb db, Outside outside, SwimClient swim, ILogger<OrderTasks> log)
 {
+    [SwimTask("shop:check")]
+    public static void Check(bool isApproved)
+    {
+        if (!isApproved) throw new TaskFailedException("REJECTED", "The order was rejected.") { Retryable = false };
+    }
+
     [SwimTask("shop:charge", Attempts = 5, Timeout = "10m")]
     public async Task Charge(Guid orderId, TaskContext task)
     {
@@ -26,12 +32,11 @@ internal sealed class OrderTasks(ShopDb db, Outside outside, SwimClient swim, IL
         return $"The {order.Item} is on its way.";
     }
 
-    [SwimTask("shop:refund", Attempts = 5)]
-    public async Task<string> Refund(Guid orderId, TaskContext task)
+    [SwimTask("shop:refund")]
+    public async Task Refund(Guid orderId, TaskContext task)
     {
         var order = await EndAsync(orderId, "refunded");
         await outside.DoOnceAsync("refund", task.IdempotencyKey, $"{order.Amount}", task.CancellationToken);
-        return $"The {order.Item} is refunded.";
     }
 
     private async Task<Order> EndAsync(Guid orderId, string state)

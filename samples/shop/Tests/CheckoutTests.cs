@@ -1,4 +1,5 @@
 using System.Net;
+using Swim.Client.Jobs;
 using Xunit;
 
 namespace Shop.Tests;
@@ -45,5 +46,19 @@ public sealed class CheckoutTests
         await shop.Cluster.SettleAsync();
 
         Assert.Equal(state, await shop.CreateClient().GetStringAsync(order));
+        Assert.Equal(approved ? [] : ["5000.0"], shop.Done("refund"));
+    }
+
+    [Fact]
+    public async Task An_order_that_is_cancelled_while_it_waits_is_refunded()
+    {
+        await using var shop = new TestShop();
+        var order = await shop.OrderAsync(5_000);
+
+        var checkout = await shop.Cluster.Client.FindAsync($"order-{order.Split('/')[^1]}");
+        await checkout!.CancelAsync();
+
+        Assert.Equal(1, (await checkout.EndAsync()).Rollback.Undone);
+        Assert.Equal(["5000.0"], shop.Done("refund"));
     }
 }

@@ -20,6 +20,19 @@ public sealed class FaultTests
     });
 
     [Fact]
+    public Task A_rejected_order_is_refunded_once_whatever_fails() => SwimTestCluster.ExploreAsync(6, new() { Nodes = 3 }, async options =>
+    {
+        await using var shop = new TestShop(options);
+        var order = await shop.OrderAsync(5_000);
+
+        await shop.CreateClient().PostAsJsonAsync($"{order}/approval", new Approval(false, "bob"));
+        await shop.Cluster.SettleAsync();
+
+        Assert.Equal("refunded", await shop.CreateClient().GetStringAsync(order));
+        Assert.Single(shop.Done("refund"));
+    });
+
+    [Fact]
     public async Task Exploring_finds_a_handler_that_ignores_its_idempotency_key()
     {
         var found = await Assert.ThrowsAsync<SwimExplorationException>(() => SwimTestCluster.ExploreAsync(50, async options =>

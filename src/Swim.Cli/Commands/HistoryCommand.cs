@@ -47,7 +47,8 @@ internal static class HistoryCommand
         foreach (var entry in history.Entries)
         {
             var who = entry.Executor.Length > 0 ? nameOf(entry.Executor) : entry.By;
-            var what = $"{entry.Kind.ToString().ToLowerInvariant()} {entry.Text}".TrimEnd();
+            var kind = entry.Kind == HistoryKind.RolledBack ? "rollback" : entry.Kind.ToString().ToLowerInvariant();
+            var what = $"{kind} {entry.Text}".TrimEnd();
             table.Add(
                 Moment.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(who), OrDash(what));
         }

@@ -53,6 +53,7 @@ internal static class NodeCommand
         var options = NodeSettings.Read(given, terminal.Environment, faults);
         foreach (var fault in faults) await terminal.Error.WriteLineAsync($"swim node: {TokenMask.Apply(fault)}").ConfigureAwait(false);
         if (faults.Count > 0) return ExitCode.BadInput;
+        using var traces = TraceExport.Start(terminal.Environment, terminal.Error);
         try
         {
             while (true)

@@ -58,5 +58,6 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
         foreach (var task in answer.Tasks) writer.WriteLine($"  {Printable.Line(task)}");
         if (answer.Tasks.Count > 0 && answer.Tasks.Count < answer.TaskCount)
             writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
+        foreach (var warning in answer.Warnings) writer.WriteLine(Printable.Line($"warning: {warning}"));
     }
 }

@@ -78,5 +78,8 @@ internal static class WorkflowFollowing
             var why = task.Error is { } error ? $": {error.Code}: {error.Message}" : progress.Length > 0 ? $": {progress}" : "";
             writer.WriteLine(Printable.Line($"{task.Id}  {StateWord.Of(task.State)}{tried}{why}"));
         }
+
+        var counts = RollbackText.CountsOf(now.Rollback);
+        if (now.FinishedUnixMs == 0 && counts.Length > 0 && counts != RollbackText.CountsOf(before.Rollback)) writer.WriteLine(counts);
     }
 }

@@ -50,10 +50,18 @@ internal sealed class Plan(Executors? executors)
         if (task.Flow.Watched.Count > 0) plan["after_end_of"] = Ids(body, task.Flow.Watched);
         plan["run_if"] = stored["run_if"]?.DeepClone() ?? EnumName.Lower(task.Flow.Rule);
         AddConditions(plan, task.Flow);
+        if (task.Compensation is { } undo) plan["compensate"] = OfUndo(undo, stored["compensate"]!.AsObject());
         Complete(plan, stored);
         if (!task.IsControl) AddSlot(plan, task);
         if (task.Flow.Body is { } child)
             plan["child"] = OfBody(new JsonObject { ["kind"] = EnumName.Lower(child.Group!.Kind) }, child, stored["$body"]!.AsObject());
+        return plan;
+    }
+
+    private JsonObject OfUndo(WorkflowDefinition undo, JsonObject stored)
+    {
+        var plan = OfTask(undo, TasksOf(stored, "tasks").Single());
+        plan["if_unknown"] = EnumName.Lower(undo.Group!.IfUnknown);
         return plan;
     }
 

@@ -31,7 +31,8 @@ internal static class PlanBoxes
     private static Box OfTask(JsonObject task)
     {
         var child = task["child"] as JsonObject;
-        return new Box($"{task["id"]}", [$"{task["tool"]}", .. FactsOf(task), .. FactsOf(child ?? [])])
+        string[] undo = task["compensate"] is { } compensation ? [$"undo: {compensation["tool"]}"] : [];
+        return new Box($"{task["id"]}", [$"{task["tool"]}", .. undo, .. FactsOf(task), .. FactsOf(child ?? [])])
         {
             After = [.. Plan.Texts(task["depends_on"]), .. Plan.Texts(task["after_end_of"])],
             Inner = child is null ? [] : InnerOf(child),

@@ -20,7 +20,7 @@ internal static class PlanText
     public static IEnumerable<(string Name, string Text)> Settings(JsonObject plan) =>
         from outer in plan
         from field in outer.Key == "arguments" && ControlTools.Has($"{plan["tool"]}") ? outer.Value!.AsObject().ToArray() : [outer]
-        where field.Key is not ("id" or "tool" or "child" or "kind" or "name") && !Plan.Sections.Contains(field.Key)
+        where field.Key is not ("id" or "tool" or "child" or "compensate" or "kind" or "name") && !Plan.Sections.Contains(field.Key)
         let text = TextOf(field.Key, field.Value)
         where (field.Key, text) is not (("depends_on", "") or ("run_if", "all_succeeded"))
         select (field.Key, $"{field.Key}: {text}");
@@ -40,6 +40,7 @@ internal static class PlanText
         var child = task["child"] as JsonObject;
         writer.WriteLine(indent + Printable.Line($"{task["id"]}  {task["tool"]}  {child?["name"]}").TrimEnd());
         WriteSettings(writer, task, indent + "  ");
+        if (task["compensate"] is JsonObject undo) WriteTask(writer, undo, indent + "  ");
         if (child is not null) WriteBody(writer, child, indent + "  ");
     }
 

@@ -54,6 +54,7 @@ public static class WorkflowText
         AttemptsText.WriteEnds(writer, workflow);
         foreach (var task in workflow.Tasks.Where(static task => task.ChildId.Length > 0))
             writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}"));
+        RollbackText.Write(writer, workflow);
         writer.WriteLine(Outcome(workflow));
         var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
         if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {why}");

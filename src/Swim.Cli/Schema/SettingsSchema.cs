@@ -27,6 +27,7 @@ internal static class SettingsSchema
         ("capabilities", Capabilities, "What the worker or node must have, such as [gpu]."),
         ("concurrency", OneOrMore("concurrency"), "Limits how many tasks with a key run at once, over all workflows."),
         ("rate", OneOrMore("rate"), "Limits how often tasks with a key start, such as 100/min."),
+        ("circuit_breaker", Ref("circuit_breaker"), "After repeated failures, tasks of a category wait instead of using attempts."),
         .. Shared,
     ];
 
@@ -35,13 +36,22 @@ internal static class SettingsSchema
         ("retry", Fields(
             ("max_attempts", Whole(1, WorkflowLimits.AttemptsMax), "Attempts with the first one. Default: the handler's, or 1."),
             Backoff,
-            ("max_backoff_ms", Milliseconds(0, WorkflowLimits.BackoffMax), "The longest wait. Default: 30s."))),
+            ("max_backoff_ms", Milliseconds(0, WorkflowLimits.BackoffMax), "The longest wait. Default: 30s."),
+            ("policy", Words<BackoffGrowth>(), "How the wait grows. Default: exponential."),
+            ("jitter", Share, "The part of each wait that may be left out, such as 20%; true is 50%."),
+            ("non_retryable", List(Of("string")).Or(Of("string")), "Error codes that end the task at once."))),
+        ("circuit_breaker", Of("boolean").Or(Text("^false$")).Or(Fields(
+            ("category", Key, "Tasks of one category share the breaker. Default: the pool, or the host of an HTTP task."),
+            ("failures", Whole(1, BreakerRule.CountMax), "So many retryable failures in a row open it. Default: 5."),
+            ("successes", Whole(1, BreakerRule.CountMax), "So many good probes close it. Default: 2."),
+            ("reset", WorkflowSchema.Time, "How long it stays open at first. Default: 30s.")))),
         ("fairness", Key.Or(Fields(
             ("key", Key, "Tasks with the same key share their turns."),
             ("weight", Whole(1, Fairness.WeightMax), "Its share, relative to other keys. Default: 1.")).Rules(Has("key")))),
         ("concurrency", Text("[^0-9]").Length(KeyLengthMax).Or(Fields(
             LimitKey,
             ("max", Whole(1, Limit.CountMax), "How many may run at once. Default: 1."),
+            ("adaptive", Of("boolean"), "The limit is learned, up to max: it falls with retryable failures."),
             ("on_limit", Words<OnLimit>(), "What happens at the limit. Default: queue.")))),
         ("rate", Rate.Or(Fields(
             LimitKey,
@@ -59,12 +69,15 @@ internal static class SettingsSchema
     public static JsonObject ErrorHandling => Fields(
         ("max_retries", Whole(0, WorkflowLimits.AttemptsMax - 1), "Attempts after the first one. Default: 0."),
         Backoff,
-        ("circuit_breaker", new JsonObject { ["enum"] = new JsonArray(false, "false", null) }, "Not supported by this version."));
+        ("circuit_breaker", Ref("circuit_breaker"), "The breaker of tasks without their own."));
 
     private static (string, JsonObject, string) Backoff =>
-        ("backoff_ms", Milliseconds(0, WorkflowLimits.BackoffMax), "The wait before the first retry; it then doubles. Default: 200.");
+        ("backoff_ms", Milliseconds(0, WorkflowLimits.BackoffMax), "The wait before the first retry. Default: 200.");
 
     private static (string, JsonObject, string) LimitKey => ("key", Key, "Tasks with the same key share the limit. Default: the tool.");
+
+    private static JsonObject Share => Of("boolean", "number").With("minimum", 0).With("maximum", 1)
+        .Or(Text(@"^ *((100([.,]0*)?|[0-9]{1,2}([.,][0-9]*)?) *%|1([.,]0*)?|0|0?[.,][0-9]+) *$"));
 
     private static JsonObject Key => Of("string", "number").Length(KeyLengthMax);
 

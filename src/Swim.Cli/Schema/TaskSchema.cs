@@ -26,6 +26,7 @@ internal static class TaskSchema
         ("run_if", Words<StartRule>().Or(Fields(AtLeast).Rules(Has("at_least")))),
         ("complete", Words("all", "first", "majority").Or(Counted)),
         ("wait_for", Wait),
+        ("compensate", Compensation),
     ];
 
     public static JsonObject Task => Fields(
@@ -49,14 +50,27 @@ internal static class TaskSchema
         ("until", Of("string", "boolean"), "An expression. The task runs again after each success until it is true."),
         ("every", WorkflowSchema.Time, "The pause between rounds of until. Default: 1s."),
         ("max_rounds", Whole(1, WorkflowLimits.RoundsMax), "Rounds of until after which the task fails. Default: 10000."),
-        ("compensate", Of(), "Not supported by this version. Undo work with tasks in on_failure."),
+        ("compensate", Ref("compensate"), "Undoes the task's effect if the workflow fails or is cancelled."),
+        ("rollback", Words("each", "together"), "Of a loop that contains compensate: whether each element rolls back by itself."),
         .. SettingsSchema.OfTask,
     ]).Rules([.. Combinations, .. ToolSchema.Arguments]);
+
+    private static JsonObject Compensation => Fields(
+    [
+        ("tool", ToolSchema.Name, "What undoes the effect."),
+        ("arguments", Of("object"), "For the tool. They can read the task's own $OUTPUT, and $UNDO.key."),
+        ("if_unknown", Words<IfUnknown>(), "Whether it also runs for a task that was tried and has no success. Default: skip."),
+        ("output", Words("json"), "With shell:exec, reads stdout as JSON."),
+        .. SettingsSchema.OfTask.Where(static setting => setting.Name != "circuit_breaker"),
+        ("circuit_breaker", Exactly(), "Not allowed: an undo ignores breakers."),
+    ]).Rules([Has("tool"), .. ToolSchema.Arguments]);
 
     private static JsonObject[] Combinations =>
     [
         Has("id"), Has(Actions), AtMostOne(Actions), AtMostOne(Loops),
-        If(Lacks("tool"), Lacks("arguments")),
+        If(Lacks("tool"), Lacks("arguments", "compensate")),
+        If(Lacks(Loops), Lacks("rollback")),
+        If(Lacks("rollback"), AnyOf(Lacks(Loops), Lacks("compensate"))),
         If(Member("tool", Exactly(ControlTools.Fail)), Lacks([.. SettingsSchema.OfTask.Select(static setting => setting.Name)])),
         If(Lacks("run"), Lacks("input")),
         If(Lacks("until"), Lacks("every", "max_rounds")),

@@ -29,7 +29,7 @@ internal static class WorkflowSchema
         ("stages", ListOf("stage"), "Takes the place of tasks. Stages run side by side unless one depends on another."),
         ("output", [], "The result of the workflow: any value, with references such as $OUTPUT[task]."),
         ("timeout", Time, "After this time, such as 2h, open tasks are cancelled and the workflow fails."),
-        ("on_failure", Tasks, "Tasks that start when all others have ended, if one failed. They can read $ERROR."),
+        ("on_failure", Tasks.Or(Text("^rollback$")), "Tasks that start when all others have ended, if one failed. They can read $ERROR."),
         ("finally", Tasks, "Tasks that start at the very end, always. They can read $ERROR."),
         ("defaults", Fields(SettingsSchema.OfTask), "Settings for each task with a tool that lacks them."),
         ("error_handling", SettingsSchema.ErrorHandling, "Retries of tasks without their own retry."),

@@ -51,10 +51,8 @@ public static partial class Flow
         this Flow<TIn, TList> flow, Flow<TItem, TOut> each, int? maxConcurrency = null)
         where TList : IReadOnlyList<TItem>
     {
-        ArgumentNullException.ThrowIfNull(flow);
-        ArgumentNullException.ThrowIfNull(each);
-        ArgumentOutOfRangeException.ThrowIfLessThan(maxConcurrency ?? 1, 1, nameof(maxConcurrency));
-        return flow.Then(new Flow<TList, IReadOnlyList<TOut>>((list, json) => FlowDocument.Loop(list, each.Term, maxConcurrency, json)));
+        var loop = LoopOf(flow, each, maxConcurrency);
+        return flow.Then(new Flow<TList, IReadOnlyList<TOut>>((list, json) => FlowDocument.Loop(list, loop, json)));
     }
 
     /// <summary>
@@ -65,12 +63,9 @@ public static partial class Flow
         this Flow<TIn, TList> flow, Flow<TItem, TOut> each, int? maxConcurrency = null, int? tolerate = null, int? toleratePercent = null)
         where TList : IReadOnlyList<TItem>
     {
-        ArgumentNullException.ThrowIfNull(flow);
-        ArgumentNullException.ThrowIfNull(each);
-        ArgumentOutOfRangeException.ThrowIfLessThan(maxConcurrency ?? 1, 1, nameof(maxConcurrency));
+        var loop = LoopOf(flow, each, maxConcurrency);
         var tolerance = ToleranceOf(tolerate, toleratePercent);
-        return flow.Then(
-            new Flow<TList, FlowCounts>((list, json) => FlowDocument.CountingLoop(list, each.Term, maxConcurrency, tolerance, json)));
+        return flow.Then(new Flow<TList, FlowCounts>((list, json) => FlowDocument.CountingLoop(list, loop, tolerance, json)));
     }
 
     /// <summary>
@@ -82,6 +77,14 @@ public static partial class Flow
         ArgumentNullException.ThrowIfNull(flow);
         ArgumentNullException.ThrowIfNull(cleanUp);
         return new(flow, cleanUp.Term);
+    }
+
+    private static LoopBody LoopOf<TIn, TList, TItem, TOut>(Flow<TIn, TList> flow, Flow<TItem, TOut> each, int? maxConcurrency)
+    {
+        ArgumentNullException.ThrowIfNull(flow);
+        ArgumentNullException.ThrowIfNull(each);
+        ArgumentOutOfRangeException.ThrowIfLessThan(maxConcurrency ?? 1, 1, nameof(maxConcurrency));
+        return new LoopBody(each.Term, maxConcurrency);
     }
 
     private static JsonNode? ToleranceOf(int? tolerate, int? toleratePercent)

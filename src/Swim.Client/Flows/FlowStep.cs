@@ -18,7 +18,7 @@ public sealed class FlowStep<TIn, TOut> : Flow<TIn, TOut>
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(attempts, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(backoff ?? TimeSpan.Zero, TimeSpan.Zero, nameof(backoff));
-        return new(Call with { Attempts = attempts, Backoff = backoff });
+        return new(Call with { Attempts = attempts, Backoff = backoff, Policy = null });
     }
 
     /// <summary>How long one attempt may run.</summary>

@@ -11,6 +11,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -36,7 +37,8 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
                     RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
         }
 
-        if (command.Task.Length == 0) return Answer(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))]);
+        if (command.Task.Length == 0)
+            return WithUndos(cells, Answer(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))]));
         var search = new TaskSearch(cells, command.Task);
         return search.Only is { } found ? Answer(cells, found.Cells, [found.Task]) : search.Refusal();
     }
@@ -48,6 +50,16 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         var shown = first.ConvertAll(
             task => Explain(cells, cells.Run!, task, ahead.TryGetValue(new(cells.Id, task.Index), out var n) ? n : null));
         return new Explained(asked.Id, asked.Run!.Outcome, call.Self, PlannerOf(cells), shown, tasks.Count - shown.Count);
+    }
+
+    private Explained WithUndos(WorkflowCells cells, Explained answer)
+    {
+        if (cells.Run!.Effects is not { } book) return answer;
+        var undos = book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started).Select(cells.Relative).OfType<WorkflowCells>()
+            .Where(static undo => undo.IsOpen).ToList();
+        var shown = undos.Take(Math.Min(NamedMax, Explained.TasksMax - answer.Tasks.Count))
+            .Select(undo => Answer(cells, undo, [undo.Definition!.Tasks[0]]).Tasks[0] with { Task = undo.PathOf(0) }).ToList();
+        return answer with { Tasks = [.. answer.Tasks, .. shown], More = answer.More + undos.Count - shown.Count };
     }
 
     private static bool IsWaiting(WorkflowCells cells, TaskDefinition task) =>
@@ -130,6 +142,8 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
             return Of(task, current, WaitReason.Majority, MajorityWords.Of(call, cells, claim), Math.Min(since, claim.SinceUnixMs));
         if (Missing(task) is { } missing) return Of(task, current, WaitReason.NoMember, missing, since);
+        if (planner.Waiting.Breakers.WhyHeld(new TaskRef(cells.Id, task.Index)) is { } breaker)
+            return Of(task, current, WaitReason.Breaker, $"Ready; waits for {breaker}", since);
         if (planner.Waiting.Gates.WhyHeld(new TaskRef(cells.Id, task.Index)) is { } limit)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for {limit}", since);
         if (planner.Waiting.Queue.Tasks.Find(new TaskRef(cells.Id, task.Index)) is { } entry)
@@ -168,7 +182,7 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
             : given != Priority.Normal ? $" Priority {EnumName.Lower(given)}." : "";
         var home = wish.Home is { } node ? $" Its home is {Name(node)}, locality {EnumName.Lower(wish.Locality)}." : "";
         return $"Ready; waits for a free slot on {WhoCanRun(wish)}. Tasks of this planner ahead of it: {ahead}."
-            + priority + home + Flapping();
+            + priority + home + Tripped(wish) + Flapping();
     }
 
     private string WhoCanRun(SlotWish wish)
@@ -178,6 +192,11 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         if (all.Length > NamedMax) return $"any of {all.Length} members";
         return string.Join(" or ", all.Select(static one => one.Offer.Source.Executor).Order().Select(Name));
     }
+
+    private string Tripped(SlotWish wish) =>
+        planner.Waiting.Offers.For(wish).All.Sum(static one => (long)(one.Offer.Group?.Tripped ?? 0)) is > 0 and var workers
+            ? $" Workers whose circuit breaker is open or half-open: {workers}."
+            : "";
 
     // Who could run it and is passed over.
     private string Flapping()

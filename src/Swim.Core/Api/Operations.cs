@@ -6,6 +6,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
@@ -17,13 +18,19 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
 
     private readonly WorkflowCells _root = cells.Root!;
 
+    private RollbackOperations Rollback => new(call, writes, _root);
+
     public Reply Carry(OperateCommand command) => command switch
     {
         DeleteCommand => Delete(),
         _ when _root.Find(CellKind.Intervention, Intervention.KeyOf(command)) is { } known && !InjectedBugs.Is(Mutant.RequestsCountTwice) =>
             Done with { Count = CellPayloads.Read(known, Intervention.Read).Tasks },
         RetryCommand retry => Retry(retry),
-        _ => Pause((PauseCommand)command),
+        PauseCommand pause => Pause(pause),
+        _ when cells != _root => Refuse("IS_CHILD", $"That is done to the top-level workflow, {_root.Id}."),
+        RollbackCommand rollback => WhyNotStart(rollback) ?? Noted(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
+        WaiveCommand waive => Noted(waive, HistoryKind.Waived, Rollback.Waive(waive.Task)),
+        _ => Rollback.KeepEffects(command.By),
     };
 
     private static Refused Refuse(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
@@ -31,19 +38,37 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     private Reply Retry(RetryCommand command)
     {
         var choice = new RetryChoice(cells, command);
-        var tools = _root.Tree().Select(static one => one.Definition!.Template ?? one.Definition)
-            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition)));
-        if ((choice.Choose() ?? WhyNotAllowed(command.By, tools)) is { } refusal) return refusal;
+        var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
+        // What a failed undo holds back comes first.
+        if (((undos.Count > 0 ? null : choice.Choose()) ?? WhyNotStart(command)) is { } refusal) return refusal;
         // What they were decided on is copied, in the one record.
         var copied = choice.Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
         if (copied > WorkflowLimits.TasksMax) return Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
-        var done =
-            new Operated(default, [.. tasks.Take(Operated.NamedMax).Select(static task => task.Cells.PathOf(task.Task))], tasks.Count);
+        var paths = tasks.Select(static task => task.Cells.PathOf(task.Task))
+            .Concat(undos.Select(effect => $"{_root.PathOf(effect)}/undo"));
+        var done = new Operated(default, [.. paths.Take(Operated.NamedMax)], tasks.Count + undos.Count) { Warning = WarningOf(choice) };
         if (command.IsDryRun) return done;
-        Note(command, HistoryKind.Retried, tasks.Count);
+        Note(command, HistoryKind.Retried, done.Count);
+        Rollback.Restart(undos);
         new Reopener(call, writes).Reopen([.. choice.Tasks]);
         return done;
+    }
+
+    private static string WarningOf(RetryChoice choice) => string.Join(", ", choice.AnsweredFailures.Take(8)) is [_, ..] names
+        ? $"These tasks of 'on_failure' have succeeded: {names}. If they undid something, the retry does not do it again. "
+            + "For that, use 'compensate'."
+        : "";
+
+    private Refused? WhyNotStart(OperateCommand command) => WhyNotAllowed(
+        command.By,
+        _root.Tree().Select(static one => one.Definition!.Template ?? one.Definition)
+            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition))));
+
+    private Reply Noted(OperateCommand command, HistoryKind kind, Reply reply)
+    {
+        if (reply is Operated done) Note(command, kind, done.Count);
+        return reply;
     }
 
     /// <summary>Who starts the programs of somebody else needs the grants for them.</summary>
@@ -79,6 +104,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     {
         if (cells != _root) return Refuse("IS_CHILD", $"A child is deleted with its top-level workflow, {_root.Id}.");
         if (cells.IsOpen) return Refuse("WORKFLOW_RUNNING", "The workflow has not ended: cancel it first.");
+        if (cells.Run!.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires))
+            return Refuse(RollbackView.FailedCode, "An undo of this workflow has failed. Use 'swim retry' or 'swim waive' first.");
         // Children that nothing follows are left to the collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
             writes.Write(

@@ -4,6 +4,7 @@ using MessagePack;
 using Swim.Core.Api.Wire;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
@@ -32,6 +33,8 @@ public sealed class ViewHasher
         }
 
         hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteRest(ref writer, rest, level: 0)));
+        if (view.Facts?.Rollback is { } rollback)
+            hash.Append(Write(rollback, static (ref writer, shown) => RollbackView.Form.Write(ref writer, shown, LanguageLevel.Spoken)));
         return Math.Max(1, hash.GetCurrentHashAsUInt64());
     }
 

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
 
@@ -13,6 +14,8 @@ internal sealed class WorkflowChanges(
     public Reply Cancel(CancelCommand cancel)
     {
         if (finder.Find(cancel) is not { } cells) return finder.WhyUnknown(cancel);
+        if (cells.IsUndo)
+            return new Refused(RefusalReason.FailedPrecondition, "IS_CHILD", $"An undo is ended only by 'swim waive {cells.RootId} TASK'.");
         if (cells.IsOpen && cells.Phase < WorkflowPhase.Cancelling)
         {
             writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);

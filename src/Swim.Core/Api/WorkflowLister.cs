@@ -5,6 +5,7 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
 
@@ -39,12 +40,19 @@ internal sealed class WorkflowLister(ReplicaCall call, ReplicationAcks acks, Run
         (search.UntilUnixMs == 0 || cells.Created.PhysicalMs < search.UntilUnixMs)
         && (!search.OnlyPaused || run.Facts?.IsPaused == true)
         && search.Labels.All(wanted => run.Facts?.Labels.Any(label => label == wanted || label.Split('=')[0] == wanted) == true)
-        && (search.Error.Length == 0 || (run.Outcome != WorkflowState.Succeeded && HasError(cells, search.Error)));
+        && (search.Error.Length == 0 || (run.Outcome != WorkflowState.Succeeded && HasError(cells, search.Error))
+            || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells.Run!.Effects!, search.Error)));
+
+    private static bool HasFailedUndo(EffectBook book, string wanted) =>
+        wanted.Equals(RollbackView.FailedCode, StringComparison.OrdinalIgnoreCase)
+        || book.Failed.Select(id => book.Find(id)!.Failure!).Any(failure => Matches(failure.Code, failure.Message, wanted));
+
+    private static bool Matches(string code, string message, string wanted) =>
+        code.Equals(wanted, StringComparison.OrdinalIgnoreCase) || message.Contains(wanted, StringComparison.OrdinalIgnoreCase);
 
     private static bool HasError(WorkflowCells cells, string wanted) => cells.OfKind(CellKind.Status).Any(cell =>
         cell.Status is { Detail.Failure: var failure } status
-        && (failure.Code.Equals(wanted, StringComparison.OrdinalIgnoreCase)
-            || failure.Message.Contains(wanted, StringComparison.OrdinalIgnoreCase)
+        && (Matches(failure.Code, failure.Message, wanted)
             || (status.IsControl && cells.ChildOf((int)cell.Key.Subkey.A) is { } child && HasError(child, wanted))));
 
     private WorkflowSummary Shown(ListPlace place, WorkflowCells cells, RunSummary run, bool withMerges)

@@ -80,6 +80,9 @@ public enum CellKind : byte
     /// <summary>Register: a triggered run that counts for a schedule's overlap policy; zero for none. Subkey (place).</summary>
     TriggeredRun = 0x1A,
 
+    /// <summary>Register, of a top-level workflow: whether an element that is a saga stays or rolls back. Subkey (saga).</summary>
+    SagaVerdict = 0x1B,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 
@@ -126,6 +129,16 @@ public enum CellKind : byte
     /// Presence: an attempt succeeded and its task went on, with a round or a child. Subkey (task, generation and attempt, executor).
     /// </summary>
     AttemptPassed = 0x8E,
+
+    /// <summary>
+    /// Presence, of a top-level workflow: a fact about an effect or its undo. Subkey (saga, effect's key, hash of the fact).
+    /// </summary>
+    Effect = 0x8F,
+
+    /// <summary>
+    /// Presence, of a top-level workflow: the rollback of an element cannot be called off any more. Subkey (saga, cause).
+    /// </summary>
+    RollbackBegun = 0x90,
 }
 
 /// <summary>How two values of one cell become one.</summary>

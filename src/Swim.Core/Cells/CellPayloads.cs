@@ -32,7 +32,7 @@ public enum WorkflowPhase : byte
     /// <summary>No new claims; open tasks end as CANCELLED.</summary>
     Cancelling = 1,
 
-    /// <summary>Compensations run.</summary>
+    /// <summary>An undo has been claimed, or somebody asked for a rollback. It outranks every generation.</summary>
     RollingBack = 2,
 }
 
@@ -177,6 +177,8 @@ public static class CellPayloads
             case CellKind.LevelRaised: SystemCells.ReadLevel(cell.Key, ref reader); break;
             case CellKind.Plan: Blob.Read(ref reader); break;
             case CellKind.Lineage: Lineage.Read(ref reader); break;
+            case CellKind.Effect: EffectFact.Read(ref reader); break;
+            case CellKind.SagaVerdict: SagaVerdicts.Read(ref reader); break;
             case CellKind.Event: EventValue.Read(ref reader); break;
             case CellKind.PhaseEntered: PhaseEntry.Read(cell, ref reader); break;
             case CellKind.Reopened or CellKind.AttemptPassed: Note.Read(ref reader); break;

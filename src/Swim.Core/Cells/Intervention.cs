@@ -7,8 +7,13 @@ namespace Swim.Core.Cells;
 /// <summary>What somebody did to a workflow by hand, who, why, and to how many tasks.</summary>
 internal sealed record Intervention(HistoryKind Kind, string By, string Reason, int Tasks)
 {
-    public static Subkey KeyOf(OperateCommand command) =>
-        new(StableHash.Of(command.RequestId), command is PauseCommand pause ? pause.IsPaused ? 1UL : 2 : 0);
+    public static Subkey KeyOf(OperateCommand command) => new(StableHash.Of(command.RequestId), command switch
+    {
+        PauseCommand pause => pause.IsPaused ? 1UL : 2,
+        RollbackCommand => 3,
+        WaiveCommand => 4,
+        _ => 0,
+    });
 
     public static Intervention Read(ref MessagePackReader reader)
     {

@@ -18,6 +18,16 @@ internal sealed record Lineage(
     WorkflowId Source)
 {
     private const int Fields = 9;
+    private const int SagaFields = 3;
+
+    /// <summary>Names the element within which it rolls back; 0 for the top-level workflow.</summary>
+    public ulong Saga { get; init; }
+
+    /// <summary>The child that is that element; zero where this one is.</summary>
+    public WorkflowId SagaChild { get; init; }
+
+    /// <summary>Of an undo: which facts of its effect it answers, as <see cref="UndoFact.Covers"/>. Else 0.</summary>
+    public ulong Covers { get; init; }
 
     /// <summary>The first half of a child's ID: in its parent's bucket.</summary>
     public static ulong PlaceOf(WorkflowId parent, int task, int round)
@@ -29,15 +39,20 @@ internal sealed record Lineage(
 
     public static Lineage Read(ref MessagePackReader reader)
     {
-        CellPayloads.Expect(reader.ReadArrayHeader() >= Fields);
-        return new Lineage(
+        var fields = reader.ReadArrayHeader();
+        CellPayloads.Expect(fields >= Fields);
+        var lineage = new Lineage(
             reader.ReadId(), reader.ReadId(), reader.ReadIndex(), reader.ReadIndex(), reader.ReadIndex(), reader.ReadUInt64(),
             reader.ReadUInt64(), reader.ReadList(GivenEnd.Read), reader.ReadId());
+        return fields < Fields + SagaFields
+            ? lineage
+            : lineage with { Saga = reader.ReadUInt64(), SagaChild = reader.ReadId(), Covers = reader.ReadUInt64() };
     }
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(Fields);
+        var isOfSaga = Saga != 0 || Covers != 0;
+        writer.WriteArrayHeader(isOfSaga ? Fields + SagaFields : Fields);
         writer.WriteId(Root);
         writer.WriteId(Parent);
         writer.Write(Task);
@@ -47,6 +62,10 @@ internal sealed record Lineage(
         writer.Write(Path);
         writer.WriteList(Given, GivenEnd.Write);
         writer.WriteId(Source);
+        if (!isOfSaga) return;
+        writer.Write(Saga);
+        writer.WriteId(SagaChild);
+        writer.Write(Covers);
     });
 }
 

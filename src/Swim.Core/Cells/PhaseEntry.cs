@@ -16,6 +16,11 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
 
     public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
 
+    /// <summary>The greatest counts. No retry on the other side of a partition may ship an order that was refunded.</summary>
+    public (int Round, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack && !InjectedBugs.Is(Mutant.RetryOutranksRollback)
+        ? (1, Key with { A = 0 })
+        : (0, Key);
+
     public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
     {
         var (generation, phase, cause) = cell.Key.Subkey;
@@ -49,4 +54,13 @@ internal enum StopCause : byte
     NotNeeded = 3,
 
     Cancelled = 4,
+
+    /// <summary>A task of a saga has failed.</summary>
+    Failed = 5,
+
+    /// <summary>A cancel after which nothing is undone.</summary>
+    KeepEffects = 6,
+
+    /// <summary>Somebody asked for a rollback.</summary>
+    RolledBack = 7,
 }

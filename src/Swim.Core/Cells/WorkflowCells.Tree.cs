@@ -33,10 +33,13 @@ public sealed partial class WorkflowCells
     internal int EventCount => _flow?.Events ?? 0;
 
     /// <summary>How often it was reopened after its end.</summary>
-    internal int Generation => Entered?.Generation ?? 0;
+    internal int Generation => _flow?.Generation ?? 0;
 
     /// <summary>True where a task of it was retried by hand.</summary>
     internal bool HasRetries => _flow?.HasRetries == true;
+
+    /// <summary>True where an element of it was judged as a saga.</summary>
+    internal bool HasVerdicts => _flow?.HasVerdicts == true;
 
     /// <summary>True while nothing in its tree may start. A cancel or timeout ends the pause, so that <c>finally</c> runs.</summary>
     internal bool IsPaused => _flow is not null && Root is { _flow.IsPaused: true, Phase: WorkflowPhase.Active };
@@ -56,7 +59,8 @@ public sealed partial class WorkflowCells
         {
             case CellKind.Lineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
-            case CellKind.PhaseEntered when Entered is null || cell.Key.Subkey >= Entered.Key: Enter(cell); break;
+            case CellKind.PhaseEntered: Enter(CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from))); break;
+            case CellKind.SagaVerdict: (_flow ??= new()).HasVerdicts = true; break;
             case CellKind.Reopened: (_flow ??= new()).HasRetries = true; break;
             case CellKind.Paused: (_flow ??= new()).IsPaused = CellPayloads.Read(cell, static (ref from) => from.ReadBoolean()); break;
             default: break;
@@ -72,7 +76,12 @@ public sealed partial class WorkflowCells
         Charge(bytes);
     }
 
-    private void Enter(Cell cell) => (_flow ??= new()).Entered = CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from));
+    private void Enter(PhaseEntry entry)
+    {
+        _flow ??= new();
+        _flow.Generation = Math.Max(_flow.Generation, entry.Generation);
+        if (Entered is null || entry.Rank.CompareTo(Entered.Rank) >= 0) _flow.Entered = entry;
+    }
 
     private sealed class FlowCells
     {
@@ -80,7 +89,11 @@ public sealed partial class WorkflowCells
 
         public PhaseEntry? Entered { get; set; }
 
+        public int Generation { get; set; }
+
         public int Events { get; set; }
+
+        public bool HasVerdicts { get; set; }
 
         public bool HasRetries { get; set; }
 

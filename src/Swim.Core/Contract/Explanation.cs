@@ -125,4 +125,7 @@ public enum WaitReason : byte
 
     /// <summary>Its workflow is paused.</summary>
     Paused = 17,
+
+    /// <summary>A circuit breaker is open.</summary>
+    Breaker = 18,
 }

@@ -127,4 +127,10 @@ public enum HistoryKind : byte
 
     /// <summary>The workflow ended.</summary>
     Ended = 15,
+
+    /// <summary>A rollback has begun, or somebody asked for one.</summary>
+    RolledBack = 16,
+
+    /// <summary>Somebody settled an effect by hand.</summary>
+    Waived = 17,
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
@@ -46,13 +47,38 @@ public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused
 /// <summary>Delete a workflow that has ended, with its children.</summary>
 public sealed record DeleteCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
 
-/// <summary>It is done. Of a retry: the first <see cref="NamedMax"/> tasks by their paths, and how many there are.</summary>
+/// <summary>
+/// Undo all effects of a workflow, even after its success; only those of one element where <paramref name="Task"/> names it.
+/// </summary>
+public sealed record RollbackCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id)
+{
+    internal override int OwnerLevel => LanguageLevel.OfFailures;
+}
+
+/// <summary>Record that a person has settled the effects of a task, or the one with that key.</summary>
+public sealed record WaiveCommand(string Namespace, WorkflowId Id, string Task) : OperateCommand(Namespace, Id)
+{
+    internal override int OwnerLevel => LanguageLevel.OfFailures;
+}
+
+/// <summary>Cancel a workflow, and start no rollback.</summary>
+public sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id)
+{
+    internal override int OwnerLevel => LanguageLevel.OfFailures;
+}
+
+/// <summary>
+/// It is done. Of a retry, rollback or waiver: the first <see cref="NamedMax"/> tasks by their paths, and how many there are.
+/// </summary>
 public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int Count) : Reply
 {
     /// <summary>Most of <see cref="Tasks"/>.</summary>
     public const int NamedMax = 1_000;
 
-    internal static WireForm<Operated> Form => new(
+    /// <summary>What the caller should know before relying on it; else empty.</summary>
+    public string Warning { get; init; } = "";
+
+    internal static WireForm<Operated> Form => new WireForm<Operated>(
         3,
         static (ref to, reply) =>
         {
@@ -60,5 +86,10 @@ public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int C
             to.WriteTexts(reply.Tasks);
             to.Write(reply.Count);
         },
-        static (ref from) => new((AckLevel)from.ReadByte(), from.ReadTexts(), from.ReadIndex()));
+        static (ref from) => new((AckLevel)from.ReadByte(), from.ReadTexts(), from.ReadIndex()))
+        .Then(
+            LanguageLevel.SkipsFields,
+            static reply => reply.Warning.Length > 0,
+            static (ref to, reply) => to.Write(reply.Warning),
+            static (ref from, reply) => reply with { Warning = from.ReadText() });
 }

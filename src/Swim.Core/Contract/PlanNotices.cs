@@ -66,7 +66,14 @@ public sealed record WinnerFlipped(WorkflowId Workflow, string Task, TaskState F
 /// </summary>
 /// <param name="Workflow">Which one.</param>
 /// <param name="State">A terminal state.</param>
-public sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : Notice;
+public sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : Notice
+{
+    /// <summary>The length of its longest chain of stages or tasks.</summary>
+    public int Stages { get; init; }
+
+    /// <summary>Since its submission.</summary>
+    public TimeSpan Took { get; init; }
+}
 
 /// <summary>A workflow was forgotten at the end of its retention. Said by who planned it.</summary>
 /// <param name="Workflow">Which one.</param>
@@ -85,6 +92,57 @@ public sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
 /// <summary>This node cannot forget: some member was not heard of for more than twice the grace. Said once, and again after it had caught up.</summary>
 /// <param name="Lag">How far the horizon is behind.</param>
 public sealed record FloorLagging(TimeSpan Lag) : Notice;
+
+/// <summary>A circuit breaker of this planner has another state.</summary>
+public sealed record BreakerMoved(string Namespace, string Category, BreakerState State) : Notice;
+
+/// <summary>The same for the breaker of a worker at this node, for one of its pools.</summary>
+public sealed record WorkerBreakerMoved(string Worker, string Pool, BreakerState State) : Notice;
+
+/// <summary>Whether a circuit breaker lets attempts through.</summary>
+public enum BreakerState
+{
+    /// <summary>All.</summary>
+    Closed,
+
+    /// <summary>None.</summary>
+    Open,
+
+    /// <summary>One at a time.</summary>
+    HalfOpen,
+}
+
+/// <summary>An attempt has failed, whether or not it is retried.</summary>
+public sealed record AttemptFailed(string Tool, string Code) : Notice;
+
+/// <summary>An attempt or a top-level workflow has ended, as a span of a trace.</summary>
+/// <param name="Trace">The submitter's <c>traceparent</c>, then a space and its state; empty for none.</param>
+/// <param name="Workflow">The top-level workflow.</param>
+/// <param name="Name">The tool, or the workflow's name.</param>
+/// <param name="StartedUnixMs">By the clock of the executor, or of the submission.</param>
+/// <param name="EndedUnixMs">The same.</param>
+/// <param name="Failure">None after a success.</param>
+public sealed record SpanEnded(string Trace, WorkflowId Workflow, string Name, long StartedUnixMs, long EndedUnixMs, TaskFailure Failure)
+    : Notice
+{
+    /// <summary>The path of the attempt's task; empty for a workflow.</summary>
+    public string Task { get; init; } = "";
+
+    /// <summary>From 1.</summary>
+    public int Attempt { get; init; }
+
+    /// <summary>Who ran it.</summary>
+    public NodeId Executor { get; init; }
+}
+
+/// <summary>A stage has ended so long after its start.</summary>
+public sealed record StageEnded(string Stage, TimeSpan Took) : Notice;
+
+/// <summary>The first undo of a saga was claimed: of the workflow, or of the element with that path.</summary>
+public sealed record RollbackBegun(WorkflowId Workflow, string Element) : Notice;
+
+/// <summary>The undo of a task has ended. The code is empty after a success.</summary>
+public sealed record UndoEnded(WorkflowId Workflow, string Task, string Code) : Notice;
 
 /// <summary>Ready tasks wait for what no worker has served for five minutes. Said by their planner, and again each hour.</summary>
 /// <param name="Tool">What they need.</param>

@@ -9,6 +9,9 @@ public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, Workf
     /// <summary>Why a workflow that succeeded has no output although its document defines one; else empty.</summary>
     public string OutputError { get; init; } = "";
 
+    /// <summary>Null unless a saga of it is due.</summary>
+    public RollbackView? Rollback { get; init; }
+
     /// <summary>Only on the wire, where a list of schedules has the bytes of a list of workflows.</summary>
     public ScheduleView? Schedule { get; init; }
 }

@@ -44,6 +44,9 @@ public sealed class SchedulerCore
     /// <summary>A node that runs so many tasks of the built-in tools at once. Workers bring their own slots.</summary>
     public SchedulerCore(int slots) => (_ledger, _workers) = (new SlotLedger(slots), new WorkerTable(_ended, _notes));
 
+    /// <summary>True where a worker that fails again and again gets no tasks for a while. Default false.</summary>
+    public bool HasWorkerBreakers { get => _workers.Groups.HasBreakers; init => _workers.Groups.HasBreakers = value; }
+
     /// <summary>How many tasks of the built-in tools may run at once.</summary>
     public int Slots => _ledger.Slots;
 

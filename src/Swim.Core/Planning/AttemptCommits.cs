@@ -3,8 +3,10 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
@@ -13,8 +15,8 @@ namespace Swim.Core.Planning;
 
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
 internal sealed class AttemptCommits(
-    CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves, NoteCommits notes,
-    ControlFlow flow)
+    ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves,
+    NoteCommits notes, ControlFlow flow)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -23,12 +25,14 @@ internal sealed class AttemptCommits(
         if (store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
         using var holding = cells.TakeInHand();
+        var hasSucceeded = ended.Outcome.Kind == AttemptOutcomeKind.Succeeded;
+        if (hasSucceeded && !flow.Rollbacks.Facts.TryNoteSuccess(cells, attempt, ended.Outcome.Output)) return false;
         AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
         if (status is not null && status.Generation > attempt.Generation)
         {
-            if (cells.HasRetries && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) CommitLate(executor, cells, ended, status);
+            if (cells.HasRetries && hasSucceeded) CommitLate(executor, cells, ended, status);
             return true;
         }
 
@@ -52,6 +56,12 @@ internal sealed class AttemptCommits(
         }
 
         if (definition.Consistency == WorkflowConsistency.Majority && !mayStillRun) majority.NoteEnded(attempt);
+        if (claims.Find(attempt) is { } claim)
+        {
+            claim.Learners?.Invoke(AttemptHealths.Of(ended.Outcome));
+            Spans.OfAttempt(call, cells, executor, ended);
+        }
+
         claims.Drop(attempt);
         return true;
     }

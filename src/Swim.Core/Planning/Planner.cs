@@ -11,6 +11,7 @@ using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning;
 
@@ -52,7 +53,7 @@ internal sealed class Planner
         _grants = new ClaimGrants(call, writes, Waiting, Claims, Majority, _ends);
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
-        Commits = new AttemptCommits(store, writes, Claims, Majority, _ends, Moves, Notes, _flow);
+        Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow);
     }
 
     /// <summary>Where ready tasks wait.</summary>
@@ -114,6 +115,7 @@ internal sealed class Planner
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();
         if (!_flow.Prepare(cells, run)) return;
         if (!_store.Budget.IsSpent) LookAtTouched(cells, run);
+        if (run.Effects is { } book) _flow.Rollbacks.Plan(cells, book);
         if (_store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
         TellOfEnd(cells, run);
         if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
@@ -228,8 +230,19 @@ internal sealed class Planner
     {
         Waiting.Backlog.Follow(cells, run);
         var outcome = run.Outcome;
-        if (outcome.IsTerminal() && cells.WasSeenOpen && cells.Lineage is null) _call.Outbox.Notify(new WorkflowEnded(cells.Id, outcome));
+        if (outcome.IsTerminal() && cells.WasSeenOpen && EndOf(cells, run) is { } notice) _call.Outbox.Notify(notice);
+        if (outcome.IsTerminal() && cells is { WasSeenOpen: true, Lineage: null }) Spans.OfWorkflow(_call, cells, run);
         cells.WasSeenOpen = !outcome.IsTerminal();
+    }
+
+    private Notice? EndOf(WorkflowCells cells, RunState run)
+    {
+        var took = TimeSpan.FromMilliseconds(Math.Max(0, _call.Now.WallMs - cells.Created.PhysicalMs));
+        if (cells.Lineage is not { } lineage)
+            return new WorkflowEnded(cells.Id, run.Outcome) { Stages = run.Definition.Layers, Took = took };
+        return run.Definition.Group?.Kind == GroupKind.Stage
+            ? new StageEnded(cells.Parent!.Definition!.WrittenIdOf(lineage.Task), took)
+            : null;
     }
 
     // The attempt that is to begin now; null where the task waits, runs, or has just ended.

@@ -59,6 +59,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
             cells.Id, CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor));
         var stamp = writes.Tick();
         writes.Write(stamp, key, CellPayloads.Encode(new AttemptEndValue(false, failure)));
+        call.Outbox.Notify(new AttemptFailed(task.Tool, failure.Code));
         var wait = RetryWaitOf(cells, task, report);
         var detail = TaskStatusDetail.Empty with
         {
@@ -79,7 +80,9 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         var failures = cells.EndsOf(task.Index, report.Attempt.Generation).Count(static ended => !ended.End.Lost);
         var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
         if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.Stops(task)) return null;
-        return task.Retry.WaitAfter(failures, (long)report.Outcome.Failure.RetryAfter.TotalMilliseconds);
+        if (task.Retry.IsFinal(report.Outcome.Failure.Code)) return null;
+        var key = task.Retry.JitterPercent == 0 ? 0 : TaskKeys.Of(cells, task.Index, report.Attempt.Generation);
+        return task.Retry.WaitAfter(failures, (long)report.Outcome.Failure.RetryAfter.TotalMilliseconds, key);
     }
 
     // What the attempt was given is found by its token.

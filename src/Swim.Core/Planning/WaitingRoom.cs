@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Pools;
@@ -9,7 +10,7 @@ using Swim.Core.Replication;
 
 namespace Swim.Core.Planning;
 
-/// <summary>All that stands between a ready task and its claim: its limits, the queue, and the search for a slot.</summary>
+/// <summary>All that stands between a ready task and its claim: its breaker, its limits, the queue, and the search for a slot.</summary>
 internal sealed class WaitingRoom
 {
     /// <summary>The kind of the timer that gives it a call where no input comes.</summary>
@@ -29,6 +30,7 @@ internal sealed class WaitingRoom
     {
         _call = call;
         Retries = new Deadlines(call);
+        Breakers = new Breakers(call, Retries);
         Backlog = new Backlog(call, store);
         Gates = new Gates(call, store);
         Limits = new LimitOwner(call);
@@ -43,6 +45,8 @@ internal sealed class WaitingRoom
 
     /// <summary>The tasks that wait for the time of their next attempt.</summary>
     public Deadlines Retries { get; }
+
+    public Breakers Breakers { get; }
 
     public Gates Gates { get; }
 
@@ -63,6 +67,7 @@ internal sealed class WaitingRoom
         if (Backlog.TakeGone() is not { } gone) return;
         Queue.Drop(gone);
         Gates.Drop(gone);
+        Breakers.Drop(gone);
     }
 
     /// <summary>Takes a message about slots or limits, and passes over any other.</summary>
@@ -98,6 +103,7 @@ internal sealed class WaitingRoom
         Retries.Remove(task);
         Queue.Leave(task);
         Gates.Release(task);
+        Breakers.Leave(task);
     }
 
     /// <summary>Time has passed.</summary>
@@ -105,6 +111,7 @@ internal sealed class WaitingRoom
     {
         Queue.Tasks.Age(_call.Now.WallMs);
         Backlog.Shares.Tend();
+        Breakers.Tend();
         Gates.Tend();
         Limits.Tend();
         Credits.Tend();

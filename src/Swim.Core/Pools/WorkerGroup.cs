@@ -1,4 +1,3 @@
-using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -20,6 +19,9 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
 
     /// <summary>The slots of those that take tasks.</summary>
     public int Slots { get; init; }
+
+    /// <summary>How many of them have a circuit breaker that is not closed.</summary>
+    public int Tripped { get; init; }
 
     /// <summary>The first of them.</summary>
     public IReadOnlyList<string> WorkerIds { get; init; } = [];
@@ -45,27 +47,30 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
         return true;
     }
 
-    internal static void Write(ref MessagePackWriter writer, WorkerGroup group)
-    {
-        writer.WriteArrayHeader(9);
-        writer.Write(group.Number);
-        writer.Write(group.Pool);
-        writer.WriteTexts(group.Tools);
-        writer.WriteTexts(group.Capabilities);
-        writer.Write(group.IsInProcess);
-        writer.Write(group.Workers);
-        writer.Write(group.Slots);
-        writer.WriteTexts(group.WorkerIds);
-        writer.WriteTexts(group.Schemas);
-    }
-
-    internal static WorkerGroup Read(ref MessagePackReader reader) => reader.ReadFields(9, static (ref from) =>
-        new WorkerGroup(
-            from.ReadCount(), from.ReadText(), [.. from.ReadTexts()], [.. from.ReadTexts()], from.ReadBoolean())
+    internal static WireForm<WorkerGroup> Form { get; } = new WireForm<WorkerGroup>(
+        9,
+        static (ref to, group) =>
+        {
+            to.Write(group.Number);
+            to.Write(group.Pool);
+            to.WriteTexts(group.Tools);
+            to.WriteTexts(group.Capabilities);
+            to.Write(group.IsInProcess);
+            to.Write(group.Workers);
+            to.Write(group.Slots);
+            to.WriteTexts(group.WorkerIds);
+            to.WriteTexts(group.Schemas);
+        },
+        static (ref from) => new(from.ReadCount(), from.ReadText(), [.. from.ReadTexts()], [.. from.ReadTexts()], from.ReadBoolean())
         {
             Workers = (int)from.ReadCount(int.MaxValue),
             Slots = (int)from.ReadCount(int.MaxValue),
             WorkerIds = from.ReadTexts(),
             Schemas = from.ReadTexts(),
-        });
+        })
+        .Then(
+            LanguageLevel.OfFailures,
+            static group => group.Tripped > 0,
+            static (ref to, group) => to.Write(group.Tripped),
+            static (ref from, group) => group with { Tripped = (int)from.ReadCount(int.MaxValue) });
 }

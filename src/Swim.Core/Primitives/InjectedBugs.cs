@@ -362,6 +362,66 @@ internal enum Mutant : byte
 
     /// <summary>A node that returns plans from its old data once the others have been silent for a second.</summary>
     SlowMemberNotAwaited,
+
+    /// <summary>A retry on the other side of a partition wins over a rollback that has begun.</summary>
+    RetryOutranksRollback,
+
+    /// <summary>The undo of an effect without a success also settles a success that comes later.</summary>
+    UnknownUndoCoversAll,
+
+    /// <summary>Earlier effects are undone although the undo of a later one has failed.</summary>
+    FailedUndoHoldsNothing,
+
+    /// <summary>An effect without a success gets no undo, whatever if_unknown says.</summary>
+    UnknownNeverUndone,
+
+    /// <summary>All undos of a saga start at once.</summary>
+    UndosInAnyOrder,
+
+    /// <summary>A cancel that is to keep the effects rolls them back.</summary>
+    KeepEffectsIgnored,
+
+    /// <summary>The tasks of on_failure and finally do not wait for the undos.</summary>
+    HandlersBeforeUndos,
+
+    /// <summary>The idempotency key of an undo is made from its child's ID.</summary>
+    UndoKeyFromChild,
+
+    /// <summary>A retry by hand runs the tasks of a saga that was rolled back.</summary>
+    RetryAfterRollback,
+
+    /// <summary>Only a success counts as an effect.</summary>
+    ClaimsNotRecorded,
+
+    /// <summary>The success of an attempt whose task has ended or gone on counts as no effect.</summary>
+    LateSuccessNotRecorded,
+
+    /// <summary>A merge or a retry can call a rollback off after an undo has run.</summary>
+    RollbackNeverBegins,
+
+    /// <summary>An element is rolled back because a child that nothing follows was stopped.</summary>
+    SupersededElementDecides,
+
+    /// <summary>Elements that have succeeded are rolled back with the workflow around them.</summary>
+    ElementsRollBackWithWhole,
+
+    /// <summary>An undo that has failed settles its effect.</summary>
+    FailedUndoCountsAsDone,
+
+    /// <summary>The other branches of a saga go on after a failure.</summary>
+    FailureStopsNothing,
+
+    /// <summary>An element that has succeeded on one side stays so although the other has refunded it.</summary>
+    ElementIgnoresRollback,
+
+    /// <summary>An undo that was started runs although its saga has succeeded since.</summary>
+    RollbackNeverCalledOff,
+
+    /// <summary>A workflow whose undo has failed is collected and deleted like any other.</summary>
+    DebtExpires,
+
+    /// <summary>An element that is stopped as not needed keeps its effects.</summary>
+    HalfDoneElementStays,
 }
 
 /// <summary>

@@ -16,6 +16,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     private MergeReport? _merges;
     private RunSummary? _summary;
     private bool _isReviewed;
+    private long _effectBytes;
 
     /// <summary>Whose run it is.</summary>
     public WorkflowCells Cells => cells;
@@ -41,7 +42,9 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
             using var holding = cells.TakeInHand();
             table?.Note(this);
             cells.Charge(BytesOf(definition));
-            return _state = RunState.Of(cells, definition);
+            _state = RunState.Of(cells, definition);
+            CountEffects();
+            return _state;
         }
     }
 
@@ -54,7 +57,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     /// <summary>
     /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait, a loop or a retry ends.
     /// </summary>
-    public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries
+    public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasVerdicts
         || (State is { } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run))));
 
     /// <summary>A planner has seen it as it is.</summary>
@@ -99,6 +102,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0)) return;
         if (_state is not null) cells.Charge(-BytesOf(_state.Definition));
         _state = null;
+        CountEffects();
         cells.Rest();
     }
 
@@ -106,6 +110,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     public void OnCell(in CellKey key)
     {
         _state?.OnCell(key);
+        CountEffects();
         (_summary, _isReviewed) = (null, false);
         // The parent shows how far its child is.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
@@ -122,6 +127,13 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     }
 
     private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);
+
+    private void CountEffects()
+    {
+        var bytes = _state?.Effects?.HeldBytes ?? 0;
+        if (bytes != _effectBytes) cells.Charge(bytes - _effectBytes);
+        _effectBytes = bytes;
+    }
 
     private bool HasLostRound(RunState run) => run.Rules.Elements.All.Failed > 0
         && run.Definition.Tasks.Any(task => task.Flow.Until is not null && run[task.Index] != TaskState.Succeeded);

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -40,7 +41,8 @@ public sealed class RunState
         Array.Fill(_states, TaskState.Pending);
         _counts[(int)TaskState.Pending] = _states.Length;
         if (definition.OnWinnerChange != WinnerChangePolicy.Accept) Comparisons = new Comparisons(definition);
-        Rules = new StartRules(cells, definition, _dependents, Review);
+        if (definition is { IsInSaga: true, Group: null }) Effects = new EffectBook(cells, () => HasFailed);
+        Rules = new StartRules(cells, definition, _dependents, Review) { Effects = Effects };
     }
 
     /// <summary>What runs.</summary>
@@ -51,6 +53,12 @@ public sealed class RunState
 
     /// <summary>Which tasks may start. A task without a rule of its own needs the success of all that it depends on.</summary>
     internal StartRules Rules { get; }
+
+    /// <summary>Of a top-level workflow that uses <c>compensate</c>: what it owes. Else null.</summary>
+    internal EffectBook? Effects { get; }
+
+    /// <summary>True once the tasks outside the handlers have ended, and not all well.</summary>
+    internal bool HasFailed => Rules is { HasMainEnded: true, Main.Failed: > 0 };
 
     /// <summary>What its planner has in memory; made when it is needed.</summary>
     internal RunMemory Memory => _memory ??= new RunMemory();
@@ -120,16 +128,20 @@ public sealed class RunState
     /// <summary>The workflow's state: its phase while a task is open, else the outcome.</summary>
     public WorkflowState Outcome => this switch
     {
-        _ when EndedCount < _states.Length => Open,
-        { IsCutShort: true } => _cells.Cause == StopCause.Timeout ? WorkflowState.Failed : WorkflowState.Cancelled,
+        _ when EndedCount < _states.Length || Effects?.IsBusy == true => Open,
+        { Effects.Debts.Failed: > 0 } => WorkflowState.Failed,
+        { IsCutShort: true } or { Phase: WorkflowPhase.RollingBack } =>
+            _cells.Cause is StopCause.Timeout or StopCause.Failed ? WorkflowState.Failed : WorkflowState.Cancelled,
         { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
+        { Effects.IsWholeDue: true } or { Definition.Group.Kind: GroupKind.Saga } => WorkflowState.Failed,
         _ => Rules.Main.Succeeded > (Jobs.IsDelayed(Definition) ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
     };
 
     /// <summary>What the written phase makes of it while a task is open, or while an end is not to be shown yet.</summary>
     public WorkflowState Open => Phase switch
     {
-        WorkflowPhase.Cancelling => WorkflowState.Cancelling,
+        _ when Effects is { IsWholeDue: true, Debts.Busy: > 0 } => WorkflowState.RollingBack,
+        WorkflowPhase.Cancelling when _cells.Cause != StopCause.Failed => WorkflowState.Cancelling,
         WorkflowPhase.RollingBack => WorkflowState.RollingBack,
         _ => WorkflowState.Running,
     };
@@ -156,6 +168,7 @@ public sealed class RunState
     {
         _isAllTouched = true;
         _memory?.Doubt();
+        Effects?.Changes.IsAll = true;
     }
 
     /// <summary>True where the task is to end with its workflow.</summary>
@@ -187,6 +200,7 @@ public sealed class RunState
             case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: Comparisons?.Add((int)key.Subkey.A); break;
             case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
             case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused: OnPhase(); break;
+            case CellKind.Effect or CellKind.SagaVerdict or CellKind.RollbackBegun when Effects is not null: OnEffect(key); break;
             case CellKind.Event: _memory?.OnEvent(key.Subkey.A); break;
             case CellKind.Chunk: OnChunk(key.Subkey.A); break;
             default: break;
@@ -223,6 +237,15 @@ public sealed class RunState
     private void OnPhase()
     {
         TouchAll();
+        Rules.ReviewHandlers();
+        DeriveAll();
+    }
+
+    private void OnEffect(in CellKey key)
+    {
+        var wasBusy = Effects!.IsBusy;
+        Effects.OnCell(key);
+        if (wasBusy == Effects.IsBusy || !Rules.HasMainEnded) return;
         Rules.ReviewHandlers();
         DeriveAll();
     }
@@ -290,6 +313,7 @@ public sealed class RunState
     {
         TaskState.Succeeded => (TaskState.Succeeded, Ending.Succeeded),
         TaskState.Cancelled when status.Detail.Failure.Code == FlowCodes.NotNeeded => (TaskState.Skipped, Ending.NotNeeded),
+        TaskState.Cancelled when status.Attempt == 0 && IsPassedInSaga(task) => (TaskState.Skipped, Ending.Passed),
         TaskState.Failed or TaskState.Cancelled => (status.State, Ending.Failed),
         _ when IsDecided(task, status) => (status!.State, Ending.Open),
         _ => Rules.Judge(task) switch
@@ -299,6 +323,10 @@ public sealed class RunState
             _ => (status?.State ?? TaskState.Pending, Ending.Open),
         },
     };
+
+    // A side that timed out has cancelled all its tasks. That must not reverse an order which the other side has completed.
+    private bool IsPassedInSaga(TaskDefinition task) => Definition.IsInSaga
+        && Rules.Judge(task) is var verdict && (verdict == Ending.Passed || (verdict == Ending.Succeeded && IsConditionFalse(task)));
 
     private bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
         && _cells.OfTask(CellKind.ConditionFalse, task.Index).Any() && _cells.Find(CellKind.ConditionFalse, ConditionKey(task)) is not null;

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs;
 
@@ -27,14 +28,15 @@ internal sealed record RunSummary(
     public static RunFacts? FactsOf(WorkflowCells cells, RunState run)
     {
         var isPaused = cells is { Lineage: null, IsPaused: true } && !run.Outcome.IsTerminal();
-        return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null
-            ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent)
+        var rollback = RollbackViews.CountsOf(run);
+        return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null || rollback is not null
+            ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
             : null;
     }
 
     private static long LastEndMs(WorkflowCells cells, RunState run)
     {
-        var last = 0L;
+        var last = run.Effects?.LatestMs ?? 0;
         foreach (var task in run.Definition.Tasks)
         {
             if (cells.StatusOf(task.Index) is { } status && status.State.IsTerminal()) last = Math.Max(last, status.Timestamp.PhysicalMs);

@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 
@@ -60,6 +61,7 @@ internal static class WorkflowViews
         var (output, facts) = (OutputOf(cells, run, out var failure), RunSummary.FactsOf(cells, run));
         if (failure is not null && failure != FlowCodes.NotHereYet && outcome == WorkflowState.Succeeded)
             facts = (facts ?? new([], false, null)) with { OutputError = $"{failure.Code}: {failure.Message}" };
+        if (facts?.Rollback is { } counts) facts = facts with { Rollback = RollbackViews.WithEffects(counts, cells, run) };
         return new WorkflowView(
             cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, output, definition.Layers,
             cells.Created.PhysicalMs, finished, durable, cells.SupersededBy)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Workflows;
 
@@ -22,8 +23,17 @@ internal static class CanonicalScheduling
     public static JsonNode? Of(IReadOnlyList<Limit> limits, bool rates) =>
         limits.Count == 0 ? null : List(limits.Where(limit => limit.IsRate == rates).Select(Of));
 
-    private static JsonNode Of(Limit limit) =>
-        Fields(("key", limit.Key), ("max", limit.IsRate ? limit.Rate : limit.Max), ("on_limit", Word(limit.OnLimit, OnLimit.Queue)));
+    public static JsonNode? Of(BreakerRule? rule) => rule is null ? null : Fields(
+        ("category", rule.Category.Length == 0 ? null : rule.Category),
+        ("failures", rule.Failures),
+        ("successes", rule.Successes),
+        ("reset", CanonicalFlow.Of(rule.Reset)));
+
+    private static JsonNode Of(Limit limit) => Fields(
+        ("key", limit.Key),
+        ("max", limit.IsRate ? limit.Rate : limit.Max),
+        ("on_limit", Word(limit.OnLimit, OnLimit.Queue)),
+        ("adaptive", limit.IsAdaptive ? true : null));
 
     public static string? Word<T>(T value, T usual)
         where T : struct, Enum => value.Equals(usual) ? null : EnumName.Lower(value);

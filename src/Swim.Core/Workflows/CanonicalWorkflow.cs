@@ -117,6 +117,7 @@ public static class CanonicalWorkflow
         WriteField(buffer, "consistency", CanonicalScheduling.Word(definition.Consistency, WorkflowConsistency.Any));
         if (group?.Fallback is { } fallback) WriteValue(buffer, "fallback", fallback.Json);
         WriteTasks(buffer, definition, "finally", Section.Finally);
+        WriteField(buffer, "if_unknown", CanonicalScheduling.Word(group?.IfUnknown ?? default, IfUnknown.Skip));
         WriteField(buffer, "labels", RunLabels.ToJson(definition.Labels));
         if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
         if (definition.Name != WorkflowDefaults.Name) WriteField(buffer, "name", definition.Name);
@@ -126,6 +127,7 @@ public static class CanonicalWorkflow
         if (definition.HasOutput) WriteValue(buffer, "output", definition.Output);
         if (group?.IsSequential == true) WriteField(buffer, "parallelism", "sequential");
         if (definition.Retention is { } retention) WriteField(buffer, "retention", DurationText.Of(retention));
+        if (definition.IsInSaga && group is not null) WriteField(buffer, "saga", true);
         WriteTasks(buffer, definition, "tasks", Section.Tasks);
         WriteField(buffer, "timeout", CanonicalFlow.Of(definition.Timeout));
     }
@@ -140,9 +142,9 @@ public static class CanonicalWorkflow
         buffer.Close(']');
     }
 
-    private static void WriteBody(CanonicalBuffer buffer, WorkflowDefinition body)
+    private static void WriteBody(CanonicalBuffer buffer, string name, WorkflowDefinition body)
     {
-        buffer.Name("$body");
+        buffer.Name(name);
         buffer.Open('{');
         WriteFields(buffer, body);
         buffer.Close('}');
@@ -153,7 +155,7 @@ public static class CanonicalWorkflow
     {
         buffer.Item();
         buffer.Open('{');
-        if (task.Flow.Body is { } body) WriteBody(buffer, body);
+        if (task.Flow.Body is { } body) WriteBody(buffer, "$body", body);
         if (task.Arguments.Count > 0)
         {
             buffer.Name("arguments");
@@ -165,6 +167,8 @@ public static class CanonicalWorkflow
             buffer.Raw("true");
         }
         WriteList(buffer, "capabilities", task.Need.CapabilityList());
+        WriteField(buffer, "circuit_breaker", CanonicalScheduling.Of(task.Scheduling.Breaker));
+        if (task.Compensation is { } compensation) WriteBody(buffer, "compensate", compensation);
         WriteField(buffer, "concurrency", CanonicalScheduling.Of(task.Scheduling.Limits, rates: false));
         WriteDependsOn(buffer, definition, task);
         if (task.Flow.Every != TaskFlow.Default.Every) WriteField(buffer, "every", CanonicalFlow.Of(task.Flow.Every));
@@ -230,6 +234,7 @@ public static class CanonicalWorkflow
         buffer.Name("retry");
         buffer.Open('{');
         if (retry.Backoff != WorkflowDefaults.Backoff) WriteMilliseconds(buffer, "backoff_ms", retry.Backoff);
+        if (retry.JitterPercent > 0) WriteField(buffer, "jitter", FormattableString.Invariant($"{retry.JitterPercent}%"));
         if (retry.MaxAttempts > 0)
         {
             buffer.Name("max_attempts");
@@ -238,6 +243,8 @@ public static class CanonicalWorkflow
 
         var longest = retry.Backoff > WorkflowDefaults.MaxBackoff ? retry.Backoff : WorkflowDefaults.MaxBackoff;
         if (retry.MaxBackoff != longest) WriteMilliseconds(buffer, "max_backoff_ms", retry.MaxBackoff);
+        WriteList(buffer, "non_retryable", retry.FinalCodes.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        WriteField(buffer, "policy", CanonicalScheduling.Word(retry.Growth, BackoffGrowth.Exponential));
         buffer.Close('}');
     }
 

@@ -61,6 +61,9 @@ public enum Strategy : byte
 
     /// <summary>By chance, all alike.</summary>
     Random = 4,
+
+    /// <summary>Where the tool has been quicker and has failed less.</summary>
+    Learned = 5,
 }
 
 /// <summary>What happens to a task that finds no slot.</summary>

@@ -25,6 +25,9 @@ public sealed record Scheduling
 
     /// <summary>Its concurrency keys and rates.</summary>
     public IReadOnlyList<Limit> Limits { get; init; } = [];
+
+    /// <summary>Null for none.</summary>
+    public BreakerRule? Breaker { get; init; }
 }
 
 /// <summary>How urgent a task is. The lower number goes first.</summary>
@@ -69,6 +72,9 @@ public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit
     /// <summary>The longest <see cref="Period"/>.</summary>
     public static readonly TimeSpan PeriodMax = TimeSpan.FromDays(1);
 
+    /// <summary>True where its owner learns a limit between 1 and <see cref="Max"/>.</summary>
+    public bool IsAdaptive { get; init; }
+
     /// <summary>True where it counts starts.</summary>
     public bool IsRate => Period > TimeSpan.Zero;
 
@@ -76,7 +82,8 @@ public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit
     public string Rate => $"{Max}/{DurationText.Of(Period)}";
 
     /// <summary>What messages call it.</summary>
-    public string Describe() => IsRate ? $"the rate '{Key}' ({Rate})" : $"the concurrency key '{Key}' (max {Max})";
+    public string Describe() =>
+        IsRate ? $"the rate '{Key}' ({Rate})" : $"the concurrency key '{Key}' ({(IsAdaptive ? "adaptive, " : "")}max {Max})";
 
     /// <summary>Reads <c>100/min</c>, <c>5/10s</c> or <c>3 per hour</c>; null for anything else.</summary>
     public static Limit? OfRate(string key, string text) =>

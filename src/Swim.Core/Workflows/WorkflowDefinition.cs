@@ -55,8 +55,16 @@ public sealed record WorkflowDefinition(
     /// <summary>The settings of a child; null for a workflow that is submitted.</summary>
     public TaskGroup? Group { get; init; }
 
-    /// <summary>Its tasks and those of all bodies in it, each once.</summary>
-    public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => task.Flow.Body?.AllTasks.Prepend(task) ?? [task]);
+    /// <summary>True for a workflow that uses <c>compensate</c>, and for its children but those that clean up.</summary>
+    public bool IsInSaga { get; init; }
+
+    /// <summary>Its tasks and those of all bodies and compensations in it, each once.</summary>
+    public IEnumerable<TaskDefinition> AllTasks =>
+        Tasks.SelectMany(static task => (task.Flow.Body ?? task.Compensation)?.AllTasks.Prepend(task) ?? [task]);
+
+    /// <summary>True where something in it has a compensation, or is a saga of its own.</summary>
+    internal bool Compensates =>
+        AllTasks.Any(static task => task.Compensation is not null || task.Flow.Body?.Group!.Kind == GroupKind.Saga);
 
     /// <summary>The body that <see cref="Tasks"/> repeats for each element; null where nothing is repeated.</summary>
     internal WorkflowDefinition? Template { get; init; }
@@ -149,6 +157,9 @@ public sealed record TaskDefinition(
     /// <summary>When it starts, whether it repeats, and what it runs as a child.</summary>
     public TaskFlow Flow { get; init; } = TaskFlow.Default;
 
+    /// <summary>The body of the child that undoes its effect; null for none.</summary>
+    public WorkflowDefinition? Compensation { get; init; }
+
     /// <summary>True where the planner ends it itself.</summary>
     public bool IsControl => ControlTools.Has(Tool);
 
@@ -157,22 +168,4 @@ public sealed record TaskDefinition(
 
     /// <summary>True where a claim records what it was decided on.</summary>
     internal bool RecordsInputs => Inputs.Count > 0 || FollowsFailure;
-}
-
-/// <summary>Retries of a task after a failure its tool reported, or a timeout. Lost attempts do not count.</summary>
-/// <param name="MaxAttempts">Failures after which the task is FAILED; 1 (the default) means no retry, 0 leaves it to the handler.</param>
-/// <param name="Backoff">Wait before the first retry; doubles for each further one.</param>
-/// <param name="MaxBackoff">The wait never exceeds this.</param>
-public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan MaxBackoff)
-{
-    /// <summary>
-    /// How long to wait after so many failures. What the tool was told goes before the policy's own wait, but never over its longest.
-    /// </summary>
-    public TimeSpan WaitAfter(int failures, long retryAfterMs)
-    {
-        var ticks = Backoff.Ticks;
-        for (var doubled = 1; doubled < failures && ticks < MaxBackoff.Ticks; doubled++) ticks *= 2;
-        var asked = Math.Min(retryAfterMs, (long)MaxBackoff.TotalMilliseconds) * TimeSpan.TicksPerMillisecond;
-        return new TimeSpan(Math.Max(asked, Math.Min(ticks, MaxBackoff.Ticks)));
-    }
 }

@@ -17,7 +17,8 @@ public static class WorkflowReader
         .. SchedulingReader.Fields, "stages", "timeout", "defaults", "on_failure", "finally", "labels",
     ];
 
-    private static readonly string[] StoredFields = [.. Fields, .. GroupReader.Fields, "parallelism", "on_partial_failure"];
+    private static readonly string[] StoredFields =
+        [.. Fields, .. GroupReader.Fields, "parallelism", "on_partial_failure", "if_unknown", "saga"];
 
     /// <summary>The workflow, or all its faults up to <see cref="ReaderOptions.ErrorsMax"/>.</summary>
     public static WorkflowReading Read(DocumentNode document, ReaderOptions? options = null)
@@ -51,7 +52,8 @@ public static class WorkflowReader
         ReadingContext context, PlacedNode place, List<TaskWait>? outer, GroupKind? kind = null, Scheduling? usual = null)
     {
         if (ObjectFields.Of(context, place, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields) return null;
-        if (fields.Integer("$level", 1, int.MaxValue) == TaskFlow.Level) context.Need(TaskFlow.Level);
+        if (fields.Integer("$level", 1, int.MaxValue) is >= TaskFlow.Level and <= LanguageLevel.Spoken and var level)
+            context.Need((int)level);
         var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));
         var (retention, consistency) = (ReadRetention(context, fields), ReadConsistency(context, fields));
         if (context.Depth == 0) context.Consistency = consistency;
@@ -63,15 +65,19 @@ public static class WorkflowReader
         if (reader.Read(kind ?? fields.Choice<GroupKind>("$type")) is not { } body) return null;
         body = RunLabels.Put(body, labels);
         body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };
+        // A child is told by its parent.
+        var isInSaga = fields.Boolean("saga") ?? (body is { Group: null, Level: >= LanguageLevel.OfFailures } && body.Compensates);
+        if (isInSaga) body = body with { IsInSaga = true };
         return elements is null || body.Group is null ? body : Expansion.Of(body, elements.Value);
     }
 
     private static TaskDefaults ReadDefaults(ReadingContext context, ObjectFields fields, Scheduling? usual)
     {
         if (!context.Options.IsStored) context.Known = new KnownValues([], context.Options.Input, null);
+        var handling = RetryReader.ErrorHandlingOf(context, fields);
         return new TaskDefaults(
-            fields.TryGet("error_handling", out var handling) ? RetryReader.ReadErrorHandling(context, handling) : default,
-            SchedulingReader.OfWorkflow(context, fields, usual ?? Scheduling.Default),
+            handling is null ? default : RetryReader.ReadErrorHandling(handling),
+            SchedulingReader.OfWorkflow(context, fields, handling, usual ?? Scheduling.Default),
             fields.TryGet("defaults", out var defaults) ? ObjectFields.Of(context, defaults, "defaults", TaskReader.Settings) : null);
     }
 

@@ -22,7 +22,8 @@ public static partial class WorkflowWarnings
         Of(definition, task).Select(doubt => $"Task '{task.Id}': {doubt}").Concat(task.Flow.Body is { } body ? OfTasks(body) : []));
 
     private static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task) =>
-        Secrets(task).Concat(Items(task)).Concat(Numbers(task)).Concat(Aggregate(task)).Concat(Quoted(task)).Concat(States(around, task));
+        Secrets(task).Concat(Items(task)).Concat(Numbers(task)).Concat(Aggregate(task)).Concat(Quoted(task)).Concat(States(around, task))
+            .Concat(SagaWarnings.Of(around, task));
 
     private static IEnumerable<string> Secrets(TaskDefinition task) => Matches(ForeignSecret(), task.Arguments)
         .Select(static found => $"'{found.Value}' is text. For the secret, write $SECRET[{found.Groups["name"].Value}].");

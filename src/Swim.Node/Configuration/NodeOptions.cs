@@ -85,6 +85,12 @@ public sealed record NodeOptions
     /// <summary>Whether <c>shell:exec</c> may run here. Default false.</summary>
     public bool AllowShell { get; init; }
 
+    /// <summary>
+    /// True: a worker at this node whose attempts fail five times in a row gets no tasks of that pool for a while. Default false, since
+    /// one tenant's bad tasks can do that to every worker.
+    /// </summary>
+    public bool WorkerBreaker { get; init; }
+
     /// <summary>A YAML or JSON file with pools of worker processes that this node runs (docs/guide/workers.md). Default null: none.</summary>
     public string? PoolsFile { get; init; }
 

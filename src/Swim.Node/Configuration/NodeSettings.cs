@@ -32,6 +32,8 @@ public static class NodeSettings
             (o, v) => o with { MemoryMib = v }),
         Integer("slots", "N", "Number of tasks that run here at once.", (o, v) => o with { Slots = v }),
         Flag("allow-shell", "Lets shell:exec run commands on this node. If no node allows it, workflows with shell:exec are rejected.", (o, v) => o with { AllowShell = v }),
+        Flag("worker-breaker", "Gives no tasks for a while to a worker whose attempts fail five times in a row.",
+            (o, v) => o with { WorkerBreaker = v }),
         Text("pools", "FILE", "File with pools of worker processes that this node runs.", (o, v) => o with { PoolsFile = v }),
         Text("mcp-servers", "FILE", "File with MCP servers whose tools this node offers.", (o, v) => o with { McpServersFile = v }),
         Text("secrets", "DIR|env:PREFIX", "Where $SECRET[name] is found: files, or variables.", (o, v) => o with { Secrets = v }),

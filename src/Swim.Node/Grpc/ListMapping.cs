@@ -68,6 +68,7 @@ internal static class ListMapping
         FinishedUnixMs = summary.FinishedUnixMs,
         Labels = { RunLabels.ToMap(summary.Facts?.Labels ?? []) },
         Paused = summary.Facts?.IsPaused == true,
+        Rollback = RollbackMapping.ToProto(summary.Facts?.Rollback),
         ParentId = summary.Facts?.Parent?.ToString() ?? "",
     };
 

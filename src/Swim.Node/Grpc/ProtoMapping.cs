@@ -33,6 +33,7 @@ internal static class ProtoMapping
             Labels = { RunLabels.ToMap(view.Facts?.Labels ?? []) },
             Paused = view.Facts?.IsPaused == true,
             OutputError = view.Facts?.OutputError ?? "",
+            Rollback = RollbackMapping.ToProto(view.Facts?.Rollback),
             ParentId = view.Facts?.Parent?.ToString() ?? "",
             CreatedUnixMs = view.CreatedUnixMs,
             FinishedUnixMs = view.FinishedUnixMs,

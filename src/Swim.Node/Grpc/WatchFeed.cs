@@ -59,6 +59,7 @@ internal sealed class WatchFeed
             State = shown.State,
             OutputJson = shown.OutputJson,
             OutputError = shown.OutputError,
+            Rollback = shown.Rollback,
             FinishedUnixMs = shown.FinishedUnixMs,
             Durable = shown.Durable,
             SupersededBy = shown.SupersededBy,

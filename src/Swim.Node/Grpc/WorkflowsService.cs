@@ -8,6 +8,7 @@ using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
+using Swim.Node.Observability;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 using Swim.V1;
@@ -37,7 +38,9 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         {
             By = ApiCall.Of(context)?.ActOn(id),
             LeastLevel = read.MembersLevel,
-            Trace = read.Level > 0 || read.Tasks.Any(static task => ToolTrace.Concerns(task.Tool)) ? TraceOf(context.RequestHeaders) : "",
+            Trace = read.Level > 0 || read.Tasks.Any(static task => ToolTrace.Concerns(task.Tool)) || NodeSpans.AreWanted
+                ? TraceOf(context.RequestHeaders)
+                : "",
         };
         var reply = await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false);
         return new SubmitWorkflowResponse
@@ -187,7 +190,34 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             IsDryRun = request.DryRun,
         };
         var done = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
-        return new RetryWorkflowResponse { Tasks = { done.Tasks }, TaskCount = done.Count, Acked = ProtoMapping.ToProto(done.Acked) };
+        return new RetryWorkflowResponse
+        {
+            Tasks = { done.Tasks },
+            TaskCount = done.Count,
+            Acked = ProtoMapping.ToProto(done.Acked),
+            Warnings = { done.Warning.Length > 0 ? [done.Warning] : Array.Empty<string>() },
+        };
+    }
+
+    public override async Task<RollbackWorkflowResponse> RollbackWorkflow(RollbackWorkflowRequest request, ServerCallContext context)
+    {
+        Check("task_id", request.TaskId);
+        var command = new RollbackCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId);
+        return RollbackMapping.ToProto(await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false));
+    }
+
+    public override async Task<RollbackWorkflowResponse> WaiveEffects(RollbackWorkflowRequest request, ServerCallContext context)
+    {
+        Check("task_id", request.TaskId);
+        if (request.TaskId.Length == 0) throw ApiErrors.Invalid("task_id is missing: name the task whose effects are settled.");
+        var command = new WaiveCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId);
+        return RollbackMapping.ToProto(await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false));
+    }
+
+    public override async Task<OperationResponse> CancelKeepingEffects(CancelWorkflowRequest request, ServerCallContext context)
+    {
+        var command = new KeepEffectsCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        return ResponseOf(await OperateAsync(command, "", "", context).ConfigureAwait(false));
     }
 
     public override Task<OperationResponse> PauseWorkflow(PauseWorkflowRequest request, ServerCallContext context) =>

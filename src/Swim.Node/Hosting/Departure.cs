@@ -8,8 +8,9 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
 
-    // Whoever asked may still hear the answer.
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(300);
+    // Whoever asked may be between two calls, and is still to hear the answer.
+    private static readonly TimeSpan AskTime = TimeSpan.FromSeconds(5), AnswerTime = TimeSpan.FromMilliseconds(300);
+    private readonly TaskCompletionSource _told = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
     private bool _isWatching;
     private bool _isWanted;
@@ -32,11 +33,15 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
         _ = membership.Faults.TryAsync("Leaving the cluster", WatchAsync);
     }
 
+    /// <summary>Somebody is being told that the node has left.</summary>
+    public void OnTold() => _told.TrySetResult();
+
     private async Task WatchAsync()
     {
         try
         {
             while (!await TryLeaveAsync().ConfigureAwait(false)) await Task.Delay(LookPeriod, stopping).ConfigureAwait(false);
+            if (HasLeft) await Task.WhenAny(_told.Task, Task.Delay(AskTime, stopping)).ConfigureAwait(false);
             await Task.Delay(AnswerTime, stopping).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)

@@ -407,6 +407,9 @@ internal sealed class StateLoop : IDisposable
             case Answer answer:
                 if (_commands.TryGetValue(answer.CommandId, out var waiting)) waiting.TrySetResult(answer.Reply);
                 break;
+            case SpanEnded span:
+                NodeSpans.Record(span);
+                break;
             case Notice notice:
                 _metrics.Tasks.On(notice);
                 _log.Notice(notice);

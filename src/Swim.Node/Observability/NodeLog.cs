@@ -43,6 +43,12 @@ internal sealed partial class NodeLog(ILogger logger)
             case AttemptPreempted m: Work.Preempted(m.Workflow, m.Task, m.Attempt, m.Executor); break;
             case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
             case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
+            case BreakerMoved m: Pools.BreakerMoved(m.Category, m.Namespace, m.State); break;
+            case WorkerBreakerMoved m: Pools.WorkerBreakerMoved(m.Worker, m.Pool, m.State); break;
+            case RollbackBegun m: Work.RollsBack(m.Workflow, m.Element.Length == 0 ? "its effects" : m.Element); break;
+            case UndoEnded { Code: "" } m: Work.Undone(m.Workflow, m.Task); break;
+            case UndoEnded m: Work.UndoFailed(m.Workflow, m.Task, m.Code); break;
+            case AttemptFailed or StageEnded: break;
             case KeyYielded m: Work.Yielded(m.Workflow, m.Holder); break;
             case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Swim.Client.Handlers;
+using Swim.Core.Contract;
 using Swim.Core.Pools.Elastic;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines of the node's log about pools: elastic ones, MCP servers, and those that nobody serves.</summary>
+/// <summary>The lines of the node's log about pools: elastic ones, MCP servers, and those that fail or that nobody serves.</summary>
 internal sealed partial class PoolLog(ILogger logger)
 {
     /// <summary>The event whose text is a program's own.</summary>
@@ -19,6 +20,12 @@ internal sealed partial class PoolLog(ILogger logger)
 
     [LoggerMessage(1117, LogLevel.Warning, "{Count} tasks wait for {Tool}, which no worker has served for five minutes. {Reason}")]
     public partial void Unserved(int count, string tool, string reason);
+
+    [LoggerMessage(1150, LogLevel.Warning, "The circuit breaker {Category} in namespace {Namespace} is {State}")]
+    public partial void BreakerMoved(string category, string @namespace, BreakerState state);
+
+    [LoggerMessage(1151, LogLevel.Warning, "The circuit breaker of worker {Worker} for pool {Pool} is {State}")]
+    public partial void WorkerBreakerMoved(string worker, string pool, BreakerState state);
 
     [LoggerMessage(1300, LogLevel.Information, "Worker {Worker} started as process {Process}")]
     public partial void Started(string worker, int process);

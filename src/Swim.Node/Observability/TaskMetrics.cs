@@ -26,8 +26,11 @@ internal sealed class TaskMetrics(Meter meter)
     private readonly Counter<long> _ended = meter.CreateCounter<long>("swim_tasks_ended_total", description: "Attempts ended on this node, by outcome and tool.");
     private readonly Histogram<double> _run = meter.CreateHistogram<double>("swim_task_run_seconds", description: "Duration of attempts, by outcome and tool.");
 
+    private readonly FailureMetrics _failures = new(meter);
+
     public void BeginAtZero()
     {
+        _failures.BeginAtZero();
         foreach (var reason in Enum.GetNames<RefusalReason>().Append(Busy)) _refusals.Add(0, NodeMetrics.Label("reason", reason));
         foreach (var state in Enum.GetValues<WorkflowState>().Where(static state => state.IsTerminal())) _workflowsEnded.Add(0, NodeMetrics.Label("state", state.ToString()));
         foreach (var tool in ToolCatalog.Names)
@@ -49,6 +52,7 @@ internal sealed class TaskMetrics(Meter meter)
     /// <summary>The planner said something.</summary>
     public void On(Notice notice)
     {
+        _failures.On(notice);
         switch (notice)
         {
             case TaskClaimed claimed:

@@ -46,6 +46,16 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1116, LogLevel.Debug, "{Executor} took attempt {Attempt} of task {Task} of workflow {Workflow} from {Home}")]
     public partial void Stolen(WorkflowId workflow, string task, int attempt, NodeId executor, NodeId home);
 
+    [LoggerMessage(1140, LogLevel.Warning, "Workflow {Workflow} rolls back {Part}")]
+    public partial void RollsBack(WorkflowId workflow, string part);
+
+    [LoggerMessage(1141, LogLevel.Information, "The effect of {Path} in workflow {Workflow} is undone")]
+    public partial void Undone(WorkflowId workflow, string path);
+
+    [LoggerMessage(1142, LogLevel.Error,
+        "The undo of {Path} in workflow {Workflow} has failed with {Code}. Use 'swim retry', or settle it by hand and use 'swim waive'")]
+    public partial void UndoFailed(WorkflowId workflow, string path, string code);
+
     [LoggerMessage(1130, LogLevel.Debug, "Workflow {Workflow} ({State}) is deleted after its retention period")]
     public partial void Collected(WorkflowId workflow, WorkflowState state);
 

@@ -13,20 +13,20 @@ namespace Swim.Node.Serving;
 internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
 {
     private readonly WorkflowCompiler _compiler = new(node);
-    private bool _hasLevel;
+    private int _raisedTo;
 
     public async Task<ResultInput> ReadAsync(string token, V1.ChildWorkflow child, CancellationToken cancel)
     {
-        var (output, fault) = await EncodeAsync(child, cancel).ConfigureAwait(false);
+        var (output, level, fault) = await EncodeAsync(child, cancel).ConfigureAwait(false);
         var failure = fault is null
-            ? await RaiseLevelAsync(cancel).ConfigureAwait(false)
+            ? await RaiseLevelAsync(Math.Max(level, TaskFlow.Level), cancel).ConfigureAwait(false)
             : ToolOutcome.Failed(ReturnedWorkflow.Invalid, $"The workflow that the handler returned is not valid: {fault}").Failure;
         return failure is null
             ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
             : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
     }
 
-    private async Task<(byte[] Output, string? Fault)> EncodeAsync(V1.ChildWorkflow child, CancellationToken cancel)
+    private async Task<(byte[] Output, int Level, string? Fault)> EncodeAsync(V1.ChildWorkflow child, CancellationToken cancel)
     {
         const int BytesMax = WorkflowLimits.ResultBytesMax;
         try
@@ -34,11 +34,12 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
             var source = new WorkflowSource(child.Document, "", null, child.InputJson);
             var compiled = await _compiler.CompileAsync(source, Admit, cancel).ConfigureAwait(false);
             var output = ReturnedWorkflow.Encode(compiled.Definition, compiled.Input);
-            return (output, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
+            var level = CanonicalWorkflow.LevelOf(compiled.Definition);
+            return (output, level, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
         }
         catch (RpcException refusal)
         {
-            return ([], refusal.Status.Detail.Replace('\n', ' '));
+            return ([], 0, refusal.Status.Detail.Replace('\n', ' '));
         }
     }
 
@@ -52,11 +53,11 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
     }
 
     // The parent may be of a lower level.
-    private async Task<TaskFailure?> RaiseLevelAsync(CancellationToken cancel)
+    private async Task<TaskFailure?> RaiseLevelAsync(int level, CancellationToken cancel)
     {
-        var reply = _hasLevel ? null : await node.AskAsync(new RaiseLevelCommand(TaskFlow.Level), cancel).ConfigureAwait(false);
-        _hasLevel |= reply is LevelAccepted;
+        var reply = _raisedTo >= level ? null : await node.AskAsync(new RaiseLevelCommand(level), cancel).ConfigureAwait(false);
+        if (reply is LevelAccepted) _raisedTo = Math.Max(_raisedTo, level);
         var refusal = reply as Refused;
-        return _hasLevel ? null : new TaskFailure(refusal?.Code ?? "BUSY", refusal?.Message ?? "The node is busy.", true);
+        return _raisedTo >= level ? null : new TaskFailure(refusal?.Code ?? "BUSY", refusal?.Message ?? "The node is busy.", true);
     }
 }

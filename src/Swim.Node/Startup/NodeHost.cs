@@ -174,9 +174,9 @@ public sealed class NodeHost : IAsyncDisposable
         _channels.Tls = _security?.Tls;
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
         var incidents = new Incidents(_disk, _log.Limits);
-        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders };
-        _state = new StateLoop(
-            Id, new ReplicaCore(settings, NewPrng()), new SchedulerCore(_options.Slots), _options, _counters, _metrics, _log, OnFatal);
+        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders, TellsOfSpans = NodeSpans.AreWanted };
+        var scheduler = new SchedulerCore(_options.Slots) { HasWorkerBreakers = _options.WorkerBreaker };
+        _state = new StateLoop(Id, new ReplicaCore(settings, NewPrng()), scheduler, _options, _counters, _metrics, _log, OnFatal);
         var log = new LogOpening(_options, _disk, _state, _log, _metrics)
             .Open(Id, hasOthers: identity.WasMember || _options.Seeds.Count > 0, out var report);
         var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };

@@ -40,6 +40,9 @@ internal sealed class Owners(Simulator cluster)
     /// <summary>What a node holds of a run; null while it holds nothing or is down.</summary>
     public static WorkflowCells? Cells(SimNode node, WorkflowId run) => node.Replica?.Find(run);
 
+    /// <summary>Where a workflow stands whose definition is there; derived anew.</summary>
+    public static RunState StateOf(WorkflowCells cells) => RunState.Of(cells, cells.Definition!);
+
     /// <summary>Where a run stands as a node would derive it; null while its definition is not there.</summary>
     public static RunState? State(SimNode node, WorkflowId run) =>
         Cells(node, run) is { Definition: { } definition } cells ? RunState.Of(cells, definition) : null;

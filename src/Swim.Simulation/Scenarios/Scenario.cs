@@ -51,6 +51,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         QueueScenario.Scenario,
         .. SchedulingScenarios.All,
         .. FlowScenarios.All,
+        .. SagaScenarios.All,
         .. ScheduleScenarios.All,
         WorkersScenario.Mixed,
         WorkersScenario.Moves,

@@ -16,7 +16,7 @@ public sealed class LaterFieldsTests
     private const string Plan =
         """
         {"name":"later","note":{"by":["x",1.50]},
-         "tasks":[{"arguments":{"value":1},"id":"a","owner":"me","retry":{"jitter":5,"max_attempts":2},"tool":"builtin:echo"}]}
+         "tasks":[{"arguments":{"value":1},"id":"a","owner":"me","retry":{"later":5,"max_attempts":2},"tool":"builtin:echo"}]}
         """;
 
     // Where a field can be added: flat lists, numbers and plain bytes have no place for one.

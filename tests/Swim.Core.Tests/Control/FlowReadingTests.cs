@@ -31,7 +31,7 @@ public sealed class FlowReadingTests
     [InlineData("echo(1), foreach:[1], aggregate:`${{ $ITEM }}`", ".aggregate", "only in the tasks")]
     [InlineData("echo(1), fallback:1", ".fallback", "goes with 'foreach'")]
     [InlineData("echo(1), timeout:5s", ".timeout", "Did you mean 'timeout_ms'?")]
-    [InlineData("echo(1), compensate:{}", ".compensate", "'compensate' is not supported")]
+    [InlineData("echo(1), compensate:{}", ".compensate", "has no 'tool'")]
     [InlineData("echo(`${{ $SECRET[a] }}`)", ".arguments.value", "cannot read a secret")]
     [InlineData("echo(`$SECRET[../a]`)", ".arguments.value", "$SECRET[name]")]
     [InlineData("echo(`$OUTPUT[!a]`)", ".arguments.value", "not a task id")]
@@ -49,7 +49,7 @@ public sealed class FlowReadingTests
         A_fault_in_a_workflow_has_its_place_and_cause($"tasks:[{{id:first, echo(1)}}, {{id:t, {fields}}}]", ".tasks[1]" + path, words);
 
     [Theory]
-    [InlineData("tasks:[{id:a, echo(1)}], on_failure:rollback", ".on_failure", "'on_failure: rollback' is not supported")]
+    [InlineData("tasks:[{id:a, echo(1)}], on_failure:rollback", ".on_failure", "give the tasks 'compensate'")]
     [InlineData("tasks:[{id:a, wait_for:{delay:1s}}], defaults:{retry:3}", ".defaults.retry", "must be an object")]
     [InlineData("tasks:[{id:a, echo(1)}], timeout:30", ".timeout", "such as 30s")]
     [InlineData("tasks:[{id:a, echo(1)}], defaults:{retyr:1}", ".defaults.retyr", "Did you mean 'retry'?")]

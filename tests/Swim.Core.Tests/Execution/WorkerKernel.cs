@@ -18,14 +18,16 @@ internal sealed class WorkerKernel
 {
     private static readonly NodeId Self = new(1);
 
-    private readonly StateKernel _kernel = new(Self, new ReplicaCore(new ReplicaSettings(Self, 7), new Prng(3)), new SchedulerCore(0));
+    private readonly StateKernel _kernel;
     private readonly PriorityQueue<NodeTimer, long> _timers = new();
     private long _ticks;
     private long _number;
     private Reply? _reply;
 
-    public WorkerKernel()
+    public WorkerKernel(bool hasBreakers = false)
     {
+        var scheduler = new SchedulerCore(0) { HasWorkerBreakers = hasBreakers };
+        _kernel = new(Self, new ReplicaCore(new ReplicaSettings(Self, 7), new Prng(3)), scheduler);
         var self = new MemberRecord(Self, 1, 0, MemberState.Alive, new MemberMeta("n", "h", 1, 2, 3, "", 0) { Level = LanguageLevel.Spoken });
         _kernel.Start(Now);
         _kernel.OnMembers(Now, new MembersSnapshot(1, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty.Add(Self, self), 1));
@@ -80,8 +82,8 @@ internal sealed class WorkerKernel
         Drain();
     }
 
-    public void End(AssignToWorker attempt, bool hasFailed = false) => Say(attempt.Connection, hasFailed
-        ? new ResultInput(attempt.Token, AttemptOutcomeKind.Failed, default, new TaskFailure("NO", "", false))
+    public void End(AssignToWorker attempt, bool hasFailed = false, bool isRetryable = false) => Say(attempt.Connection, hasFailed
+        ? new ResultInput(attempt.Token, AttemptOutcomeKind.Failed, default, new TaskFailure("NO", "", isRetryable))
         : new ResultInput(attempt.Token, AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None));
 
     public void Pass(int ms)

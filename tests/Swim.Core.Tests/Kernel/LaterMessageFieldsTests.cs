@@ -51,7 +51,7 @@ public sealed class LaterMessageFieldsTests
     [Fact]
     public void Structures_inside_a_message_are_read_with_more_fields()
     {
-        AssertSkips(First<PermitAsks>(), 2, 0);
+        AssertSkips(First<PermitAsks>(static asks => asks.Asks[0].IsAdaptive), 2, 0);
         AssertSkips(First<PermitAnswers>(), 1, 0);
         AssertSkips(First<MajorityAsk>(), 2, 0);
         AssertSkips(First<MajorityVotes>(), 2, 0);

@@ -4,6 +4,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Queue;
@@ -105,7 +106,7 @@ internal static class PeerSamples
         var (json, progress) = ("{}"u8.ToArray(), new TaskProgress(5, "half"));
         var notes = new AttemptNotes(Attempt, 7, 3, [new LogEntry(9, "info", "größe")], 2, json);
         yield return new WorkerCatalog(
-            1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"] }]);
+            1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"], Tripped = 1 }]);
         yield return new WorkerCatalogAck(3, 1, 2);
         yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Group = 7 };
         yield return new CreditGrant(1, 2, 3, true) { Group = 7 };
@@ -161,6 +162,9 @@ internal static class PeerSamples
     [
         new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true }),
         new MemoryReport(1L << 36, 1L << 35),
+        new Forward(1, new RollbackCommand("default", Workflow, "orders.1")),
+        new Forward(1, new WaiveCommand("default", Workflow, "charge") { Reason = "paid in cash" }),
+        new Forward(1, new KeepEffectsCommand("default", Workflow)),
         new AttemptHasKey(Attempt),
         new Forward(1, new FindCommand("default", "order-7")),
         new ForwardAnswer(1, new Found(Workflow)),
@@ -171,7 +175,11 @@ internal static class PeerSamples
     private static IEnumerable<PeerMessage> OfOperations()
     {
         var place = new ListPlace(new HlcTimestamp(77), Workflow);
-        var facts = new RunFacts(["a=b"], true, Workflow) { OutputError = "CODE: why" };
+        var facts = new RunFacts(["a=b"], true, Workflow)
+        {
+            OutputError = "CODE: why",
+            Rollback = new(1, 2, 3, 4) { Effects = [new("charge", 7, EffectStanding.Failed, Workflow, "CODE", "why")] },
+        };
         var schedule = new ScheduleView("a", "name", new("@daily"), true, new(1, Workflow, 2, true, 3, 4), new(5, 6), "ada", "waits")
         {
             Labels = ["declared-by=shop"],
@@ -180,6 +188,7 @@ internal static class PeerSamples
         var stolen = new TaskRun(1, new NodeId(7), new NodeId(8), new HlcTimestamp(5), true, 77, "") { StolenFrom = new NodeId(9) };
         var merges = Report() with { Tasks = [Report().Tasks[0] with { Runs = [stolen] }] };
         var lost = new AttemptOutcome(AttemptOutcomeKind.Stopped, default, new("WORKER_LOST", "The worker w 1 was lost.", true), 1, 2);
+        var permit = new PermitId(new LimitKey("default", "db", TimeSpan.FromMinutes(1)), Attempt, 9);
         Command[] commands =
         [
             new GetCommand("default", Workflow, default, 7) { TakesChanges = true },
@@ -208,6 +217,8 @@ internal static class PeerSamples
             .. replies.Select(static one => new ForwardAnswer(Forward.FirstThatReadsAttempts, one)),
             new Dispatch(Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), new(9)) { Call = new CallTerms(7, "", "default") },
             new AttemptEnded(Attempt, lost) { LostWorker = "w 1" },
+            new ForwardAnswer(1, new Operated(AckLevel.K, ["a"], 1) { Warning = "mind" }),
+            new PermitAsks(5, [new PermitAsk(permit, PermitStep.Release) { IsAdaptive = true, End = AttemptHealth.Bad }]),
             new AttemptEnded(Attempt, lost) { LostWorker = "w 1", HandlerAttempts = 3 },
         ];
     }

@@ -179,8 +179,6 @@ public sealed class BadInputTests
 
     [Theory]
     [InlineData("\"consistency\":\"quorum\"", "$.consistency")]
-    [InlineData("\"error_handling\":{\"circuit_breaker\":true}", "$.error_handling.circuit_breaker")]
-    [InlineData("\"on_failure\":\"rollback\"", "$.on_failure")]
     public void What_this_version_does_not_run_is_said_to_be_unimplemented(string field, string path)
     {
         var error = OnlyError("{" + field + ",\"tasks\":[" + Task("a") + "]}");
@@ -202,11 +200,6 @@ public sealed class BadInputTests
         Assert.Equal((DocumentErrorCode.InvalidArgument, "$.retention"), (error.Code, error.Path));
         Assert.Contains(says, error.Message, StringComparison.Ordinal);
     }
-
-    [Theory]
-    [InlineData("\"compensate\":{}")]
-    public void Task_fields_this_version_does_not_honour_are_unimplemented(string field) =>
-        Assert.Equal(DocumentErrorCode.Unimplemented, OnlyError("{\"tasks\":[" + Echo("a", "0", field) + "]}").Code);
 
     [Theory]
     [InlineData("mcp/docs")]

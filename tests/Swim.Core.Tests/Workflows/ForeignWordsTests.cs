@@ -33,16 +33,6 @@ public sealed class ForeignWordsTests
     public void A_retry(string field, string says) => Assert.Contains(says, Error(field), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("compensate", "without it nothing is undone")]
-    public void What_does_not_run_yet_is_told_with_what_its_absence_means(string field, string says)
-    {
-        var message = Error($"\"{field}\":\"x\"");
-        Assert.Contains("not supported by this version", message, StringComparison.Ordinal);
-        Assert.Contains(says, message, StringComparison.Ordinal);
-        Assert.DoesNotContain("leave it out", message, StringComparison.Ordinal);
-    }
-
-    [Theory]
     [InlineData("\"30s\"", 30_000)]
     [InlineData("\"1m30s\"", 90_000)]
     [InlineData("1500", 1_500)]

@@ -23,7 +23,8 @@ public sealed partial class RoleTests
             + "GetStatus GetRing GetReach GetRtt GetMetrics GetDescription ServerReflectionInfo ListKeys ListWorkers GetHistory Unknown "
             + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations"),
         ("submit", "SubmitWorkflow CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
-            + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule"),
+            + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
+            + "RollbackWorkflow WaiveEffects CancelKeepingEffects"),
         ("operate", "Drain Leave RemoveMember DeleteWorkflow"),
         ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace"),
     ];

@@ -10,6 +10,7 @@ namespace Swim.Client.Flows.Compiling;
 internal sealed class FlowDocument
 {
     private readonly Dictionary<string, int> _uses = new(StringComparer.Ordinal);
+    private int _undos;
 
     /// <summary>True while the body of a loop is written.</summary>
     public bool IsInLoop { get; private set; }
@@ -27,24 +28,27 @@ internal sealed class FlowDocument
         return Spelling.TextOf(head.With("finally", last.Count == 0 ? null : document.WriteAll(last)));
     }
 
-    public static Port Loop(Port list, Term each, int? maxConcurrency, JsonSerializerOptions json)
+    public static Port Loop(Port list, LoopBody loop, JsonSerializerOptions json)
     {
-        var end = each.Apply(Variable("$ITEM"), json);
-        return new PlannedTask("map", list.After, document => document.WriteLoop(list, end, maxConcurrency)).Output;
+        var end = loop.Each.Apply(Variable("$ITEM"), json);
+        return new PlannedTask("map", list.After, document => document.WriteLoop(list, end, loop)).Output;
     }
 
     /// <summary>A loop whose output is its <see cref="FlowCounts"/>. <paramref name="tolerance"/> is a number, a share or null.</summary>
-    public static Port CountingLoop(Port list, Term each, int? maxConcurrency, JsonNode? tolerance, JsonSerializerOptions json)
+    public static Port CountingLoop(Port list, LoopBody loop, JsonNode? tolerance, JsonSerializerOptions json)
     {
-        var end = new Port(Wire.Of(true), each.Apply(Variable("$ITEM"), json).After);
+        var end = new Port(Wire.Of(true), loop.Each.Apply(Variable("$ITEM"), json).After);
         var counts = new Contract(typeof(FlowCounts), json).Build(
             (nameof(FlowCounts.Total), new Wire.Computed(() => "$GROUP.total")),
             (nameof(FlowCounts.Succeeded), new Wire.Computed(() => "$GROUP.succeeded")),
             (nameof(FlowCounts.Failed), new Wire.Computed(() => "$GROUP.failed")));
-        return new PlannedTask("each", list.After, document => document.WriteLoop(list, end, maxConcurrency)
+        return new PlannedTask("each", list.After, document => document.WriteLoop(list, end, loop)
             .With("complete", tolerance is null ? null : new JsonObject { ["tolerate"] = tolerance.DeepClone() })
             .With("aggregate", counts.Write())).Output;
     }
+
+    /// <summary>A step is written. A loop around one with an undo must say what rolls back.</summary>
+    public void NoteUndo(bool hasUndo) => _undos += hasUndo ? 1 : 0;
 
     /// <summary>Adds the tasks that <paramref name="end"/> waits for, and its value as the output.</summary>
     public JsonObject AddBody(JsonObject fields, Port end)
@@ -72,13 +76,14 @@ internal sealed class FlowDocument
         }
     }
 
-    private JsonObject WriteLoop(Port list, Port end, int? maxConcurrency)
+    private JsonObject WriteLoop(Port list, Port end, LoopBody body)
     {
-        var wasInLoop = IsInLoop;
+        var (wasInLoop, undosBefore) = (IsInLoop, _undos);
         IsInLoop = true;
-        var loop = AddBody(new JsonObject { ["foreach"] = list.Value.Write() }.With("max_concurrency", maxConcurrency), end);
+        var loop = AddBody(new JsonObject { ["foreach"] = list.Value.Write() }.With("max_concurrency", body.MaxConcurrency), end);
         IsInLoop = wasInLoop;
-        return loop;
+        NoteUndo(body.IsOfSagas);
+        return loop.With("rollback", body.IsOfSagas ? "each" : _undos > undosBefore ? "together" : null);
     }
 
     private JsonArray WriteAll(IEnumerable<PlannedTask> last) => new([.. InOrder(last).Select(Write)]);
@@ -89,3 +94,6 @@ internal sealed class FlowDocument
         return task.Write(this);
     }
 }
+
+/// <summary>What a loop runs for each element, and how.</summary>
+internal sealed record LoopBody(Term Each, int? MaxConcurrency, bool IsOfSagas = false);

@@ -15,7 +15,12 @@ internal static class FactsCodec
             LanguageLevel.SkipsFields,
             static facts => facts.OutputError.Length > 0,
             static (ref to, facts) => to.Write(facts.OutputError),
-            static (ref from, facts) => facts with { OutputError = from.ReadText() });
+            static (ref from, facts) => facts with { OutputError = from.ReadText() })
+        .Then(
+            LanguageLevel.SkipsFields,
+            static facts => facts.Rollback is not null,
+            static (ref to, facts) => RollbackView.Form.Write(ref to, facts.Rollback, LanguageLevel.Spoken),
+            static (ref from, facts) => facts with { Rollback = from.ReadOptional(RollbackView.Form.Read) });
 
     public static void Write(ref MessagePackWriter writer, RunFacts? facts, int level) => Form.Write(ref writer, facts, level);
 

@@ -13,17 +13,24 @@ internal static class OperationCodec
         Pause = 2,
         Resume = 3,
         Delete = 4,
+        Rollback = 5,
+        Waive = 6,
+        KeepEffects = 7,
     }
 
     public static WireForm<OperateCommand> Form => CommandForm.Of<OperateCommand>(7, Write, Read);
 
     private static void Write(ref MessagePackWriter writer, OperateCommand command)
     {
-        var retry = command as RetryCommand ?? new RetryCommand("", default);
+        var task = (command as RollbackCommand)?.Task ?? (command as WaiveCommand)?.Task ?? "";
+        var retry = command as RetryCommand ?? new RetryCommand("", default, task);
         writer.Write((byte)(command switch
         {
             RetryCommand => Operation.Retry,
             PauseCommand pause => pause.IsPaused ? Operation.Pause : Operation.Resume,
+            RollbackCommand => Operation.Rollback,
+            WaiveCommand => Operation.Waive,
+            KeepEffectsCommand => Operation.KeepEffects,
             _ => Operation.Delete,
         }));
         writer.Write(retry.Task);
@@ -36,7 +43,7 @@ internal static class OperationCodec
 
     private static OperateCommand Read(ref MessagePackReader reader, string @namespace, WorkflowId id)
     {
-        var operation = reader.ReadOneOf(Operation.Retry, Operation.Delete);
+        var operation = reader.ReadOneOf(Operation.Retry, Operation.KeepEffects);
         var retry = new RetryCommand(@namespace, id, reader.ReadText())
         {
             WithDependents = reader.ReadBoolean(),
@@ -47,6 +54,9 @@ internal static class OperationCodec
         {
             Operation.Retry => retry,
             Operation.Delete => new DeleteCommand(@namespace, id),
+            Operation.Rollback => new RollbackCommand(@namespace, id, retry.Task),
+            Operation.Waive => new WaiveCommand(@namespace, id, retry.Task),
+            Operation.KeepEffects => new KeepEffectsCommand(@namespace, id),
             _ => new PauseCommand(@namespace, id, operation == Operation.Pause),
         };
         return command with { RequestId = reader.ReadText(), Reason = reader.ReadText(OperateCommand.ReasonBytesMax) };

@@ -1,10 +1,11 @@
+using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Pools;
 
 namespace Swim.Core.Execution.Workers;
 
 /// <summary>The slots of workers that serve a pool alike: which are idle, and to which planners they are promised.</summary>
-internal sealed class SlotGroup(WorkerGroup kind)
+internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
 {
     private static readonly Comparer<WorkerSlots> LeastBusy =
         Comparer<WorkerSlots>.Create(static (one, other) => (one.Busy, one.Turn).CompareTo((other.Busy, other.Turn)));
@@ -13,6 +14,7 @@ internal sealed class SlotGroup(WorkerGroup kind)
     private long _lastTurn;
     private int _idle;
     private int _offered;
+    private int _tripped;
 
     /// <summary>What its workers have in common.</summary>
     public WorkerGroup Kind => kind;
@@ -29,7 +31,13 @@ internal sealed class SlotGroup(WorkerGroup kind)
     public WorkerSlots? Next => _withRoom.Min;
 
     public WorkerGroup Describe() =>
-        kind with { Workers = WorkerIds.Count, Slots = _offered, WorkerIds = [.. WorkerIds.Take(WorkerGroup.NamedMax)] };
+        kind with
+        {
+            Workers = WorkerIds.Count,
+            Slots = _offered,
+            Tripped = _tripped,
+            WorkerIds = [.. WorkerIds.Take(WorkerGroup.NamedMax)],
+        };
 
     /// <summary>Counts a worker's slots as it is now, with so many <paramref name="more"/> of them busy.</summary>
     public void Update(WorkerSlots slots, int more = 0)
@@ -41,6 +49,21 @@ internal sealed class SlotGroup(WorkerGroup kind)
         Count(slots, 1);
     }
 
+    /// <summary>A worker whose breaker is open offers no slot, and one while it is half-open.</summary>
+    public void FollowBreaker(ExecutorCall call, WorkerSlots slots)
+    {
+        if (slots.Breaker is not { } breaker) return;
+        breaker.Lets(call.Now);
+        if (breaker.State == slots.Counted) return;
+        call.Outbox.Notify(new WorkerBreakerMoved(slots.Worker.Id, kind.Pool, breaker.State));
+        Count(slots, -1);
+        _withRoom.Remove(slots);
+        slots.Counted = breaker.State;
+        onTripped();
+        if (slots.Idle > 0) _withRoom.Add(slots);
+        Count(slots, 1);
+    }
+
     /// <summary>Promises idle slots to the planners that want them.</summary>
     public void Grant(ExecutorCall call) => call.Grant(Ledger.GrantOf(_idle), kind.Number);
 
@@ -48,5 +71,6 @@ internal sealed class SlotGroup(WorkerGroup kind)
     {
         _idle += sign * slots.Idle;
         if (slots.IsOffered) _offered += sign * slots.Count;
+        if (slots is { IsOffered: true, Counted: not BreakerState.Closed }) _tripped += sign;
     }
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Execution.Workers;
 
@@ -20,6 +21,9 @@ internal sealed class SlotGroups
     /// <summary>Grows with each change of what <see cref="Describe"/> gives; 0 until the first worker.</summary>
     public long Version { get; private set; }
 
+    /// <summary>True where each worker gets a circuit breaker for each of its pools.</summary>
+    public bool HasBreakers { get; set; }
+
     public IEnumerable<SlotGroup> All => _byNumber.Values;
 
     public SlotGroup? Find(long number) => _byNumber.GetValueOrDefault(number);
@@ -34,7 +38,10 @@ internal sealed class SlotGroups
         {
             if (Open(KindOf(pool, hello)) is not { } group) return false;
             group.WorkerIds.Add(worker.Id);
-            worker.Slots.Add(new WorkerSlots(worker, group, pool));
+            worker.Slots.Add(new WorkerSlots(worker, group, pool)
+            {
+                Breaker = HasBreakers ? new(BreakerRule.Default, static _ => { }) : null,
+            });
         }
 
         return true;
@@ -85,7 +92,7 @@ internal sealed class SlotGroups
         if (!HasRoom(key)) RemoveEmpty(static _ => true);
         if (!HasRoom(key)) return null;
         _length += key.Length;
-        group = new SlotGroup(kind with { Number = ++_lastNumber });
+        group = new SlotGroup(kind with { Number = ++_lastNumber }, () => Version++);
         return _byKind[key] = _byNumber[_lastNumber] = group;
     }
 

@@ -1,3 +1,5 @@
+using Swim.Core.Contract;
+using Swim.Core.Planning.Health;
 using Swim.Core.Pools;
 using Swim.Core.Pools.Elastic;
 
@@ -70,5 +72,18 @@ internal sealed class WorkerSlots(Worker worker, SlotGroup group, ServedPool poo
     /// <summary>Of equally busy workers, the one with the lowest turn gets the next task.</summary>
     public long Turn { get; set; }
 
-    public int Idle => IsOffered ? Math.Max(0, Count - Busy) : 0;
+    /// <summary>Null unless the node gives its workers breakers.</summary>
+    public Breaker? Breaker { get; set; }
+
+    /// <summary>The state of that, as its group has counted it.</summary>
+    public BreakerState Counted { get; set; }
+
+    public int Idle => IsOffered ? Math.Max(0, Usable - Busy) : 0;
+
+    private int Usable => Counted switch
+    {
+        BreakerState.Closed => Count,
+        BreakerState.HalfOpen => 1,
+        _ => 0,
+    };
 }

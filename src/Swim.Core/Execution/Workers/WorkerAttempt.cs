@@ -41,6 +41,9 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>How it ends, once its worker was told to stop it.</summary>
     public (AttemptOutcomeKind Kind, TaskFailure Failure)? Verdict { get; private set; }
 
+    /// <summary>The era of its worker's breaker in which it began.</summary>
+    public int BreakerEra { get; set; }
+
     /// <summary>True once its end is reported. Its slot is free then.</summary>
     public bool HasEnded { get; set; }
 

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -190,13 +191,15 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
             LostWorker = how is (AttemptOutcomeKind.Stopped, { Code: Losses.WorkerLost }) ? attempt.Worker.Id : "",
         };
         ends.AddOfWorker(call, end, attempt.Planner);
+        attempt.Slots.Breaker?.OnEnded(call.Now, attempt.BreakerEra, AttemptHealths.Of(outcome));
+        attempt.Slots.Group.FollowBreaker(call, attempt.Slots);
         attempt.Slots.Group.Update(attempt.Slots, -1);
         attempt.Slots.Group.Grant(call);
     }
 
     private void Seat(WorkerAttempt attempt, WorkerSlots slots)
     {
-        attempt.Slots = slots;
+        (attempt.Slots, attempt.BreakerEra) = (slots, slots.Breaker?.Era ?? 0);
         _attempts[attempt.Id] = slots.Worker.Attempts[attempt.Token] = attempt;
         if (!attempt.HasEnded) slots.Group.Update(slots, 1);
     }

@@ -94,6 +94,7 @@ internal sealed class WorkerTable
 
     private void Tend(ExecutorCall call, Worker worker, TimeSpan length, bool isPingDue)
     {
+        foreach (var slots in worker.Slots) slots.Group.FollowBreaker(call, slots);
         // Handlers in this process are there as long as it is, however busy.
         if (!worker.IsInProcess || !worker.IsConnected) worker.Silent += length;
         Groups.Refresh(call, worker);

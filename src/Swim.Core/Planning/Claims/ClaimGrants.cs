@@ -4,12 +4,15 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Queue;
+using Swim.Core.Planning.Sagas;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Claims;
@@ -22,6 +25,8 @@ internal sealed class ClaimGrants(
     ReplicaCall call, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
+
+    private readonly EffectWriter _effects = new(call, writes);
 
     /// <summary>Has the attempt wait: for its limits, and then in the queue for a slot.</summary>
     public void Enqueue(NextAttempt next)
@@ -71,9 +76,31 @@ internal sealed class ClaimGrants(
         if (HoldsBack(cells, task) || WaitsForLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
         var terms = new TaskTerms(cells, task, call.Now);
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
+        else if (terms.Failure is null && !waiting.Breakers.Lets(terms)) WaitForBreaker(terms);
         else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, number)) waiting.Queue.Leave(terms.Ref);
         else return terms;
         return null;
+    }
+
+    // Asked when it enters the queue and again at its turn, or queued tasks would still fail. It must hold no key that others need.
+    private void WaitForBreaker(TaskTerms terms)
+    {
+        waiting.Leave(terms.Ref);
+        majority.Forget(terms.Ref.Workflow, terms.Ref.Task);
+        waiting.Breakers.Hold(terms);
+    }
+
+    // Who learns from the end of the attempt; null for nobody.
+    private Action<AttemptHealth>? LearnersOf(NextAttempt next, SlotSource slot)
+    {
+        var (cells, task, _, _) = next;
+        if (cells.Level < LanguageLevel.OfFailures) return null;
+        var learners = task.Scheduling.Breaker is null ? null : waiting.Breakers.OnClaimed(new TaskTerms(cells, task, call.Now));
+        if (task.Scheduling.Limits.Any(static limit => limit.IsAdaptive))
+            learners += health => waiting.Gates.OnEnded(new TaskRef(cells.Id, task.Index), health);
+        if (task.Scheduling.Placement.Strategy != Strategy.Learned) return learners;
+        var claimedTicks = call.Now.Ticks;
+        return learners + (health => waiting.Offers.Find(slot)?.Costs.Learn(task.Tool, health, call.Now.Since(claimedTicks)));
     }
 
     private bool MayAskForVotes(NextAttempt next)
@@ -133,9 +160,11 @@ internal sealed class ClaimGrants(
         var dot = writes.WriteStatus(cells.Id, task.Index, order.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         writes.WriteInputs(attempt, order.Slot.Executor, given);
+        _effects.OnClaimed(cells, attempt, given);
         if (order.Home is { } home && home != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, home);
         var claim = claims.Watch(attempt, status);
         claims.Large.Add(claim, cells);
+        claim.Learners = LearnersOf(next, order.Slot);
         var dispatch = Dispatches.Of(call, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
         if (claim.Ballot is not null)
         {
@@ -161,6 +190,8 @@ internal sealed class ClaimGrants(
         var arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             ? new CallArguments([], full)
             : CallArguments.Of(cells, task, generation, number);
+        if (arguments.Failure == FlowCodes.NotHereYet && cells.IsUndo && call.Now.WallMs - cells.Created.PhysicalMs > FlowCodes.LostAfterMs)
+            arguments = arguments with { Failure = FlowCodes.UndoWithoutValues };
         if (arguments.Failure is null) cells.Run!.LastArgumentBytes = arguments.Json.Length;
         else if (arguments.Failure == FlowCodes.NotHereYet) Pause(cells, task, Agenda.Patience);
         else ends.FailUnclaimed(cells, task, generation, number, arguments.Failure);

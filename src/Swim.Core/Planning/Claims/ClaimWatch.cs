@@ -1,3 +1,4 @@
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 
@@ -31,6 +32,9 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
 
     // Why it is stopped, where only its task is cancelled.
     public TaskFailure? Cancellation { get; set; }
+
+    /// <summary>Is told how the attempt has ended. Null for most claims, and for all that were taken over.</summary>
+    public Action<AttemptHealth>? Learners { get; set; }
 
     // The votes that renew its lease; null where the consistency is any.
     public MajorityBallot? Ballot { get; set; }

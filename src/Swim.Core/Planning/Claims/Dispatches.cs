@@ -2,6 +2,7 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.Sagas;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs.Control;
@@ -17,7 +18,7 @@ internal static class Dispatches
     public static Dispatch Of(ReplicaCall call, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        var key = TaskKeys.Of(cells, attempt.Task, attempt.Generation);
+        var key = EffectWriter.KeyOf(cells, attempt);
         var yields = Losses.MayBePreempted(cells, task, attempt.Generation) && call.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
         var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Into(task.Tool, arguments.Json, TraceOf(cells)) : arguments.Json;
         return new Dispatch(attempt, call.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
@@ -40,7 +41,8 @@ internal static class Dispatches
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default);
     }
 
-    private static string TraceOf(WorkflowCells cells) =>
+    /// <summary>The trace that the submitter was in; empty for none.</summary>
+    public static string TraceOf(WorkflowCells cells) =>
         cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
 
     // A retry by hand that keeps the key goes on where the failed attempt was.

@@ -12,6 +12,9 @@ internal sealed class Agenda(Deadlines deadlines, TimeSpan sleepMax)
     private const int Work = -1;
     private const int Timeout = -2;
 
+    /// <summary>The same, for a rollback that waits for cells.</summary>
+    public const int Rollback = -3;
+
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     public static bool IsWhole(TaskRef due) => due.Task < 0;

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
@@ -23,7 +24,7 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         ValueScope scope, WorkflowDefinition body, ChildInput input, int round, IReadOnlyList<TaskInput>? given = null)
     {
         var (parent, tasks) = (scope.Cells, (long)input.Elements * body.Tasks.Count);
-        var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition!, scope.Task!.Value, body), input.Elements);
+        var definition = CanonicalWorkflow.WriteChild(Inherit(parent, scope.Task!.Value, body), input.Elements);
         // Also where it fails: that took as long.
         var parsed = JsonSize.InMemory(input.Json);
         store.Budget.Spend(definition.Length + (parsed / 2));
@@ -34,7 +35,7 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
             return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
         if (!TryGrow(parent.Root!, tasks)) return TooLarge(tasks);
         if (writes.Memory.FailureOf(parent, definition.Length + input.Json.Length + (tasks * HeldMemory.OfTask)) is { } full) return full;
-        var lineage = LineageOf(scope, round, input.Source).Encode();
+        var lineage = InSaga(LineageOf(scope, round, input.Source), parent, body).Encode();
         var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
         var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
@@ -48,13 +49,24 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
     private static DocumentError? FaultOf(ChildInput input) =>
         input.Json.Length == 0 || JsonDocumentReader.Read(input.Json).TryGet(out _, out var error) ? null : error;
 
-    private static WorkflowDefinition Inherit(WorkflowDefinition parent, int task, WorkflowDefinition body) => body with
+    // A workflow that a handler has returned may need a higher level than its parent.
+    private static WorkflowDefinition Inherit(WorkflowCells cells, int task, WorkflowDefinition body)
     {
-        Name = CellPayloads.Clip($"{parent.Name}/{parent.WrittenIdOf(task)}", WorkflowLimits.NameLengthMax),
-        Level = Math.Max(parent.Level, TaskFlow.Level),
-        Consistency = parent.Consistency,
-        OnWinnerChange = body.OnWinnerChange == WinnerChangePolicy.Accept ? parent.OnWinnerChange : body.OnWinnerChange,
-    };
+        var parent = cells.Definition!;
+        return body with
+        {
+            Name = CellPayloads.Clip($"{parent.Name}/{parent.WrittenIdOf(task)}", WorkflowLimits.NameLengthMax),
+            Level = Math.Max(Math.Max(parent.Level, body.Level), TaskFlow.Level),
+            Consistency = parent.Consistency,
+            OnWinnerChange = body.OnWinnerChange == WinnerChangePolicy.Accept ? parent.OnWinnerChange : body.OnWinnerChange,
+            IsInSaga = parent.IsInSaga && parent.Tasks[task].Flow.Section == Section.Tasks,
+        };
+    }
+
+    // An element is named by its idempotency key, so the children that two sides start for it are one saga.
+    private static Lineage InSaga(Lineage lineage, WorkflowCells parent, WorkflowDefinition body) => body.Group!.Kind == GroupKind.Saga
+        ? lineage with { Saga = Math.Max(1, lineage.Key) }
+        : lineage with { Saga = parent.SagaId, SagaChild = parent.SagaChild };
 
     private static Lineage LineageOf(ValueScope scope, int round, WorkflowId source)
     {

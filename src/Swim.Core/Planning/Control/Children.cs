@@ -12,9 +12,6 @@ namespace Swim.Core.Planning.Control;
 internal sealed class Children(
     ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends, ChildStarts starts)
 {
-    // A child is written in one record with the status that names it. One that stays away so long was lost with a disk.
-    private const long LostAfterMs = 60_000;
-
     /// <summary>Has the open children that a task started look at it.</summary>
     public void Wake(RunState run, int task)
     {
@@ -49,7 +46,9 @@ internal sealed class Children(
     // False for a child that was stopped before it could say how its task ends.
     private static bool HasVerdict(WorkflowCells child, TaskStatus status)
     {
-        var isStopped = (child.Run!.IsCutShort && child.Cause != StopCause.Timeout) || IsDropped(child);
+        // An element that somebody rolls back after its success leaves the tasks around it as they are.
+        if (child.Phase == WorkflowPhase.RollingBack) return child.Cause != StopCause.RolledBack || !status.State.IsTerminal();
+        var isStopped = (child.Run!.IsCutShort && child.Cause is not (StopCause.Timeout or StopCause.Failed)) || IsDropped(child);
         return !isStopped || (status.State == TaskState.Succeeded && HasUndoneSuccess(child));
     }
 
@@ -57,7 +56,8 @@ internal sealed class Children(
     private void GoOnWithout(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedChild followed, WorkflowCells? child)
     {
         if (cells.Run!.Stops(task)) ends.Cancel(cells, task.Index, status, null);
-        else if (child is null && call.Now.WallMs - status.Timestamp.PhysicalMs < LostAfterMs) agenda.Later(cells.Id, task.Index);
+        else if (child is null && call.Now.WallMs - status.Timestamp.PhysicalMs < FlowCodes.LostAfterMs)
+            agenda.Later(cells.Id, task.Index);
         else if (child?.Cause == StopCause.Cancelled)
             ends.Cancel(cells, task.Index, status, new("CANCELLED", "Its child was cancelled.", false));
         else BeginAgain(cells, task, status, child is null ? status.Attempt : status.Attempt + 1, followed.Round);
@@ -67,10 +67,11 @@ internal sealed class Children(
     private static bool IsDropped(WorkflowCells child) => child.Run!.Rules.Elements.All.NotNeeded > 0
         && !(child.Definition!.Group!.Completion.EndsEarly && (child.HasRetries || new ChildEnd(child).IsMet));
 
-    // By an earlier rejection, or by 'on_winner_change'.
-    private static bool HasUndoneSuccess(WorkflowCells child) => child.Run!.CountOf(TaskState.Failed) > 0
-        && child.Definition!.Tasks.Any(task => child.Run![task.Index] == TaskState.Failed && child.ResultsOf(task.Index).Any(
-            cell => RunPayloads.Result(cell).Generation < child.StatusOf(task.Index)!.Generation));
+    // By an earlier rejection, by 'on_winner_change', or by a rollback.
+    private static bool HasUndoneSuccess(WorkflowCells child) => child.Phase == WorkflowPhase.RollingBack
+        || (child.Run!.CountOf(TaskState.Failed) > 0
+            && child.Definition!.Tasks.Any(task => child.Run![task.Index] == TaskState.Failed && child.ResultsOf(task.Index).Any(
+                cell => RunPayloads.Result(cell).Generation < child.StatusOf(task.Index)!.Generation)));
 
     // True where the status wins over the one that was written with the child, so that one need not be waited for.
     private static bool IsBeaten(WorkflowCells child, Lineage lineage, TaskStatus? status) => status is not null

@@ -1,8 +1,10 @@
 using Swim.Core.Cells;
+using Swim.Core.Planning.Sagas;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -34,6 +36,7 @@ internal sealed class ControlFlow
         _starts = new ChildStarts(store, writes, agenda, _ends);
         Returns = new ReturnedChildren(call, store, writes, _starts, ends);
         _children = new Children(call, store, writes, agenda, _ends, ends, _starts);
+        Rollbacks = new Rollbacks(call, store, writes, agenda);
     }
 
     public Agenda Agenda { get; }
@@ -42,12 +45,15 @@ internal sealed class ControlFlow
 
     public ReturnedChildren Returns { get; }
 
+    public Rollbacks Rollbacks { get; }
+
     /// <summary>Before the tasks of a workflow are looked at. False where they cannot be yet.</summary>
     public bool Prepare(WorkflowCells cells, RunState run)
     {
         if (cells.EventCount > 0) _waits.Deliver(cells);
         if (run.HasMemory && !cells.IsPaused) Resume(cells, run.Memory.Paused);
-        if (cells.Lineage is { } lineage && !_children.MayPlan(cells, lineage))
+        if (cells.IsElement) Rollbacks.Follow(cells);
+        if (cells.Lineage is { } lineage && !(cells.IsUndo ? Rollbacks.MayPlan(cells) : _children.MayPlan(cells, lineage)))
         {
             if (cells.IsOpen) Agenda.Later(cells.Id);
             return false;
@@ -56,6 +62,7 @@ internal sealed class ControlFlow
         if (cells.Phase != WorkflowPhase.Active || run.Rules.HasMainEnded) Agenda.Drop(cells.Id);
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet)
             _writes.WriteStop(cells, StopCause.NotNeeded);
+        else if (Rollbacks.IsDoomed(cells, run)) _writes.WriteStop(cells, StopCause.Failed);
         else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
         return true;
     }
@@ -66,6 +73,8 @@ internal sealed class ControlFlow
         if (run.IsTouched) Agenda.Soon(cells.Id);
         else DerivedRun.Of(cells).NoteReviewed();
         if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
+        if (cells.IsUndo || cells.IsElement) Rollbacks.OnEnded(cells);
+        if (cells.IsUndo) return null;
         parent.Run!.Memory.Children.Remove((lineage.Task, cells.Id));
         parent.Run!.Touch(lineage.Task);
         return parent;

@@ -25,13 +25,14 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
         // The claim was made on another side, and is still on its way.
         if (task.Inputs.Count > 0 && given is null && status?.Detail.Token != attempt.Token) return false;
         var body = WorkflowReader.FromCanonical(canonical.Span, call.Settings.Level).Definition;
+        if (store.System.Level.Value < body?.Level) return false;
         // One more than any attempt of the handler, so that no late word of those counts.
         var next = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
         var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = next };
         var detail = TaskStatusDetail.Empty with { Executor = executor };
         var ran = new TaskStatus(attempt.Generation, default, attempt.Attempt, default, default, detail);
         writes.WritePassed(cells.Id, attempt.Task, ran, "it returned a workflow");
-        var failure = WhyNot(root, cells, body) is { } why
+        var failure = WhyNot(root, cells, task, body) is { } why
             ? new TaskFailure(ReturnedWorkflow.Invalid, $"The workflow that the handler returned {why}.", false)
             : starts.TryBegin(scope, AsChildOf(task, body!), new ChildInput(1, input), attempt.Generation, given);
         if (failure is not null) ends.Fail(cells.Id, attempt.Task, ran, failure.Code, failure.Message);
@@ -60,11 +61,13 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
     };
 
     // It may do what the submitted document may.
-    private static string? WhyNot(WorkflowCells root, WorkflowCells parent, WorkflowDefinition? body)
+    private static string? WhyNot(WorkflowCells root, WorkflowCells parent, TaskDefinition task, WorkflowDefinition? body)
     {
         if (body is not { Group: null }) return "cannot be read by this version";
         if (Reopener.DepthOf(parent) >= DepthMax) return $"would lie over {DepthMax} children deep: loop with 'until' or 'foreach'";
         if (body.Consistency > root.Definition!.Consistency) return "needs 'consistency: majority': set that in the submitted document";
+        if (body.IsInSaga && !root.Definition.IsInSaga) return "has an undo, and the submitted one has none: give one of its tasks one";
+        if (body.IsInSaga && parent.CleansUp(task)) return "uses 'compensate', but runs as an undo or to clean up";
         if (body.Secrets.Except(root.Definition.Secrets).FirstOrDefault() is { } secret)
             return $"names {secret}, which the submitted one does not";
         return GuardedTools.Of(body).FirstOrDefault(tool => root.Submitter?.Grants.MayUse(tool) == false) is { } missing

@@ -9,6 +9,9 @@ internal sealed class Candidates(IEnumerable<(Offer Offer, int Tier)> ordered)
 
     public (Offer Offer, int Tier)[] All { get; } = [.. ordered];
 
+    /// <summary>How many tasks have chosen among them by what was learned.</summary>
+    public int Uses { get; set; }
+
     /// <summary>The nodes of the first tier.</summary>
     public SortedSet<NodeId> BestNodes =>
         field ??= [.. All.TakeWhile(one => one.Tier == All[0].Tier).Select(static one => one.Offer.Source.Executor)];

@@ -25,9 +25,11 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
         var candidates = offers.For(wish);
         var tier = BestTier(candidates, priority);
         var best = _inHand.Where(offer => offer.Account.MaySpendOn(priority) && candidates.TierOf(offer) == tier);
+        if (wish.Strategy == Strategy.Learned) best = LearnedRouting.Choice([.. best], wish.Need.Tool, _turns);
         var chosen = wish.Strategy == Strategy.Weighted ? Strategies.BySlots([.. best], taskHash)
             : best.MaxBy(offer => Strategies.ScoreOf(wish.Strategy, offer, taskHash, call.Placement))!;
         chosen.LastTurn = ++_turns;
+        if (wish.Strategy == Strategy.Learned) offers.Reorder(wish, _turns);
         return chosen.Source;
     }
 

@@ -28,6 +28,9 @@ internal sealed class Offer(SlotSource source)
     /// <summary>The planner's count of tasks when it was given its last.</summary>
     public long LastTurn { get; set; }
 
+    /// <summary>What the planner has learned of it.</summary>
+    public ToolCosts Costs => field ??= new();
+
     /// <summary>How many tasks could start there at once.</summary>
     public int Waiting => Lines.Count == 0 ? 0 : Math.Min(Slots, Lines.Sum(static line => line.Count));
 

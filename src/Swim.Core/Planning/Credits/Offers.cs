@@ -15,6 +15,7 @@ internal sealed class Offers
     private readonly SortedList<NodeId, SortedList<long, Offer>> _ofWorkers = [];
     private readonly Dictionary<SlotWish, Candidates> _matches = [];
     private Placement _placement = null!;
+    private long _turn;
 
     /// <summary>What the members said last of their workers.</summary>
     public PoolDirectory Directory { get; private set; } = PoolDirectory.Empty;
@@ -70,14 +71,23 @@ internal sealed class Offers
         if (_matches.TryGetValue(wish, out var known)) return known;
         if (_matches.Count >= RememberedMax) _matches.Clear();
         var liked = wish.Prefer.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var meeting = Meeting(wish.Need).ToList();
+        var avoided = wish.Strategy == Strategy.Learned ? LearnedRouting.Avoided(meeting, wish.Need.Tool, _turn) : [];
         return _matches[wish] = new Candidates(
-            from offer in Meeting(wish.Need)
+            from offer in meeting
             let node = offer.Source.Executor
             let distance = wish.Home is { } home ? _placement.Between(home, node) : Locality.Node
             where distance <= wish.Locality || InjectedBugs.Is(Mutant.LocalityIgnored)
             let tier = (liked.Count(word => !Has(offer, word)) * ((int)Locality.Any + 1)) + (int)distance
-            orderby tier, _placement.Between(_placement.Self, node), Distances.StepOf(node)
+            orderby tier, avoided.Contains(offer), _placement.Between(_placement.Self, node), Distances.StepOf(node)
             select (offer, InjectedBugs.Is(Mutant.StealsFromAfar) ? 0 : tier));
+    }
+
+    /// <summary>A task with that wish had that turn. Now and then, what was learned changes whom its like asks first.</summary>
+    public void Reorder(SlotWish wish, long turn)
+    {
+        _turn = turn;
+        if (++For(wish).Uses >= LearnedRouting.TurnsOfOrder) _matches.Remove(wish);
     }
 
     /// <summary>The first node from that place on the ring that suits a wish without a home best; none where no node does.</summary>

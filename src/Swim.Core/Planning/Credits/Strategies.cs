@@ -16,7 +16,7 @@ internal static class Strategies
         for (var unit = 0; unit < units; unit++) hash = Math.Max(hash, StableHash.Of(node.Value, taskHash, (ulong)(group + unit)));
         return strategy switch
         {
-            Strategy.LeastBusy => (((long)offer.Account.Free << 20) / offer.Slots, hash),
+            Strategy.LeastBusy or Strategy.Learned => (((long)offer.Account.Free << 20) / offer.Slots, hash),
             Strategy.RoundRobin => (-offer.LastTurn, hash),
             _ => (0, hash),
         };

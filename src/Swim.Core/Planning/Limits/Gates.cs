@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -56,6 +57,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
             _permits.Want(passage, limit);
         passage.Permits.ForEach(_permits.Hold);
     }
+
+    /// <summary>The attempt of the task has ended so. The owners of its limits hear of it with the release.</summary>
+    public void OnEnded(TaskRef task, AttemptHealth health) => _passages.GetValueOrDefault(task)?.End = health;
 
     /// <summary>The task neither runs nor is ready.</summary>
     public void Release(TaskRef task) => Close(task, isHandedOver: false);

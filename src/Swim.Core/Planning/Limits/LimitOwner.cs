@@ -12,13 +12,17 @@ namespace Swim.Core.Planning.Limits;
 /// </summary>
 internal sealed class LimitOwner(ReplicaCall call)
 {
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
+
     private readonly Dictionary<LimitKey, OwnedLimit> _limits = [];
     private readonly FairQueue<PermitLease, OwnedLimit> _waiting = new(call.Settings.Aging, static limit => limit.Key.ToString());
     private readonly PriorityQueue<PermitLease, long> _expiries = new();
+    private readonly Dictionary<LimitKey, LearnedLimit> _learned = [];
     private readonly Tenure _tenure = new(call);
     private readonly HashSet<OwnedLimit> _changed = [];
     private readonly HashSet<OwnedLimit> _quiet = [];
     private readonly HashSet<PermitLease> _toAnswer = [];
+    private long _forgetTicks;
 
     public void OnAsks(NodeId planner, PermitAsks asks)
     {
@@ -35,6 +39,12 @@ internal sealed class LimitOwner(ReplicaCall call)
         _waiting.Age(call.Now.WallMs);
         _changed.UnionWith(_quiet);
         _quiet.Clear();
+        if (_learned.Count == 0 || call.Now.Ticks < _forgetTicks) return;
+        _forgetTicks = call.Now.After(ForgetAfter / 10);
+        foreach (var (key, learned) in _learned)
+        {
+            if (call.Now.Since(learned.UsedTicks) >= ForgetAfter && !_limits.ContainsKey(key)) _learned.Remove(key);
+        }
     }
 
     /// <summary>Grants what can be granted, and answers.</summary>
@@ -69,6 +79,8 @@ internal sealed class LimitOwner(ReplicaCall call)
         {
             if (known.Planner == planner && known.Ask.Id == ask.Id && ask.Step != PermitStep.Release) return known;
             if (!Replaces(planner, ask, known)) return null;
+            if (known is { Ask.IsAdaptive: true, IsGranted: true })
+                LearnedOf(limit).Learn(ask.End, known.Era, limit.Holders.Count, known.Ask.Max);
             Remove(known);
             _toAnswer.Remove(known);
         }
@@ -135,7 +147,7 @@ internal sealed class LimitOwner(ReplicaCall call)
 
     private void Decide(OwnedLimit limit)
     {
-        while (_waiting.FirstOf(limit) is { } next && limit.Holders.Count < next.Item.Ask.Max)
+        while (_waiting.FirstOf(limit) is { } next && limit.Holders.Count < MaxFor(next.Item))
         {
             _waiting.Serve(next);
             Grant(next.Item);
@@ -146,11 +158,20 @@ internal sealed class LimitOwner(ReplicaCall call)
         foreach (var lease in limit.Displaced(out var newest)) Cancel(lease, $"It is {LimitWords.NameOf(newest.Ask)}.");
     }
 
+    private int MaxFor(PermitLease lease) => lease.Ask.IsAdaptive ? LearnedOf(lease.Limit).Within(lease.Ask.Max) : lease.Ask.Max;
+
+    private LearnedLimit LearnedOf(OwnedLimit limit)
+    {
+        var learned = _learned.GetValueOrDefault(limit.Key) ?? (_learned[limit.Key] = new LearnedLimit());
+        learned.UsedTicks = call.Now.Ticks;
+        return learned;
+    }
+
     private void Grant(PermitLease lease)
     {
         _waiting.Leave(lease);
         lease.Limit.Impatient.Remove(lease);
-        lease.Limit.Holders.Add(lease);
+        if (lease.Limit.Holders.Add(lease) && lease.Ask.IsAdaptive) lease.Era = LearnedOf(lease.Limit).Era;
         _toAnswer.Add(lease);
     }
 
@@ -178,6 +199,8 @@ internal sealed class LimitOwner(ReplicaCall call)
             { RevokedFor: { } newer } => (PermitVerdict.Revoked, newer),
             { IsGranted: true } => (PermitVerdict.Granted, ""),
             { IsOpen: false } => (PermitVerdict.Refused, lease.Limit.HeldBy()),
+            { Ask.IsAdaptive: true } when call.Now.Ticks >= lease.Limit.GrantsFrom =>
+                (PermitVerdict.Waiting, $"It has learned {MaxFor(lease)}. {lease.Limit.HeldBy()}"),
             _ when call.Now.Ticks >= lease.Limit.GrantsFrom => (PermitVerdict.Waiting, lease.Limit.HeldBy()),
             _ => (PermitVerdict.Waiting, $"Its owner {call.Placement.NameOf(call.Self)} is new, and first listens for who holds it."),
         };

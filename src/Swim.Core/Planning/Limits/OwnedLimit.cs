@@ -49,6 +49,9 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
     /// <summary>True for a start that counts against a rate until its time is over.</summary>
     public bool IsSpent { get; set; }
 
+    /// <summary>Of an adaptive permit: the <see cref="LearnedLimit.Era"/> in which it was granted.</summary>
+    public int Era { get; set; }
+
     /// <summary>Who takes its place, in words.</summary>
     public string? RevokedFor { get; set; }
 

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -21,6 +22,9 @@ internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generati
 
     public bool HasStarted { get; set; }
 
+    /// <summary>How its attempt has ended, for the limits that adapt.</summary>
+    public AttemptHealth End { get; set; }
+
     /// <summary>Why a limit cancels its task; null where none does.</summary>
     public TaskFailure? Cancellation { get; set; }
 
@@ -34,7 +38,10 @@ internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generati
         // A task that was let in is not new any more. Its own last attempt may still count.
         var onLimit = attempt > 1 && limit.OnLimit == OnLimit.CancelNew ? OnLimit.Queue : limit.OnLimit;
         var id = new PermitId(KeyOf(limit), Attempt, ticket);
-        return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, terms.Precedence, cells.Created.Value, terms.Task.Id);
+        return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, terms.Precedence, cells.Created.Value, terms.Task.Id)
+        {
+            IsAdaptive = limit.IsAdaptive,
+        };
     }
 }
 

@@ -46,7 +46,7 @@ internal sealed class PermitBook(ReplicaCall call)
     public void Release(Permit permit, bool tells)
     {
         if (!_open.Remove(permit.Ask.Id.Ticket) || !tells) return;
-        _released.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release));
+        _released.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release) { End = permit.Limit.IsAdaptive ? permit.Passage.End : default });
         _unsent.Add(_released[^1]);
     }
 

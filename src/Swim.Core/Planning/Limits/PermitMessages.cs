@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -60,7 +61,14 @@ public enum PermitVerdict : byte
 /// <param name="Left">How long a start still counts against a rate.</param>
 public sealed record PermitAsk(
     PermitId Id, PermitStep Step, int Max = 1, OnLimit OnLimit = default, Precedence Precedence = default, ulong Submitted = 0,
-    string Task = "", TimeSpan Left = default);
+    string Task = "", TimeSpan Left = default)
+{
+    /// <summary>As <see cref="Limit.IsAdaptive"/>. An owner before level 3 is not told, and uses <see cref="Max"/>.</summary>
+    public bool IsAdaptive { get; init; }
+
+    /// <summary>With the release of an adaptive permit: how its attempt has ended.</summary>
+    public AttemptHealth End { get; init; }
+}
 
 /// <summary>The owner's word on a permit.</summary>
 /// <param name="Id">Which.</param>

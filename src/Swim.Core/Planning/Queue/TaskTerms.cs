@@ -3,6 +3,7 @@ using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Queue;
 
@@ -21,6 +22,7 @@ internal sealed class TaskTerms
         Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
         Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
         Limits = task.Scheduling.Limits.Count == 0 ? [] : [.. Ordered(task.Scheduling.Limits)];
+        if (task.Scheduling.Breaker is { } rule) Breaker = new(cells.Submission!.Namespace, rule with { Category = CategoryOf(rule) });
     }
 
     public TaskDefinition Task { get; }
@@ -35,6 +37,9 @@ internal sealed class TaskTerms
     /// <summary>In the order in which they are taken. It is the same for all tasks, so none wait for each other in a circle.</summary>
     public IReadOnlyList<Limit> Limits { get; }
 
+    /// <summary>Null for none.</summary>
+    public BreakerName? Breaker { get; }
+
     /// <summary>Why a key has no value; null where all have one.</summary>
     public TaskFailure? Failure { get; private set; }
 
@@ -45,6 +50,16 @@ internal sealed class TaskTerms
         if (InjectedBugs.Is(Mutant.KeysInAnyOrder)) return resolved;
         return resolved.OrderBy(static limit => limit.Period).ThenBy(static limit => limit.Key, StringComparer.Ordinal)
             .ThenBy(static limit => limit.Max).DistinctBy(static limit => (limit.Key, limit.Period));
+    }
+
+    private string CategoryOf(BreakerRule rule)
+    {
+        if (rule.Category.Length > 0) return Resolve(rule.Category);
+        var url = Task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost ? ValueTemplate.TextOf(Task.Arguments["url"]) : "";
+        // A host that is made at run time is not looked up: it may be a secret.
+        return url.Split('/', '?', '#') is [_, "", [_, ..] authority, ..] && !authority.Contains('$', StringComparison.Ordinal)
+            ? Short(authority[(authority.LastIndexOf('@') + 1)..].ToLowerInvariant())
+            : Task.Tool[..Math.Max(0, Task.Tool.IndexOf(':', StringComparison.Ordinal))];
     }
 
     private ulong? HashOf(string key) => key.Length == 0 ? null : StableHash.Of(Resolve(key), StableHash.Of(_cells.Submission!.Namespace));
@@ -61,3 +76,6 @@ internal sealed class TaskTerms
     private static string Short(string key) =>
         CellPayloads.Clip(key, KeyBytesMax) is var start && start == key ? key : $"{start}#{StableHash.Of(key):x16}";
 }
+
+/// <summary>Names a circuit breaker. The category of its rule has its value.</summary>
+internal sealed record BreakerName(string Namespace, BreakerRule Rule);

@@ -131,13 +131,13 @@ internal static class AttemptCodec
 
         table.Add(MessageType.WorkerCatalog, new WireForm<WorkerCatalog>(
             3,
-            static (ref to, catalog) =>
+            static (ref to, catalog, level) =>
             {
                 to.Write(catalog.Epoch);
                 to.Write(catalog.Version);
-                to.WriteList(catalog.Groups, WorkerGroup.Write);
+                WorkerGroup.Form.WriteList(ref to, catalog.Groups, level);
             },
-            static (ref from) => new(from.ReadUInt64(), from.ReadCount(), from.ReadList(WorkerGroup.Read))));
+            static (ref from) => new(from.ReadUInt64(), from.ReadCount(), from.ReadList(WorkerGroup.Form.Read))));
 
         table.Add(MessageType.WorkerCatalogAck, new WireForm<WorkerCatalogAck>(
             3,

@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
+using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Limits;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
@@ -20,7 +21,7 @@ internal static class SchedulingCodec
         },
         static (ref from) => new(ReadPrecedence(ref from), from.ReadIndex()));
 
-    private static readonly WireForm<PermitAsk> AskForm = new(
+    private static readonly WireForm<PermitAsk> AskForm = new WireForm<PermitAsk>(
         15,
         static (ref to, ask) =>
         {
@@ -36,7 +37,17 @@ internal static class SchedulingCodec
         static (ref from) => new(
             ReadId(ref from), (PermitStep)from.ReadCount((long)PermitStep.Release), (int)from.ReadCount(Limit.CountMax),
             (OnLimit)from.ReadCount((long)OnLimit.CancelNew), ReadPrecedence(ref from), from.ReadUInt64(), ReadName(ref from),
-            ReadPeriod(ref from)));
+            ReadPeriod(ref from)))
+        .Then(
+            LanguageLevel.OfFailures,
+            static ask => ask.IsAdaptive,
+            static (ref to, ask) => to.Write(ask.IsAdaptive),
+            static (ref from, ask) => ask with { IsAdaptive = from.ReadBoolean() })
+        .Then(
+            LanguageLevel.OfFailures,
+            static ask => ask.End != AttemptHealth.Unknown,
+            static (ref to, ask) => to.Write((byte)ask.End),
+            static (ref from, ask) => ask with { End = (AttemptHealth)from.ReadCount((long)AttemptHealth.Bad) });
 
     private static readonly WireForm<PermitAnswer> AnswerForm = new(
         8,

@@ -22,7 +22,13 @@ internal sealed class ChildEnd(WorkflowCells child)
     private readonly FlowValues _values = new();
 
     /// <summary>True where the elements that have ended so far meet the rule.</summary>
-    public bool IsMet => _group.OnPartialFailure != PartialFailure.Abort
+    public bool IsMet => child.Phase != WorkflowPhase.RollingBack && HasEnoughSuccesses;
+
+    /// <summary>True where it will fail, however its open elements end.</summary>
+    public bool IsDoomed => _group is { OnPartialFailure: PartialFailure.Abort, Fallback: null }
+        && !_group.Completion.IsMet(_elements.Count, _elements.Count - _elements.All.Failed, _elements.All.Failed);
+
+    private bool HasEnoughSuccesses => _group.OnPartialFailure != PartialFailure.Abort
         || (_group.Completion.IsMet(_elements.Count, _elements.All.Succeeded, _elements.All.Failed)
             && (_group.Completion.Rule != CompletionRule.Majority || OfMajority() is not null));
 
@@ -42,6 +48,7 @@ internal sealed class ChildEnd(WorkflowCells child)
     {
         _ when _group.Kind == GroupKind.Run || (!_group.IsRepeated && _definition.HasOutput) =>
             Of(CanonicalJson.Write(_values.Resolve(_definition.Output, new ValueScope(child, 0)))),
+        { Kind: GroupKind.Saga } when _elements.Count == 1 => Of(0),
         { Completion.Rule: CompletionRule.First } => Of(Successes.MinBy(EndOf)),
         { Completion.Rule: CompletionRule.Majority } => Of(OfMajority()!.Value),
         _ => All(),
@@ -78,6 +85,8 @@ internal sealed class ChildEnd(WorkflowCells child)
     private ControlEnd Failure()
     {
         var counts = $"{_elements.All.Succeeded} of {_elements.Count} succeeded, {_elements.All.Failed} failed.{FirstError()}";
+        if (child.Phase == WorkflowPhase.RollingBack && _elements.All.Failed == 0)
+            return ControlEnd.Failed(FlowCodes.RolledBack, "It was rolled back by hand, or on the other side of a partition.");
         if (child is { Cause: StopCause.Timeout, Run.IsCutShort: true }) return ControlEnd.Failed(FlowCodes.Timeout, counts);
         if (_group.Completion.Rule == CompletionRule.AtLeast) counts = $"Fewer than 'at_least' have succeeded. {counts}";
         return _group.Completion.Rule == CompletionRule.Majority

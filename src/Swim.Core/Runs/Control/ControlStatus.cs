@@ -55,8 +55,10 @@ internal static class ControlStatus
         public string PathOf(int task) =>
             (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
 
-        /// <summary>True for a task of <c>on_failure</c> or <c>finally</c>, and for those of the children that one runs.</summary>
-        public bool CleansUp(TaskDefinition task) => task.Flow.Section != Section.Tasks
+        /// <summary>
+        /// True for an undo and a task of <c>on_failure</c> or <c>finally</c>, and for those of the children that one runs.
+        /// </summary>
+        public bool CleansUp(TaskDefinition task) => task.Flow.Section != Section.Tasks || cells.Lineage is { Covers: not 0 }
             || (cells.Parent is { } parent && parent.CleansUp(parent.Definition!.Tasks[cells.Lineage!.Task]));
 
         /// <summary>The child that a task follows, where it is here.</summary>

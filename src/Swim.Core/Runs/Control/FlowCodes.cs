@@ -14,6 +14,13 @@ internal static class FlowCodes
     public const string ExpressionFailed = "EXPRESSION_FAILED";
     public const string TooManyRounds = "TOO_MANY_ROUNDS";
     public const string TreeTooLarge = "TREE_TOO_LARGE";
+    public const string RolledBack = "ROLLED_BACK";
+
+    /// <summary>A child is written in one record with what names it. A cell that stays away so long was lost with a disk.</summary>
+    public const long LostAfterMs = 60_000;
+
+    public static readonly TaskFailure UndoWithoutValues =
+        new("UNDO_IMPOSSIBLE", "What the task was given, or gave, is not stored on any node that can be reached.", false);
 
     /// <summary>Cells of a parent or child are still on their way. Never stored: the planner tries again.</summary>
     public static readonly TaskFailure NotHereYet = new("NOT_YET_HERE", "A related workflow has not arrived on this node yet.", true);

@@ -23,12 +23,30 @@ internal sealed partial class FlowValues
             (Variables.Group, _) => CountsOf(scope.Cells),
             (Variables.Input, null or GroupKind.Run) => InputOf(scope.Cells),
             (Variables.Error, null or GroupKind.Run) => ErrorOf(scope.Cells),
+            (Variables.Undo, GroupKind.Undo) => UndoOf(scope.Cells.Lineage!),
+            (Variables.Output or Variables.State, GroupKind.Undo) => OfEffect(variable, scope.Cells),
             _ when scope.Task is null => null,
             (Variables.Item, GroupKind.Each) => ItemOf(scope),
             (Variables.Index, GroupKind.Each) => Values.Of(scope.Element),
             (Variables.Output or Variables.State, _) => OfTask(variable, scope),
             _ => null,
         };
+
+    private static DocumentNode UndoOf(Lineage undo) =>
+        Values.Map(("key", Values.Of($"{undo.Key:x16}")), ("succeeded", Values.OfJson(undo.Covers == UndoFact.CoversSuccess)));
+
+    // The input of an undo is a list with the output of its effect, or an empty one.
+    private DocumentNode? OfEffect(ExpressionVariable variable, WorkflowCells undo)
+    {
+        if (undo.Parent is not { } parent || parent.Definition!.WrittenIdOf(undo.Lineage!.Task) != variable.Task) return null;
+        var input = InputOf(undo);
+        if (input.Kind != DocumentKind.List) return Fail(FlowCodes.UndoWithoutValues);
+        // A handler that returned a workflow has no output of its own: its task has that of the workflow.
+        if (input.Items is [{ Kind: DocumentKind.Null }] && parent.ChildIdOf(undo.Lineage.Task) is not null) return null;
+        if (input.Items is [var output]) return output;
+        _lastRead = TaskState.Skipped;
+        return Values.Null;
+    }
 
     private DocumentNode? OfTask(ExpressionVariable variable, ValueScope scope)
     {

@@ -31,6 +31,8 @@ internal static class FlowWords
     {
         StopCause.NotNeeded => NotNeeded,
         StopCause.Timeout => new(FlowCodes.Timeout, $"The 'timeout' of {cells.Definition!.Name} has passed.", false),
+        StopCause.Failed => new("CANCELLED", "Another task has failed, so the rest is stopped for the rollback.", false),
+        StopCause.RolledBack => new("CANCELLED", "Somebody has asked for a rollback.", false),
         StopCause.Superseded => new("SUPERSEDED", "The parent follows another child, which was started with other values.", false),
         _ => null,
     };
@@ -51,6 +53,7 @@ internal static class FlowWords
     {
         _ when task.DependsOn.Any(other => !run[other].IsTerminal()) => null,
         { Elements: var elements } when !elements.Admits(task.Index) => "Waits for earlier elements: the loop has a max_concurrency.",
+        { HasMainEnded: true, Effects.IsBusy: true } => "Waits for the end of the rollback.",
         _ => "Waits for the end of the tasks before it.",
     };
 

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;
@@ -16,6 +17,17 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     private readonly OrderedDictionary<(WorkflowId, int), Reopening> _chosen = [];
     private readonly HashSet<WorkflowId> _withHandlers = [];
     private Refused? _refusal;
+    private int _rolledBack;
+
+    /// <summary>The service would recognize the refunded key and charge nothing, and the order would ship.</summary>
+    public static Refused RolledBack => new(
+        RefusalReason.FailedPrecondition, FlowCodes.RolledBack,
+        "Its effects were rolled back, so its tasks cannot run again. Submit it anew, with another idempotency key.");
+
+    /// <summary>The tasks of <c>on_failure</c> that have succeeded, and now have another end to answer.</summary>
+    public IEnumerable<string> AnsweredFailures => Tasks
+        .Where(static one => one.Cells.Definition!.Tasks[one.Task].Flow.Section == Section.OnFailure)
+        .Where(static one => one.Cells.Run![one.Task] == TaskState.Succeeded).Select(static one => one.Cells.PathOf(one.Task));
 
     public IEnumerable<Reopening> Tasks => _chosen.Values;
 
@@ -24,6 +36,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     {
         if (command.Task.Length == 0) AddFailed(target);
         else AddFound(new TaskSearch(target, command.Task));
+        if (command.Task.Length > 0 || target.Lineage is not null) RefuseWhatLeavesSagaFailed();
+        if (_chosen.Count == 0 && _rolledBack > 0) _refusal ??= RolledBack;
         if (_chosen.Count == 0 && _refusal is null)
             Refuse("NOTHING_TO_RETRY", command.Task.Length == 0 ? WhyNoneFailed() : "The task has not run.");
         return _refusal;
@@ -35,6 +49,23 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         target.Tree().Skip(1).FirstOrDefault(static child => HasFailures(child.Run!)) is { Parent: { } parent, Lineage.Task: var task }
             ? $"All failures were tolerated. To retry them, name their loop, group or stage: --task {parent.PathOf(task)}"
             : "No task has failed. To run one again, name it.";
+
+    // The failure that is left would stop the tasks at once, and undo even what a cancel was told to keep.
+    private void RefuseWhatLeavesSagaFailed()
+    {
+        foreach (var tasks in Tasks.GroupBy(static one => one.Cells).Where(static tasks => IsStoppedSaga(tasks.Key)))
+        {
+            var (cells, all) = (tasks.Key, tasks.Key.Definition!.Tasks);
+            if (cells.Cause != StopCause.KeepEffects && !tasks.Any(one => all[one.Task].Flow.Section == Section.Tasks)) continue;
+            var left = all.FirstOrDefault(task => task.Flow.Section == Section.Tasks && !_chosen.ContainsKey((cells.Id, task.Index))
+                && cells.Run![task.Index] is TaskState.Failed or TaskState.Cancelled && !IsRolledBack(cells, task.Index));
+            if (left is not null)
+                Refuse("RETRY_ALL", $"'{cells.PathOf(left.Index)}' would stay failed, and start a rollback: use swim retry {cells.RootId}");
+        }
+    }
+
+    private static bool IsStoppedSaga(WorkflowCells cells) =>
+        cells.Definition!.IsInSaga && (cells.Lineage is null || cells.Cause is not (StopCause.None or StopCause.NotNeeded));
 
     private void AddFound(TaskSearch search)
     {
@@ -53,8 +84,9 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         var (run, before) = (cells.Run!, _chosen.Count);
         foreach (var task in Enumerable.Range(0, run.Definition.Tasks.Count).Where(task => run[task] != TaskState.Succeeded))
         {
-            var child = run[task] == TaskState.Skipped ? null : cells.ChildOf(task);
-            if (_chosen.ContainsKey((cells.Id, task)) || (child is not null && AddFailed(child))) continue;
+            var (child, rolledBack) = (run[task] == TaskState.Skipped ? null : cells.ChildOf(task), _rolledBack);
+            if (_chosen.ContainsKey((cells.Id, task)) || IsRolledBack(cells, task)) continue;
+            if (child is not null && (AddFailed(child) || _rolledBack > rolledBack)) continue;
             if (run[task] is TaskState.Failed or TaskState.Cancelled)
                 Add(cells, task, command.NewKey, child is not null && !NeedsNewChild(cells, task));
         }
@@ -82,6 +114,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     private void Add(WorkflowCells cells, int task, bool newKey, bool keepsChild = false)
     {
         if (cells.StatusOf(task) is not { State: not TaskState.Pending } status || _chosen.ContainsKey((cells.Id, task))) return;
+        if (IsRolledBack(cells, task)) _refusal ??= RolledBack;
+        if (cells.IsUndo) Refuse("IS_CHILD", $"An undo is retried with its workflow: swim retry {cells.RootId}");
         if (cells.IsOpen && cells.Phase != WorkflowPhase.Active) Refuse("CANCELLING", "The workflow is being stopped: wait for its end.");
         if (cells.SupersededBy is { } other) Refuse("SUPERSEDED", $"Workflow {other} has taken its place: retry that one.");
         if (status.State.IsTerminal()) _chosen[(cells.Id, task)] = new Reopening(cells, task, newKey, keepsChild);
@@ -98,6 +132,17 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (!_withHandlers.Add(cells.Id)) return;
         foreach (var task in cells.Definition!.Tasks.Where(static task => task.Flow.Section != Section.Tasks))
             Add(cells, task.Index, command.NewKey || cells.Run![task.Index] == TaskState.Succeeded);
+    }
+
+    // The handlers of a workflow that was rolled back may run again.
+    private bool IsRolledBack(WorkflowCells cells, int task)
+    {
+        if (cells.Effects is not { } book || cells.CleansUp(cells.Definition!.Tasks[task])) return false;
+        var own = cells.ChildOf(task) is { IsElement: true } element ? element.SagaId : cells.SagaId;
+        var isBegun = book.WhyBegun(cells.SagaId) != StopCause.None || book.WhyBegun(own) != StopCause.None;
+        if (!isBegun || InjectedBugs.Is(Mutant.RetryAfterRollback)) return false;
+        _rolledBack++;
+        return true;
     }
 
     private void Refuse(string code, string message) => _refusal ??= new Refused(RefusalReason.FailedPrecondition, code, message);

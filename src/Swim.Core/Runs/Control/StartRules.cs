@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -21,6 +22,9 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
     private readonly int _beforeFinally = definition.Tasks.Count(static task => task.Flow.Section < Section.Finally);
 
     public Elements Elements { get; } = new(definition);
+
+    /// <summary>The handlers wait for the undos.</summary>
+    public EffectBook? Effects { get; init; }
 
     /// <summary>The tasks outside <c>on_failure</c> and <c>finally</c>.</summary>
     public Tally Main => _sections[(int)Section.Tasks];
@@ -77,7 +81,9 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         Section.Tasks =>
             definition.Group is { IsSequential: true } stage && task.Index > 0 ? After(task.Index - 1, stage) : Ending.Succeeded,
         var section when !HasEnded(section - 1) && !InjectedBugs.Is(Mutant.FinallyAtOnce) => Ending.Open,
-        Section.OnFailure when Main.Failed == 0 || cells.Cause is not (StopCause.None or StopCause.Timeout) => Ending.Passed,
+        _ when Effects?.IsBusy == true && !InjectedBugs.Is(Mutant.HandlersBeforeUndos) => Ending.Open,
+        Section.OnFailure when Main.Failed == 0 && cells.Phase != WorkflowPhase.RollingBack => Ending.Passed,
+        Section.OnFailure when cells.Cause is not (StopCause.None or StopCause.Timeout or StopCause.Failed) => Ending.Passed,
         _ => Ending.Succeeded,
     };
 

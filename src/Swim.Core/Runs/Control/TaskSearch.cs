@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 
@@ -45,7 +46,8 @@ internal sealed class TaskSearch
     private FoundTask? Follow()
     {
         var cells = _top;
-        foreach (var id in _path.Split('/')[..^1]) cells = cells?.Definition!.Find(id) is { } outer ? cells.ChildOf(outer.Index) : null;
+        foreach (var id in _path.Split('/')[..^1])
+            cells = cells?.Definition!.Find(id) is { } outer ? cells.ChildOf(outer.Index) ?? cells.UndoOf(outer.Index) : null;
         return cells?.Definition!.Find(_id) is { } task ? new(cells, task) : null;
     }
 

@@ -5,6 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs.History;
 
@@ -54,8 +55,11 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
 
     private HistoryEntry? OfWorkflow() => cell.Key.Kind switch
     {
+        CellKind.Definition when cells.IsUndo => Whole(HistoryKind.Submitted, $"undo {cells.Id} of key {cells.Lineage!.Key:x16}", null),
         CellKind.Definition when cells.Lineage is not null => Whole(HistoryKind.Submitted, $"child {cells.Id}", null),
         CellKind.Definition => Whole(HistoryKind.Submitted, cells.Definition!.Name, cells.Submitter?.Name),
+        CellKind.PhaseEntered when cell.Key.Subkey.B == (ulong)WorkflowPhase.RollingBack =>
+            Whole(HistoryKind.RolledBack, $"for the cause {EnumName.Of((StopCause)cell.Key.Subkey.C)}", null),
         CellKind.PhaseEntered when (StopCause)cell.Key.Subkey.C is not StopCause.Cancelled and var cause =>
             Whole(HistoryKind.Stopped, EnumName.Of(cause), null),
         CellKind.Phase or CellKind.PhaseEntered => Whole(HistoryKind.Stopped, "CANCELLED", cells.Canceller?.Name),

@@ -1,5 +1,3 @@
-using Swim.Core.Workflows.Expressions.Syntax;
-
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>The fields of <c>$RUN</c> that tell its scheduled time in the zone of its schedule.</summary>
@@ -14,17 +12,6 @@ internal static class LocalTimeFields
     }
 
     /// <summary>True where a well-formed expression names one of them, after a dot or in brackets.</summary>
-    public static bool AreNamedIn(string expression)
-    {
-        var tokens = Lexer.Read(expression);
-        return Enumerable.Range(0, Math.Max(0, tokens.Count - 2))
-            .Any(at => tokens[at].Text == "$" + Variables.Run && FieldOf(tokens[at + 1], tokens[at + 2]) is Time or Date or Zone);
-    }
-
-    private static string? FieldOf(Token sign, Token name) => (sign.Text, name.Kind) switch
-    {
-        (".", TokenKind.Word) => name.Text,
-        ("[", TokenKind.String) => StringLiteral.Read(name),
-        _ => null,
-    };
+    public static bool AreNamedIn(string expression) =>
+        NamedFields.In(expression, Variables.Run).Any(static field => field is Time or Date or Zone);
 }

@@ -20,6 +20,9 @@ public sealed record TaskGroup(GroupKind Kind)
     /// <summary>What a stage does about tasks that fail.</summary>
     public PartialFailure OnPartialFailure { get; init; }
 
+    /// <summary>Of an undo: whether it runs for an effect without a success.</summary>
+    public IfUnknown IfUnknown { get; init; }
+
     /// <summary>True where all tasks run once for each element. Else each task is an element.</summary>
     public bool IsRepeated => Kind is GroupKind.Each or GroupKind.Replicas;
 }
@@ -43,6 +46,22 @@ public enum GroupKind
     Stage,
 
     /// <summary><c>run</c>: another document, with its own input.</summary>
+    Run,
+
+    /// <summary>An element of a loop with <c>rollback: each</c>.</summary>
+    Saga,
+
+    /// <summary><c>compensate</c>.</summary>
+    Undo,
+}
+
+/// <summary>What a rollback does about a task that was claimed and has no success.</summary>
+public enum IfUnknown
+{
+    /// <summary>It reports the task.</summary>
+    Skip,
+
+    /// <summary>It runs the compensation.</summary>
     Run,
 }
 

@@ -14,7 +14,7 @@ internal static class Variables
 
     public const string Input = "INPUT", Output = "OUTPUT", State = "STATE", Run = "RUN";
 
-    public const string Item = "ITEM", Index = "INDEX", Error = "ERROR", Results = "RESULTS", Group = "GROUP";
+    public const string Item = "ITEM", Index = "INDEX", Error = "ERROR", Results = "RESULTS", Group = "GROUP", Undo = "UNDO";
 
     public const string SecretMarker = "$SECRET[";
 

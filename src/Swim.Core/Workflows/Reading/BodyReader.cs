@@ -29,12 +29,22 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
     private WorkflowDefinition? ReadTasks(TaskGroup? group, Func<TaskDraft>? only)
     {
         var drafts = only is null ? ReadMain() : [only()];
-        drafts?.AddRange([.. ReadHandlers(Section.OnFailure), .. ReadHandlers(Section.Finally)]);
+        drafts?.AddRange([.. ReadHandlers(Section.OnFailure, drafts), .. ReadHandlers(Section.Finally, drafts)]);
+        if (group?.Kind == GroupKind.Undo) drafts = drafts?.ConvertAll(WithoutWaits);
         var named = new List<TaskWait>();
         var hasOutput = fields.TryGetEvenNull("output", out var field);
         var output = hasOutput ? ReferenceScan.Read(context, field, named) : null;
         var body = drafts is null ? null : new TaskGraph(context, drafts, outer).Build(named, group);
         return body is null ? null : body with { Output = output, HasOutput = hasOutput };
+    }
+
+    private static bool Compensates(TaskDraft task) => task.Compensation is not null || task.Flow.Body?.Compensates == true;
+
+    // All that an undo names lies outside, even a task that is called like itself.
+    private TaskDraft WithoutWaits(TaskDraft undo)
+    {
+        outer?.AddRange(undo.Waits);
+        return undo with { Waits = [] };
     }
 
     private List<TaskDraft>? ReadMain()
@@ -47,18 +57,22 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
         return null;
     }
 
-    private IEnumerable<TaskDraft> ReadHandlers(Section section)
+    private IEnumerable<TaskDraft> ReadHandlers(Section section, List<TaskDraft> main)
     {
         var name = Lists[(int)section];
         if (!fields.TryGet(name, out var field)) return [];
         if (field.Node.Value == "rollback")
         {
-            context.Unimplemented(field, $"'{name}: rollback'", "list the tasks that undo the work");
+            // That happens by itself.
+            if (section != Section.OnFailure || !main.Exists(Compensates))
+                context.Invalid(field, $"'{name}' is a list of tasks. To roll back after a failure, give the tasks 'compensate'.");
             return [];
         }
 
         context.Need(TaskFlow.Level);
         var drafts = context.With(Scope.Error | Scope.Expressions, () => ReadList(name, new TaskReader(context, defaults).Read));
+        foreach (var draft in drafts?.Where(Compensates) ?? [])
+            context.Invalid(draft.Place, $"The tasks of '{name}' run after the rollback, so nothing undoes them: remove 'compensate'.");
         return drafts?.Select(draft => draft with { Flow = draft.Flow with { Section = section } }) ?? [];
     }
 

@@ -15,10 +15,12 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     public static readonly string[] StageFields =
         ["id", "tasks", "depends_on", "when", "run_if", "parallelism", "max_concurrency", "on_partial_failure", "timeout"];
 
+    private enum LoopRollback { Together, Each }
+
     /// <summary>Of a task that is the body of its own loop, the fields that belong to the loop.</summary>
     public static IEnumerable<string> OuterFields(ObjectFields task, string loop)
     {
-        List<string> outer = ["depends_on", "run_if", .. Loops, .. Fields];
+        List<string> outer = ["depends_on", "run_if", "rollback", .. Loops, .. Fields];
         var named = Expression.Parse(FlowReader.Bare(task.PlaceOf("when").Node), out _)?.Variables ?? [];
         if (loop == "replicas" || !named.Any(static variable => variable.Name is Variables.Item or Variables.Index)) outer.Add("when");
         if (!task.PlaceOf("output").Node.Value.Equals("json", StringComparison.OrdinalIgnoreCase)) outer.Add("output");
@@ -40,7 +42,20 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
         var loop = Array.Find(Loops, fields.Has);
         task = task with { Arguments = new LoopReader(context, waits).Read(fields, loop) };
         var kind = loop switch { null => GroupKind.Tasks, "replicas" => GroupKind.Replicas, _ => GroupKind.Each };
-        return task with { Flow = ReadBody(kind, fields, waits, only) };
+        if (loop is not null && fields.Choice<LoopRollback>("rollback") == LoopRollback.Each)
+        {
+            var ofElement = fields.Split(["tasks", "output"]);
+            return task with { Flow = ReadBody(kind, fields, waits, () => ReadSaga(task.Id, ofElement, only)) };
+        }
+
+        var flow = ReadBody(kind, fields, waits, only);
+        if (loop is not null && !fields.Has("rollback") && flow.Body?.Compensates == true)
+        {
+            context.Invalid(fields.PlaceOf(loop), "A loop that contains 'compensate' must say what rolls back. Add 'rollback: each' if "
+                + "every element stands for itself, or 'rollback: together' if one failure undoes them all.");
+        }
+
+        return task with { Flow = flow };
     }
 
     public TaskDraft? ReadStage(PlacedNode place)
@@ -50,6 +65,14 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
         var stage = TaskReader.Control(TaskReader.ReadId(context, fields), fields, ControlTools.Run, waits);
         stage = stage with { Flow = ReadBody(GroupKind.Stage, fields, waits, null) };
         return stage with { Flow = new FlowReader(context, fields, waits).Read(stage) };
+    }
+
+    // Each element becomes one task, which runs the body of the loop as a child.
+    private TaskDraft ReadSaga(string? id, ObjectFields fields, Func<TaskDraft>? only)
+    {
+        context.Need(LanguageLevel.OfFailures);
+        var waits = new List<TaskWait>();
+        return TaskReader.Control(id, fields, ControlTools.Run, waits) with { Flow = ReadBody(GroupKind.Saga, fields, waits, only) };
     }
 
     private TaskFlow ReadBody(GroupKind kind, ObjectFields fields, List<TaskWait> waits, Func<TaskDraft>? only)

@@ -36,6 +36,7 @@ internal sealed class GroupSettings(ReadingContext context, ObjectFields fields,
             Fallback = ReadValue("fallback"),
             IsSequential = parallelism == Parallelism.Sequential,
             OnPartialFailure = fields.Choice<PartialFailure>("on_partial_failure") ?? default,
+            IfUnknown = fields.Choice<IfUnknown>("if_unknown") ?? default,
         };
     }
 

@@ -27,8 +27,14 @@ internal sealed class LimitReader(ReadingContext context, SchedulingReader keys,
         if (place.Kind == DocumentKind.Number || (place.Kind == DocumentKind.Text && place.Node.Value.All(char.IsAsciiDigit)))
             context.Invalid(place, "'concurrency' is a key, or an object: write concurrency: { key: database, max: 4 }.");
         if (place.Kind != DocumentKind.Map) return one with { Key = keys.Key(place) };
-        var fields = ObjectFields.Of(context, place, "concurrency", Fields)!;
-        return Complete(one with { Max = (int?)fields.Integer("max", 1, Limit.CountMax) ?? 1 }, fields);
+        var fields = ObjectFields.Of(context, place, "concurrency", [.. Fields, "adaptive"])!;
+        var limit = Complete(one with { Max = (int?)fields.Integer("max", 1, Limit.CountMax) ?? 1 }, fields);
+        if (fields.Boolean("adaptive") != true) return limit;
+        context.Need(LanguageLevel.OfFailures);
+        if (!fields.Has("max")) context.Invalid(place, "'adaptive' learns a limit up to 'max': add that.");
+        if (limit.OnLimit != OnLimit.Queue)
+            context.Invalid(fields.PlaceOf("on_limit"), "An adaptive limit falls, and would then cancel tasks: write 'on_limit: queue'.");
+        return limit with { IsAdaptive = true };
     }
 
     private Limit ReadRate(PlacedNode place)

@@ -169,15 +169,6 @@ internal sealed class ObjectFields
         return null;
     }
 
-    /// <summary>A part of the language that this version does not run: only its default, if any, may stand in what is submitted.</summary>
-    public void OnlyDefault(string name, string? defaultText)
-    {
-        if (_context.Options.IsStored || !TryGet(name, out var field)) return;
-        var text = field.Kind == DocumentKind.Boolean ? field.Node.IsTrue ? "true" : "false" : field.Node.Value;
-        if (defaultText is not null && text == defaultText) return;
-        _context.Report(DocumentErrorCode.Unimplemented, field, Unsupported.Message(name, defaultText));
-    }
-
     private void Add(DocumentMember member, string what, IReadOnlyList<string> known)
     {
         var name = known.Contains(member.Name) ? member.Name : ToSnakeCase(member.Name);

@@ -40,6 +40,7 @@ internal static class ReferenceScan
         else if (!context.Options.IsStored && new ExpressionSlips(text).Faults().FirstOrDefault() is { } slip)
             context.Invalid(place, $"In the expression '{DocumentPath.Shorten(text)}': " + slip);
         if (expression is not null && !context.Options.IsStored && LocalTimeFields.AreNamedIn(text)) context.NeedOfMembers(RunZone.Level);
+        if (expression is not null && context.Scope.HasFlag(Scope.Undo)) CheckUndo(context, place, NamedFields.In(text, Variables.Undo));
         foreach (var (name, task) in expression?.Variables ?? [])
         {
             if (!context.Options.IsStored && context.Scope.WhyNot(name) is { } why) context.Invalid(place, why);
@@ -59,8 +60,17 @@ internal static class ReferenceScan
     {
         context.Need(TaskFlow.Level);
         if (reference.Task is [Variables.Formula, .. var text]) ReadExpression(context, place, text, found);
+        if (reference.Task == Variables.Variable + Variables.Undo) CheckUndo(context, place, reference.Steps.Take(1));
         if (reference.Task[0] == Variables.Secret && !context.Scope.HasFlag(Scope.Secrets))
             context.Invalid(place, $"{reference.ToShown()} would be stored from here: use it only in the arguments of a tool.");
+    }
+
+    // A refund under a misspelt key would find nothing, and succeed.
+    private static void CheckUndo(ReadingContext context, PlacedNode place, IEnumerable<string> named)
+    {
+        string[] fields = ["key", "succeeded"];
+        if (!context.Options.IsStored && named.Except(fields).FirstOrDefault() is { } wrong)
+            context.Invalid(place, $"$UNDO has 'key' and 'succeeded', not '{DocumentPath.Shorten(wrong)}'." + Wording.Near(wrong, fields));
     }
 
     private static string ReadText(ReadingContext context, PlacedNode place, List<TaskWait> found)

@@ -1,3 +1,6 @@
+using System.Globalization;
+using Swim.Core.Workflows.Documents;
+
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>What a document says about retries; null where it is silent.</summary>
@@ -17,13 +20,16 @@ internal readonly record struct RetryDraft(int? MaxAttempts, TimeSpan? Backoff, 
 /// <summary>Reads <c>retry</c> of a task and <c>error_handling</c> of a workflow.</summary>
 internal static class RetryReader
 {
-    private static readonly string[] RetryFields = ["max_attempts", "backoff_ms", "max_backoff_ms"];
+    private const int UsualJitterPercent = 50, CodesMax = 32, CodeLengthMax = 256;
+    private static readonly string[] RetryFields = ["max_attempts", "backoff_ms", "max_backoff_ms", "policy", "jitter", "non_retryable"];
     private static readonly string[] ErrorHandlingFields = ["max_retries", "backoff_ms", "circuit_breaker"];
 
-    public static RetryDraft ReadErrorHandling(ReadingContext context, PlacedNode place)
+    /// <summary>The fields of a workflow's <c>error_handling</c>; null for none.</summary>
+    public static ObjectFields? ErrorHandlingOf(ReadingContext context, ObjectFields workflow) =>
+        workflow.TryGet("error_handling", out var place) ? ObjectFields.Of(context, place, "error_handling", ErrorHandlingFields) : null;
+
+    public static RetryDraft ReadErrorHandling(ObjectFields fields)
     {
-        if (ObjectFields.Of(context, place, "error_handling", ErrorHandlingFields) is not { } fields) return default;
-        fields.OnlyDefault("circuit_breaker", "false");
         var retries = fields.Integer("max_retries", 0, WorkflowLimits.AttemptsMax - 1);
         return new RetryDraft((int?)retries + 1, fields.Milliseconds("backoff_ms", 0, WorkflowLimits.BackoffMax), null);
     }
@@ -36,6 +42,40 @@ internal static class RetryReader
         var longest = fields.Milliseconds("max_backoff_ms", 0, WorkflowLimits.BackoffMax);
         if (longest < (backoff ?? defaults.Backoff ?? WorkflowDefaults.Backoff) && fields.TryGet("max_backoff_ms", out var at))
             context.Invalid(at, "'max_backoff_ms' is less than 'backoff_ms', the first wait: raise it or lower the other.");
-        return new RetryDraft((int?)attempts, backoff, longest).Over(defaults);
+        var plain = new RetryDraft((int?)attempts, backoff, longest).Over(defaults);
+        var policy = plain with
+        {
+            Growth = fields.Choice<BackoffGrowth>("policy") ?? default,
+            JitterPercent = fields.TryGet("jitter", out var jitter) ? ReadJitter(context, jitter) : 0,
+            FinalCodes = fields.TryGet("non_retryable", out var codes) ? ReadCodes(context, codes) : "",
+        };
+        if (policy == plain || plain.MaxAttempts == 1) return plain;
+        context.Need(LanguageLevel.OfFailures);
+        return policy;
     }
+
+    // People write true, 20% or 0.2.
+    private static int ReadJitter(ReadingContext context, PlacedNode place)
+    {
+        if (place.Kind == DocumentKind.Boolean) return place.Node.IsTrue ? UsualJitterPercent : 0;
+        var text = place.Node.Value.Trim().Replace(',', '.');
+        var (digits, factor) = text.EndsWith('%') ? (text[..^1].TrimEnd(), 1) : (text, 100);
+        if (decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var share) && share <= 100m / factor)
+            return (int)Math.Ceiling(share * factor);
+        context.Invalid(place, "'jitter' is the part of a wait that may be left out: write true, or 0% to 100%.");
+        return 0;
+    }
+
+    private static string ReadCodes(ReadingContext context, PlacedNode place)
+    {
+        var codes = place.Kind == DocumentKind.List ? place.Node.Items : [place.Node];
+        if (codes.Count <= CodesMax && codes.All(IsCode))
+            return string.Join('\n', codes.Select(static code => code.Value.ToUpperInvariant()).Distinct().Order(StringComparer.Ordinal));
+        context.Invalid(place, $"'non_retryable' is a list of up to {CodesMax} error codes, as 'swim get' shows them: write "
+            + "[CARD_DECLINED, TIMEOUT].");
+        return "";
+    }
+
+    private static bool IsCode(DocumentNode code) => code is { Kind: DocumentKind.Text, Value.Length: > 0 and <= CodeLengthMax }
+        && !code.Value.Any(static unit => char.IsControl(unit) || unit == ',');
 }

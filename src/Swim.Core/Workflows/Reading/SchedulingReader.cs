@@ -11,14 +11,17 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
     /// <summary>Their names.</summary>
     public static readonly string[] Fields = ["priority", "preemptible", "fairness", "placement"];
 
+    private static readonly string[] BreakerFields = ["category", "failures", "successes", "reset"];
     private static readonly string[] FairnessFields = ["key", "weight"];
     private static readonly string[] PlacementFields = ["affinity", "locality", "strategy", "prefer", "fallback", "wait_ms"];
 
     /// <summary>What the workflow sets. A task cannot wait for itself, so its keys may not refer to outputs.</summary>
-    public static Scheduling OfWorkflow(ReadingContext context, ObjectFields fields, Scheduling usual)
+    public static Scheduling OfWorkflow(ReadingContext context, ObjectFields fields, ObjectFields? handling, Scheduling usual)
     {
         var waits = new List<TaskWait>();
-        var scheduling = new SchedulingReader(context, waits).Read(fields, usual);
+        var reader = new SchedulingReader(context, waits);
+        var scheduling = reader.Read(fields, usual);
+        if (handling is not null) scheduling = scheduling with { Breaker = reader.ReadBreaker(handling, null) };
         if (waits is [var first, ..])
             context.Invalid(first.Place, "A key of the whole workflow can refer only to $INPUT: move it to the tasks that need it.");
         return scheduling;
@@ -29,6 +32,8 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
     {
         var own = Read(fields, task.AtMostOnce ? inherited with { IsPreemptible = false } : inherited);
         if (new LimitReader(context, this, task.Need.Tool).Read(fields) is { Count: > 0 } limits) own = own with { Limits = limits };
+        if (fields.Has("circuit_breaker")) own = own with { Breaker = ReadBreaker(fields, inherited.Breaker) };
+        if (own.Breaker is not null || own.Placement.Strategy == Strategy.Learned) context.Need(LanguageLevel.OfFailures);
         if (own.IsPreemptible && task.AtMostOnce)
             context.Invalid(fields.Place, "A preempted task runs again, which 'at_most_once' forbids: remove it or 'preemptible'.");
         if (own.Placement.Fallback == Fallback.Retry && task.Retry.MaxAttempts < 2)
@@ -58,6 +63,25 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskWait> wa
         Fairness = fields.TryGet("fairness", out var fairness) ? ReadFairness(fairness) : inherited.Fairness,
         Placement = fields.TryGet("placement", out var placement) ? ReadPlacement(placement, inherited.Placement) : inherited.Placement,
     };
+
+    private BreakerRule? ReadBreaker(ObjectFields owner, BreakerRule? inherited)
+    {
+        // Release 0.3 took the text for the value.
+        if (!owner.TryGet("circuit_breaker", out var place) || place.Node is { Kind: DocumentKind.Text, Value: "false" }) return null;
+        var usual = inherited ?? BreakerRule.Default;
+        if (place.Kind != DocumentKind.Map) return owner.Boolean("circuit_breaker") == true ? usual : null;
+        var fields = ObjectFields.Of(context, place, "circuit_breaker", BreakerFields)!;
+        var reset = fields.Duration("reset") ?? usual.Reset;
+        if (reset < TimeSpan.FromMilliseconds(1) || reset > WorkflowLimits.BackoffMax)
+            context.Invalid(fields.PlaceOf("reset"), "'reset' must be from 1ms to 1d: correct it.");
+        return new BreakerRule
+        {
+            Category = fields.TryGet("category", out var category) ? Key(category) : usual.Category,
+            Failures = (int?)fields.Integer("failures", 1, BreakerRule.CountMax) ?? usual.Failures,
+            Successes = (int?)fields.Integer("successes", 1, BreakerRule.CountMax) ?? usual.Successes,
+            Reset = reset,
+        };
+    }
 
     private Fairness ReadFairness(PlacedNode place)
     {

@@ -15,13 +15,15 @@ internal enum Scope
 
     /// <summary><c>${{ }}</c> is an expression even without a variable. Elsewhere that is text, as at lower levels.</summary>
     Expressions = 16,
+    Undo = 32,
 }
 
 /// <summary>Which variable has a value where.</summary>
 internal static class Scopes
 {
     /// <summary>The variables that are text outside their scope.</summary>
-    public static readonly string[] Scoped = [Variables.Item, Variables.Index, Variables.Error, Variables.Results, Variables.Group];
+    public static readonly string[] Scoped =
+        [Variables.Item, Variables.Index, Variables.Error, Variables.Results, Variables.Group, Variables.Undo];
 
     private static readonly string[] Everywhere = [Variables.Input, Variables.Output, Variables.State, Variables.Run];
 
@@ -34,6 +36,7 @@ internal static class Scopes
             scope.HasFlag(Scope.Error) ? null : new("$ERROR has a value only in 'finally' and 'on_failure': use $STATE[task]."),
         Variables.Results or Variables.Group => scope.HasFlag(Scope.Results) ? null
             : new($"${name} has a value only in 'aggregate' and 'fallback': use $OUTPUT[task]."),
+        Variables.Undo => scope.HasFlag(Scope.Undo) ? null : new("$UNDO has a value only in 'compensate': move it there."),
         "SECRET" => "An expression cannot read a secret: write $SECRET[name] outside ${{ }}, in the arguments of a tool.",
         _ when Everywhere.Contains(name) => null,
         _ => $"There is no variable ${DocumentPath.Shorten(name)}."

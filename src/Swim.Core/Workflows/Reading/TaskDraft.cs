@@ -29,6 +29,9 @@ internal sealed record TaskDraft(
     /// <summary>With the defaults of the workflow in it.</summary>
     public Scheduling Scheduling { get; init; } = Scheduling.Default;
 
+    /// <summary>As <see cref="TaskDefinition.Compensation"/>.</summary>
+    public WorkflowDefinition? Compensation { get; init; }
+
     /// <summary>Without what only the links tell.</summary>
     public TaskFlow Flow { get; init; } = TaskFlow.Default;
 }

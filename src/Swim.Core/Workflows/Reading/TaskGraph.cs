@@ -33,6 +33,7 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
         {
             StrictFencing = draft.StrictFencing,
             Scheduling = draft.Scheduling,
+            Compensation = draft.Compensation,
             Inputs = links.Count == 0 ? [] : [.. Named(draft, static wait => wait.IsReference).Distinct().Order()],
             Flow = hasFlow && WatchedBy(draft, links) is [_, ..] watched ? draft.Flow with { Watched = watched } : draft.Flow,
         };

@@ -12,12 +12,15 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 {
     /// <summary>How the attempts of a tool run: what <c>defaults</c> may set.</summary>
     public static readonly string[] Settings =
-        ["retry", "timeout_ms", "at_most_once", "strict_fencing", .. SchedulingReader.Fields, "concurrency", "rate", "capabilities"];
+    [
+        "retry", "timeout_ms", "at_most_once", "strict_fencing", .. SchedulingReader.Fields, "concurrency", "rate", "capabilities",
+        "circuit_breaker",
+    ];
 
     public static readonly string[] Fields =
     [
         "id", "tool", "arguments", "depends_on", .. Settings, "when", "run_if", "until", "every", "max_rounds", "wait_for", "tasks", "run",
-        "input", "output", .. GroupReader.Loops, .. GroupReader.Fields, "compensate",
+        "input", "output", .. GroupReader.Loops, .. GroupReader.Fields, "compensate", "rollback",
     ];
 
     private static readonly string[] Actions = ["tool", "tasks", "run", "wait_for"];
@@ -54,12 +57,19 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         id, fields.Place, fields.PlaceOf("id"), new TaskNeed(tool), [], waits, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
         AtMostOnce: false, StrictFencing: false);
 
+    /// <summary>A task that can have nothing but a tool and its settings.</summary>
+    public TaskDraft ReadTool(string id, ObjectFields fields)
+    {
+        var waits = new List<TaskWait>();
+        return ReadTool(Control(id, fields, "", waits), fields, waits);
+    }
+
     private TaskDraft Read(ObjectFields fields, string? id)
     {
-        fields.OnlyDefault("compensate", null);
         var waits = new List<TaskWait>();
         var (action, loop) = (fields.OneOf(Actions), fields.OneOf(GroupReader.Loops));
         var draft = Control(id, fields, ControlTools.Run, waits);
+        if (loop is null) fields.Refuse(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {
             // The task itself is the body of its loop.
@@ -91,7 +101,11 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         if (action != "run") fields.Refuse(["input"], new Wording("goes with 'run'.", "arguments"));
         if (action is "run" or "wait_for") fields.Refuse(["output"], "goes with 'tasks', or with a loop: remove it.");
         if (action is not (null or "tool") || fields.PlaceOf("tool").Node.Value == ControlTools.Fail)
+        {
             fields.Refuse(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");
+            fields.Refuse(["compensate"], "undoes what a tool did: move it to the tasks that have the effects.");
+        }
+
         if (action is not (null or "tool")) fields.Refuse(["arguments"], "goes with 'tool'; 'run' takes 'input'.");
         if (action == "tasks") return;
         if (action == "wait_for") fields.Refuse(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
@@ -116,6 +130,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     {
         var (tool, arguments) = new ToolReader(context).Read(fields, waits);
         if (tool == ControlTools.Fail) return draft with { Need = new TaskNeed(tool), Arguments = arguments };
+        if (fields.TryGet("compensate", out var undo))
+            draft = draft with { Compensation = new CompensationReader(context).Read(draft, undo, waits) };
         fields.Complete(defaults.Fields);
         return ReadSettings(draft with { Arguments = arguments }, tool, fields, waits);
     }

@@ -39,7 +39,7 @@ public sealed record ToolOutcome
         (Delay, Output, OutputJson, Failure) = (delay, output, outputJson, failure);
 
     /// <summary>How long to wait before answering; zero for nearly all.</summary>
-    public TimeSpan Delay { get; }
+    public TimeSpan Delay { get; internal init; }
 
     /// <summary>The value, which may be JSON null; null after a failure.</summary>
     public JsonNode? Output { get; }

@@ -20,10 +20,14 @@ internal sealed class DevProcess : IAsyncDisposable
     /// <summary>How this test calls the command from a shell.</summary>
     public static string Command => $"dotnet '{typeof(CommandLine).Assembly.Location}'";
 
-    public static DevProcess Start(string temporary, params string[] args)
+    public static DevProcess Start(string temporary, params string[] args) => Start(temporary, [], ["dev", .. args]);
+
+    /// <summary>Any command, with further variables written as NAME=VALUE.</summary>
+    public static DevProcess Start(string temporary, string[] variables, string[] args)
     {
+        var swim = typeof(CommandLine).Assembly.Location;
         // What starts the tests may have set SIGINT to be ignored, which children inherit.
-        var start = new ProcessStartInfo("env", ["--default-signal=INT,TERM", "dotnet", typeof(CommandLine).Assembly.Location, "dev", .. args])
+        var start = new ProcessStartInfo("env", ["--default-signal=INT,TERM", .. variables, "dotnet", swim, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

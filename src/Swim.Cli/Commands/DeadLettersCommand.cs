@@ -1,0 +1,119 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>
+/// <c>swim dead-letters</c>: what has failed for good. It is a view and no queue: a copy of a task would get a new idempotency key, and
+/// pay twice.
+/// </summary>
+internal sealed class DeadLettersCommand(SwimClient client, string space, int limit)
+{
+    private const int UsualLimit = 100, LimitMax = 100_000, PageSize = 200;
+
+    private const string HowToReplay = "'swim retry ID' replays failed undos, and the tasks of a workflow that was not rolled back.";
+
+    private readonly DeadLetters _found = new();
+    private readonly HashSet<(string Workflow, string Task)> _unknown = [];
+
+    private bool IsFull => _found.Letters.Count >= limit;
+
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("dead-letters", "Lists the tasks and undos that have failed for good, newest first.");
+        var filter = new WorkflowFilter(command);
+        var most = new Option<int>("--limit") { Description = "At most N.", HelpName = "N", DefaultValueFactory = _ => UsualLimit };
+        command.Add(most);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, patience) =>
+        {
+            if (parsed.GetValue(most) is < 1 or > LimitMax) throw new BadInputException($"--limit must be 1 to {LimitMax}.");
+            var request = filter.Request(parsed, TimeProvider.System);
+            if (request.States.Count == 0) request.States.Add([WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled]);
+            var search = new DeadLettersCommand(run.Client, request.Namespace, parsed.GetValue(most));
+            run.Print(await run.AskAsync(search.FindAsync(request, patience)).ConfigureAwait(false), Write);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+
+    private static void Write(TextWriter writer, DeadLetters found)
+    {
+        var table = new TextTable("WORKFLOW", "NAME", "TASK", "STATE", "ERROR");
+        foreach (var one in found.Letters) table.Add(one.WorkflowId, one.Name, one.Task, one.State, RollbackText.ErrorOf(one.Error));
+        if (found.Letters.Count > 0) table.WriteTo(writer);
+        writer.WriteLine(found.Letters.Count == 0 ? "No dead letters." : HowToReplay);
+        if (found.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
+    }
+
+    private async Task<DeadLetters> FindAsync(ListWorkflowsRequest request, CancellationToken cancel)
+    {
+        do
+        {
+            var page = await WorkflowPages.ReadAsync(client, request, PageSize, cancel).ConfigureAwait(false);
+            foreach (var summary in page.Workflows.Where(HasLetters).TakeWhile(_ => !IsFull))
+                await AddAsync(summary, summary.WorkflowId, "", cancel).ConfigureAwait(false);
+            _found.Incomplete |= page.Incomplete || IsFull;
+            request.PageToken = page.NextPageToken == request.PageToken ? "" : page.NextPageToken;
+        }
+        while (request.PageToken.Length > 0 && !IsFull);
+        return _found;
+    }
+
+    private static bool HasLetters(WorkflowSummary summary) =>
+        summary.TasksFailed > 0 || summary.State == WorkflowState.Failed || summary.Rollback is { Failed: > 0 } or { Unknown: > 0 };
+
+    // False where it has no task that failed.
+    private async Task<bool> AddAsync(WorkflowSummary top, string id, string path, CancellationToken cancel)
+    {
+        if (await TryGetAsync(id, cancel).ConfigureAwait(false) is not { } workflow) return false;
+        if (workflow.Rollback is { } rollback) Add(top, rollback);
+        // A timeout cancels the tasks that it ends.
+        var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed || task.Error?.Code == "TIMEOUT").ToList();
+        foreach (var task in failed.TakeWhile(_ => !IsFull))
+        {
+            var isToldByChild = task.ChildId.Length > 0
+                && await AddAsync(top, task.ChildId, $"{path}{task.Id}/", cancel).ConfigureAwait(false);
+            if (!isToldByChild) Add(top, path + task.Id, "FAILED", task.Error);
+        }
+
+        return failed.Count > 0;
+    }
+
+    private void Add(WorkflowSummary top, Rollback rollback)
+    {
+        var open = rollback.Effects.Where(static one => one.State < EffectState.Waived).ToList();
+        foreach (var effect in open) Add(top, effect.Task, RollbackText.WordOf(effect.State), effect.Error);
+        _found.Incomplete |= open.Count < rollback.Failed + rollback.Owed + rollback.Unknown;
+    }
+
+    private void Add(WorkflowSummary top, string task, string state, Error? error)
+    {
+        // A task whose effect is unknown has its letter already.
+        if (IsFull || (state == "FAILED" && _unknown.Contains((top.WorkflowId, task)))) return;
+        if (state == "UNKNOWN") _unknown.Add((top.WorkflowId, task));
+        _found.Letters.Add(new DeadLetter
+        {
+            WorkflowId = top.WorkflowId,
+            Name = top.Name,
+            Task = task,
+            State = state,
+            Error = error,
+            FinishedUnixMs = top.FinishedUnixMs,
+        });
+    }
+
+    // It may have been deleted since it was listed.
+    private async Task<Workflow?> TryGetAsync(string id, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.GetAsync(id, space, cancel: cancel).ConfigureAwait(false);
+        }
+        catch (SwimException gone) when (gone.Status == Grpc.Core.StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+}

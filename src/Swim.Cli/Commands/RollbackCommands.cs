@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.Client;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim rollback</c> and <c>swim waive</c>.</summary>
+internal static class RollbackCommands
+{
+    public static Command Rollback(CommandRunner runner)
+    {
+        var command = new Command("rollback", "Undoes the effects of a workflow, even after its success.");
+        var id = new WorkflowIdArgument(command);
+        var task = new Option<string>("--task") { Description = "Only the element of a loop that has this task.", HelpName = "TASK" };
+        command.Add(task);
+        return Complete(command, runner, id, "undos owed", parsed => parsed.GetValue(task), SwimRollbacks.RollbackAsync);
+    }
+
+    public static Command Waive(CommandRunner runner)
+    {
+        var command = new Command("waive", "Records that you have settled the effects of a task. That counts as their undo.");
+        var id = new WorkflowIdArgument(command);
+        var task = new Argument<string>("TASK") { Description = "The task as 'swim get' shows it, or the key of its effect." };
+        command.Add(task);
+        return Complete(command, runner, id, "effects waived", parsed => parsed.GetValue(task), SwimRollbacks.WaiveAsync);
+    }
+
+    private static Command Complete(
+        Command command, CommandRunner runner, WorkflowIdArgument id, string counted, Func<ParseResult, string?> taskOf,
+        Func<SwimClient, RollbackWorkflowRequest, CancellationToken, Task<RollbackWorkflowResponse>> ask)
+    {
+        var reason = OperateCommands.ReasonOption();
+        command.Add(reason);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            // A variable that a script did not set must not undo everything.
+            if (taskOf(parsed) is { } given && string.IsNullOrWhiteSpace(given))
+                throw new BadInputException("The task is empty, so nothing was done.");
+            var request = new RollbackWorkflowRequest
+            {
+                Namespace = id.Namespace(parsed),
+                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                TaskId = taskOf(parsed) ?? "",
+                Reason = parsed.GetValue(reason) ?? "",
+            };
+            var answer = await run.AskAsync(ask(run.Client, request, limit)).ConfigureAwait(false);
+            run.Print(answer, (writer, shown) =>
+            {
+                writer.WriteLine($"{request.WorkflowId}  {counted}: {shown.TaskCount}");
+                foreach (var path in shown.Tasks) writer.WriteLine($"  {Printable.Line(path)}");
+            });
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+}

@@ -1,0 +1,34 @@
+using Swim.Core.Planning.Health;
+
+namespace Swim.Core.Planning.Credits;
+
+/// <summary>What each tool has cost at one offer: moving averages of the time of its successes, and of its rate of success.</summary>
+internal sealed class ToolCosts
+{
+    private const int ToolsMax = 256;
+    private const double Weight = 0.1, RateMin = 0.01;
+
+    private readonly Dictionary<string, (double Ms, double Rate, int Ends)> _tools = [];
+
+    /// <summary>The time that one success takes there; null while no attempt has ended.</summary>
+    public double? Of(string tool) => !_tools.TryGetValue(tool, out var known) ? null
+        : known.Ms == 0 ? double.MaxValue
+        : known.Ms / Math.Max(RateMin, known.Rate);
+
+    /// <summary>The next end takes the place of all that is known.</summary>
+    public void Doubt(string tool)
+    {
+        if (_tools.TryGetValue(tool, out var known)) _tools[tool] = known with { Ends = 0 };
+    }
+
+    public void Learn(string tool, AttemptHealth health, TimeSpan took)
+    {
+        if (health == AttemptHealth.Unknown) return;
+        if (!_tools.TryGetValue(tool, out var known) && _tools.Count >= ToolsMax) _tools.Clear();
+        // The first few count alike.
+        var (weight, ms) = (Math.Max(Weight, 1.0 / (known.Ends + 1)), Math.Max(1, took.TotalMilliseconds));
+        var isGood = health == AttemptHealth.Good;
+        var mean = !isGood ? known.Ms : known.Ms == 0 ? ms : known.Ms + (weight * (ms - known.Ms));
+        _tools[tool] = (mean, known.Rate + (weight * ((isGood ? 1 : 0) - known.Rate)), Math.Min(known.Ends + 1, 100));
+    }
+}

@@ -1,0 +1,109 @@
+using Swim.Core.Contract;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Planning.Health;
+
+/// <summary>
+/// The circuit breakers of one planner, and the tasks that they hold back; in memory only. Design: docs/internals/execution.md.
+/// </summary>
+internal sealed class Breakers(ReplicaCall call, Deadlines retries)
+{
+    // Categories may come from the input. Tasks of further ones have no breaker until some are forgotten.
+    private const int CountMax = 10_000;
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<BreakerName, Entry> _all = [];
+    private readonly Dictionary<TaskRef, (Entry Entry, LinkedListNode<TaskRef> Place)> _held = [];
+
+    /// <summary>True where the task may go on. If not, it is looked at again once it may.</summary>
+    public bool Lets(TaskTerms terms) => Find(terms.Breaker)?.Breaker.Lets(call.Now) != false;
+
+    /// <summary>The task waits for its breaker, and holds nothing else.</summary>
+    public void Hold(TaskTerms terms)
+    {
+        var entry = Find(terms.Breaker)!;
+        Leave(terms.Ref);
+        _held[terms.Ref] = (entry, entry.Waiting.AddLast(terms.Ref));
+    }
+
+    public void Leave(TaskRef task)
+    {
+        if (_held.Count > 0 && _held.Remove(task, out var held)) held.Entry.Waiting.Remove(held.Place);
+    }
+
+    /// <summary>Those workflows have ended, or others plan them now.</summary>
+    public void Drop(IReadOnlySet<WorkflowId> workflows)
+    {
+        foreach (var task in _held.Keys.Where(task => workflows.Contains(task.Workflow)).ToList()) Leave(task);
+    }
+
+    /// <summary>An attempt is claimed. Gives who is to be told of its end; null without a breaker.</summary>
+    public Action<AttemptHealth>? OnClaimed(TaskTerms terms)
+    {
+        if (Find(terms.Breaker) is not { } first) return null;
+        var era = first.Breaker.OnClaimed(call.Now);
+        return health =>
+        {
+            // An attempt that hangs may outlast its breaker, and must open the next.
+            if (Find(first.Name) is not { } entry) return;
+            entry.Breaker.OnEnded(call.Now, entry == first ? era : 0, health);
+            Wake(entry);
+        };
+    }
+
+    /// <summary>Which breaker holds the task back, in words; null for none.</summary>
+    public string? WhyHeld(TaskRef task) => !_held.TryGetValue(task, out var held) ? null : held.Entry switch
+    {
+        { Breaker.State: BreakerState.Open } open =>
+            $"the circuit breaker '{open.Name.Rule.Category}', which is open for {(long)open.Breaker.Left(call.Now).TotalSeconds} s more.",
+        var probing => $"the circuit breaker '{probing.Name.Rule.Category}', which is half-open: one attempt goes at a time.",
+    };
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        foreach (var (name, entry) in _all)
+        {
+            if (entry.Waiting.Count > 0) Wake(entry);
+            else if (call.Now.Since(entry.UsedTicks) >= ForgetAfter) _all.Remove(name);
+        }
+    }
+
+    private Entry? Find(BreakerName? name)
+    {
+        if (name is null) return null;
+        if (!_all.TryGetValue(name, out var entry) && _all.Count < CountMax)
+        {
+            var breaker = new Breaker(name.Rule, state => call.Outbox.Notify(new BreakerMoved(name.Namespace, name.Rule.Category, state)));
+            _all[name] = entry = new Entry(name, breaker);
+        }
+
+        entry?.UsedTicks = call.Now.Ticks;
+        return entry;
+    }
+
+    // All where it is closed, else one as a probe.
+    private void Wake(Entry entry)
+    {
+        entry.UsedTicks = call.Now.Ticks;
+        while (entry.Waiting.First is { Value: var task } && entry.Breaker.Lets(call.Now))
+        {
+            Leave(task);
+            retries.Add(task, TimeSpan.Zero);
+            if (entry.Breaker.State != BreakerState.Closed) return;
+        }
+    }
+
+    private sealed class Entry(BreakerName name, Breaker breaker)
+    {
+        public BreakerName Name => name;
+
+        public Breaker Breaker => breaker;
+
+        public LinkedList<TaskRef> Waiting { get; } = [];
+
+        public long UsedTicks { get; set; }
+    }
+}

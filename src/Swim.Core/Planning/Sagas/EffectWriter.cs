@@ -1,0 +1,108 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Sagas;
+
+/// <summary>
+/// Writes the facts of effects into their top-level workflow. Statuses cannot serve: a merge replaces them, and nothing follows a child
+/// that was superseded.
+/// </summary>
+internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
+{
+    private static readonly byte[] Null = [.. "null"u8];
+
+    /// <summary>The idempotency key of a claimed attempt. A merge may have changed that of its generation since.</summary>
+    public static ulong KeyOf(WorkflowCells cells, AttemptId attempt) =>
+        (cells.Definition!.Tasks[attempt.Task].Compensation is null ? null : cells.Effects?.ClaimOf(attempt)?.Key)
+        ?? TaskKeys.Of(cells, attempt.Task, attempt.Generation);
+
+    /// <summary>In the record of every claim.</summary>
+    public void OnClaimed(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given)
+    {
+        if (cells.IsUndo) Begin(cells);
+        if (cells.Definition!.Tasks[attempt.Task].Compensation is null || InjectedBugs.Is(Mutant.ClaimsNotRecorded)) return;
+        var id = new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, attempt.Generation));
+        Write(cells.Root!, id, ClaimOf(cells, attempt, given));
+    }
+
+    /// <summary>
+    /// For every success that is reported, even one that counts for nothing else. False where it has to be reported again.
+    /// </summary>
+    public bool TryNoteSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
+    {
+        var task = cells.Definition!.Tasks[attempt.Task];
+        if (task.Compensation is null) return true;
+        if (cells.Effects is not { } book) return cells.Root is not null;
+        if (InjectedBugs.Is(Mutant.LateSuccessNotRecorded) && cells.Run![task.Index] is not (TaskState.Claimed or TaskState.Running))
+            return true;
+        var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
+        if (book.Find(id)?.IsDone == true) return true;
+        var claim = book.ClaimOf(attempt)?.Fact ?? ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
+        var json = ReturnedWorkflow.IsIn(output) ? Null : output;
+        var isKept = ReadsOutput(cells, task) && writes.Memory.FailureOf(cells, json.Length) is null;
+        var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;
+        Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = kept });
+        return true;
+    }
+
+    /// <summary>True where the compensation of a task names the task's own output.</summary>
+    public static bool ReadsOutput(WorkflowCells cells, TaskDefinition task)
+    {
+        var (arguments, scheduling) = (task.Compensation!.Tasks[0].Arguments, task.Compensation.Tasks[0].Scheduling);
+        string[] keys = [scheduling.Fairness.Key, scheduling.Placement.Affinity, .. scheduling.Limits.Select(static limit => limit.Key)];
+        return keys.Select(static key => (JsonNode)key).Append(arguments).SelectMany(static value => ValueTemplate.ReferencesIn(value))
+            .SelectMany(Variables.In).Any(variable => variable.Task == cells.Definition!.WrittenIdOf(task.Index));
+    }
+
+    /// <summary>False where that fact is there already.</summary>
+    public bool Write(WorkflowCells root, EffectId effect, EffectFact fact)
+    {
+        var payload = fact.Encode();
+        var key = new Subkey(effect.Saga, effect.Key, StableHash.Of(payload));
+        if (root.Find(CellKind.Effect, key) is not null) return false;
+        writes.Write(new CellKey(root.Id, CellKind.Effect, key), payload);
+        // The book has read all facts of the effect again.
+        root.Home!.Budget.Spend((long)(root.Effects?.Find(effect)?.Attempts.Count ?? 0) * CallBudget.OfItem);
+        return true;
+    }
+
+    /// <summary>From now on the saga is due, whatever any side has found or will find.</summary>
+    public void Begin(WorkflowCells root, ulong saga, StopCause cause)
+    {
+        if (saga == Saga.Whole) WritePhase(root, cause);
+        else writes.Write(new CellKey(root.Id, CellKind.RollbackBegun, new Subkey(saga, (ulong)cause)), CellPayloads.Empty);
+    }
+
+    /// <summary>Stops the tasks of a top-level workflow or an element for good.</summary>
+    public void WritePhase(WorkflowCells cells, StopCause cause)
+    {
+        var entry = new PhaseEntry(cells.Generation, WorkflowPhase.RollingBack, cause);
+        writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
+    }
+
+    private static AttemptFact ClaimOf(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given) =>
+        new(EffectFactKind.Claimed, cells.Id, attempt.Task, attempt.Generation, attempt.Token)
+        {
+            SagaChild = cells.SagaChild,
+            IsUndoneIfUnknown = cells.Definition!.Tasks[attempt.Task].Compensation!.Group!.IfUnknown == IfUnknown.Run,
+            Given = [.. given.Select(GivenEnd.Of)],
+        };
+
+    // Not when the undo is started: a node that is cut off and has no workers would reverse an order that the others completed.
+    private void Begin(WorkflowCells undo)
+    {
+        if (undo.Effects!.WhyBegun(undo.SagaId) != StopCause.None || InjectedBugs.Is(Mutant.RollbackNeverBegins)) return;
+        var saga = undo.SagaId == Saga.Whole ? undo.Root : undo.Relative(undo.SagaChild);
+        var cause = saga is { Run.IsCutShort: true, Cause: StopCause.Cancelled or StopCause.Timeout } ? saga.Cause : StopCause.Failed;
+        Begin(undo.Root!, undo.SagaId, cause);
+        call.Outbox.Notify(new RollbackBegun(undo.RootId, saga?.Parent?.PathOf(saga.Lineage!.Task) ?? ""));
+    }
+}

@@ -1,0 +1,151 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Sagas;
+
+/// <summary>
+/// The planner's part in compensation: stops a saga that has failed, starts the undos whose turn it is, and stops those that are no longer
+/// owed. Design: docs/internals/execution.md.
+/// </summary>
+internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
+{
+    private readonly Undos _undos = new(call, store, writes, agenda);
+
+    public EffectWriter Facts { get; } = new(call, writes);
+
+    /// <summary>
+    /// True where a failure stops the open tasks. Otherwise a parallel branch would ship, or its wait would hold the refund back. The
+    /// elements of a loop with <c>rollback: each</c> go on.
+    /// </summary>
+    public static bool IsDoomed(WorkflowCells cells, RunState run) =>
+        run is { Definition.IsInSaga: true, Rules.Main.Failed: > 0 } && !InjectedBugs.Is(Mutant.FailureStopsNothing)
+        && run.Definition.Template?.Tasks[0].Flow.Body?.Group!.Kind != GroupKind.Saga
+        && (run.Definition.Group is null || new ChildEnd(cells).IsDoomed);
+
+    /// <summary>Before the tasks of an element are looked at: once its rollback has begun, that wins even over a success.</summary>
+    public void Follow(WorkflowCells element)
+    {
+        if (element.Phase == WorkflowPhase.RollingBack || InjectedBugs.Is(Mutant.ElementIgnoresRollback)) return;
+        if (element.Effects?.WhyBegun(element.SagaId) is { } cause and not StopCause.None) Facts.WritePhase(element, cause);
+    }
+
+    /// <summary>Stops an undo that is no longer owed. False while the cells of its workflow are behind.</summary>
+    public bool MayPlan(WorkflowCells undo)
+    {
+        if (undo is not { Parent: not null, Root: { } root, Effects: { } book }) return false;
+        if (!undo.IsOpen || undo.Phase != WorkflowPhase.Active) return true;
+        if (book.Find(Undos.EffectOf(undo)) is not { } effect || !effect.Children.Contains(undo.Id)) return false;
+        var saga = book.Find(undo.SagaId)!;
+        new Verdicts(call, writes, root).TryRenew(saga);
+        var isOwed = effect.Standing == EffectStanding.Owed && effect.Started.Contains(undo.Id);
+        if (!isOwed || (!book.IsDue(saga) && !InjectedBugs.Is(Mutant.RollbackNeverCalledOff))) writes.WriteStop(undo, StopCause.Cancelled);
+        return true;
+    }
+
+    /// <summary>An undo or an element has ended.</summary>
+    public void OnEnded(WorkflowCells child)
+    {
+        if (child is not { Root: { } root, Effects: { } book }) return;
+        if (child.IsUndo) _undos.NoteEnd(root, child);
+        book.Changes.Sagas.Add(child.SagaId);
+        agenda.Soon(root.Id);
+    }
+
+    /// <summary>After the tasks of a top-level workflow were looked at.</summary>
+    public void Plan(WorkflowCells root, EffectBook book)
+    {
+        var changes = book.Changes;
+        NoteChanges(root, book);
+        var (verdicts, sagasLeft, effectsLeft) = (new Verdicts(call, writes, root), new List<ulong>(), new List<EffectId>());
+        while (!store.Budget.IsSpent && (changes.Sagas.Count > 0 || changes.Effects.Count > 0))
+        {
+            store.Budget.Spend(CallBudget.OfItem);
+            if (TryTake(changes.Effects, out var effect))
+            {
+                if (!TryFollow(root, book, book.Find(effect)!)) effectsLeft.Add(effect);
+            }
+            else if (TryTake(changes.Sagas, out var saga) && !TryPlan(root, book, verdicts, saga)) sagasLeft.Add(saga);
+        }
+
+        var waits = sagasLeft.Count + effectsLeft.Count > 0;
+        changes.WaitsSinceMs = !waits ? 0 : changes.WaitsSinceMs > 0 ? changes.WaitsSinceMs : call.Now.WallMs;
+        changes.Sagas.UnionWith(sagasLeft);
+        changes.Effects.UnionWith(effectsLeft);
+        if (store.Budget.IsSpent) agenda.Soon(root.Id);
+        else if (waits) agenda.Later(root.Id, Agenda.Rollback);
+    }
+
+    private static bool TryTake<T>(SortedSet<T> set, out T first)
+    {
+        first = set.Min!;
+        return set.Remove(first);
+    }
+
+    private static void NoteChanges(WorkflowCells root, EffectBook book)
+    {
+        var (changes, whole) = (book.Changes, (root.Run!.Rules.HasMainEnded, book.IsWholeDue));
+        if (changes.IsAll || changes.Whole != whole) changes.Sagas.UnionWith(book.Sagas.Select(static saga => saga.Id));
+        if (changes.IsAll) changes.Effects.UnionWith(book.Sagas.SelectMany(WithUndos));
+        (changes.IsAll, changes.Whole) = (false, whole);
+    }
+
+    private static IEnumerable<EffectId> WithUndos(Saga saga) =>
+        saga.Effects.Where(static effect => effect.Children.Any()).Select(static effect => effect.Id);
+
+    private bool TryPlan(WorkflowCells root, EffectBook book, Verdicts verdicts, ulong id)
+    {
+        if (book.Find(id) is not { } saga) return true;
+        if (!verdicts.TryRenew(saga)) return false;
+        if (!book.IsDue(saga))
+        {
+            // The rollback is called off.
+            foreach (var undo in saga.Started) agenda.Soon(undo);
+            return true;
+        }
+
+        if (book.WhyBegun(id) != StopCause.None && !InjectedBugs.Is(Mutant.ElementIgnoresRollback))
+        {
+            foreach (var child in verdicts.ChildrenOf(saga).Where(static child => child.Phase != WorkflowPhase.RollingBack))
+                agenda.Soon(child.Id);
+        }
+
+        var hasEnded = id == Saga.Whole ? root.Run!.Rules.HasMainEnded : verdicts.DecidingOf(saga)?.IsOpen != true;
+        while (hasEnded && saga.Next is { } effect)
+        {
+            if (store.Budget.IsSpent || !TryStart(root, book, effect)) return false;
+        }
+
+        return true;
+    }
+
+    // An undo of which an end was not noted, that is not wanted any more, or that is missing.
+    private bool TryFollow(WorkflowCells root, EffectBook book, Effect effect)
+    {
+        var undos = effect.Children.Select(root.Relative).OfType<WorkflowCells>().ToList();
+        foreach (var undo in undos)
+        {
+            if (undo.IsOpen) agenda.Soon(undo.Id);
+            else _undos.NoteEnd(root, undo);
+        }
+
+        effect = book.Find(effect.Id)!;
+        var isMissing = effect.Standing == EffectStanding.Owed && effect.Started.Any()
+            && !undos.Exists(undo => effect.Started.Contains(undo.Id));
+        return !isMissing || !book.IsDue(book.Find(effect.Id.Saga)!) || TryStart(root, book, effect);
+    }
+
+    private bool TryStart(WorkflowCells root, EffectBook book, Effect effect)
+    {
+        if (_undos.TryStart(root, effect)) return true;
+        if (book.Changes.WaitsSinceMs == 0 || call.Now.WallMs - book.Changes.WaitsSinceMs < FlowCodes.LostAfterMs) return false;
+        _undos.GiveUp(root, effect);
+        return true;
+    }
+}

@@ -1,0 +1,90 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Sagas;
+
+/// <summary>Starts the child that undoes an effect, and notes how it has ended. No limit on the size of a tree holds for it.</summary>
+internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
+{
+    private const int MessageBytesMax = 1_024;
+
+    private readonly EffectWriter _facts = new(call, writes);
+
+    /// <summary>The effect that an undo is for.</summary>
+    public static EffectId EffectOf(WorkflowCells undo) => new(undo.SagaId, undo.Lineage!.Key);
+
+    /// <summary>
+    /// The ID is made from the facts, so starting it again writes the same child. False where the task's workflow or output is missing.
+    /// </summary>
+    public bool TryStart(WorkflowCells root, Effect effect)
+    {
+        var source = effect.Source!;
+        if (root.Relative(source.Workflow) is not { } parent) return false;
+        if (parent.Definition!.Tasks.ElementAtOrDefault(source.Task) is not { Compensation: { } body } task) return false;
+        if (InputOf(root, effect, EffectWriter.ReadsOutput(parent, task)) is not { } input) return false;
+        var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition, source.Task, body), 1);
+        var path = TaskKeys.PathOf(parent, source.Task);
+        var lineage = new Lineage(
+            root.Id, parent.Id, source.Task, source.Generation, effect.Number, effect.Id.Key, path, source.Given, default)
+        {
+            Saga = effect.Id.Saga,
+            SagaChild = source.SagaChild,
+            Covers = effect.Covers,
+        }.Encode();
+        var content = StableHash.Of(lineage, WorkflowId.FromRandom(0, definition, input).Content);
+        var id = new WorkflowId(Lineage.PlaceOf(parent.Id, source.Task, source.Generation), content);
+        store.Budget.Spend(CallBudget.OfEvaluation + definition.Length + input.Length);
+        if (root.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input, lineage);
+        _facts.Write(root, effect.Id, new UndoFact(EffectFactKind.UndoStarted, effect.Covers, effect.Number, id));
+        agenda.Soon(id);
+        return true;
+    }
+
+    /// <summary>Its undo cannot be started.</summary>
+    public void GiveUp(WorkflowCells root, Effect effect) =>
+        Note(root, effect.Id, new UndoFact(EffectFactKind.UndoFailed, effect.Covers, effect.Number), FlowCodes.UndoWithoutValues);
+
+    /// <summary>The undo has ended.</summary>
+    public void NoteEnd(WorkflowCells root, WorkflowCells undo)
+    {
+        var (run, lineage) = (undo.Run!, undo.Lineage!);
+        var kind = run[0] switch
+        {
+            TaskState.Succeeded => EffectFactKind.Undone,
+            TaskState.Failed => InjectedBugs.Is(Mutant.FailedUndoCountsAsDone) ? EffectFactKind.Undone : EffectFactKind.UndoFailed,
+            _ => EffectFactKind.UndoDropped,
+        };
+        var failure = kind == EffectFactKind.UndoFailed ? undo.StatusOf(0)!.Detail.Failure : TaskFailure.None;
+        // A limit has cancelled it, and would cancel the next one too.
+        if (kind == EffectFactKind.UndoDropped && undo.Phase == WorkflowPhase.Active)
+            (kind, failure) = (EffectFactKind.UndoFailed, undo.StatusOf(0)?.Detail.Failure ?? FlowCodes.UndoWithoutValues);
+        Note(root, EffectOf(undo), new UndoFact(kind, lineage.Covers, lineage.Attempt, undo.Id), failure);
+    }
+
+    private static byte[]? InputOf(WorkflowCells root, Effect effect, bool readsOutput)
+    {
+        if (!effect.IsDone || !readsOutput) return [.. "[]"u8];
+        return root.BytesOf(effect.Source!.Output) is { Length: > 0 } output ? [(byte)'[', .. output.Span, (byte)']'] : null;
+    }
+
+    private static WorkflowDefinition Inherit(WorkflowDefinition parent, int task, WorkflowDefinition body) => body with
+    {
+        Name = CellPayloads.Clip($"{parent.Name}/{parent.WrittenIdOf(task)}/undo", WorkflowLimits.NameLengthMax),
+        Level = parent.Level,
+        Consistency = parent.Consistency,
+    };
+
+    private void Note(WorkflowCells root, EffectId id, UndoFact fact, TaskFailure failure)
+    {
+        fact = fact with { Code = failure.Code, Message = CellPayloads.Clip(failure.Message, MessageBytesMax) };
+        if (!_facts.Write(root, id, fact) || fact.Kind == EffectFactKind.UndoDropped) return;
+        call.Outbox.Notify(new UndoEnded(root.Id, root.Run!.Effects!.Find(id) is { } effect ? root.PathOf(effect) : "", fact.Code));
+    }
+}

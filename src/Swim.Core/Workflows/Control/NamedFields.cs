@@ -1,0 +1,21 @@
+using Swim.Core.Workflows.Expressions.Syntax;
+
+namespace Swim.Core.Workflows.Control;
+
+/// <summary>Finds the fields of a variable that a well-formed expression names, after a dot or in brackets.</summary>
+internal static class NamedFields
+{
+    public static IEnumerable<string> In(string expression, string variable)
+    {
+        var tokens = Lexer.Read(expression);
+        return Enumerable.Range(0, Math.Max(0, tokens.Count - 2)).Where(at => tokens[at].Text == "$" + variable)
+            .Select(at => FieldOf(tokens[at + 1], tokens[at + 2])).OfType<string>();
+    }
+
+    private static string? FieldOf(Token sign, Token name) => (sign.Text, name.Kind) switch
+    {
+        (".", TokenKind.Word) => name.Text,
+        ("[", TokenKind.String) => StringLiteral.Read(name),
+        _ => null,
+    };
+}

@@ -1,0 +1,28 @@
+using Swim.Core.Contract;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Rollbacks as the API shows them.</summary>
+internal static class RollbackMapping
+{
+    public static V1.Rollback? ToProto(RollbackView? view) => view is null ? null : new()
+    {
+        Undone = view.Undone,
+        Owed = view.Owed,
+        Failed = view.Failed,
+        Unknown = view.Unknown,
+        Effects = { view.Effects.Select(ToProto) },
+    };
+
+    public static V1.RollbackWorkflowResponse ToProto(Operated done) =>
+        new() { Tasks = { done.Tasks }, TaskCount = done.Count, Acked = ProtoMapping.ToProto(done.Acked) };
+
+    private static V1.Effect ToProto(EffectView effect) => new()
+    {
+        Task = effect.Task,
+        Key = $"{effect.Key:x16}",
+        State = (V1.EffectState)effect.Standing,
+        UndoId = effect.Undo == default ? "" : effect.Undo.ToString(),
+        Error = effect.Code.Length == 0 ? null : new V1.Error { Code = effect.Code, Message = effect.Message },
+    };
+}

@@ -1,0 +1,69 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using Swim.Core.Contract;
+
+namespace Swim.Node.Observability;
+
+/// <summary>Stages, failures, breakers and undos, as this node has planned them. These labels hold texts of users.</summary>
+internal sealed class FailureMetrics(Meter meter)
+{
+    private const string Other = "other";
+
+    private readonly Histogram<double> _stages = meter.CreateHistogram<double>(
+        "swim_stage_seconds", description: "Duration of stages, by their ID.");
+
+    private readonly Histogram<double> _workflows = meter.CreateHistogram<double>(
+        "swim_workflow_seconds", description: "Duration of workflows, by the length of their longest chain of stages or tasks.");
+
+    private readonly Counter<long> _failures = meter.CreateCounter<long>(
+        "swim_task_failures_total", description: "Attempts that failed, by tool and error code.");
+
+    private readonly Counter<long> _breakers = meter.CreateCounter<long>(
+        "swim_breaker_transitions_total", description: "Changes of circuit breakers, by category and new state.");
+
+    private readonly Counter<long> _undos = meter.CreateCounter<long>("swim_undos_total", description: "Undos that ended, by result.");
+
+    // A metric has at most 256 series, and a category has three.
+    private readonly KeptValues<string> _stageIds = new(100), _categories = new(80);
+    private readonly KeptValues<int> _lengths = new(100);
+    private readonly KeptValues<(string, string)> _errors = new(100);
+
+    public void BeginAtZero()
+    {
+        foreach (var result in new[] { "Succeeded", "Failed" }) _undos.Add(0, NodeMetrics.Label("result", result));
+    }
+
+    public void On(Notice notice)
+    {
+        switch (notice)
+        {
+            case StageEnded stage:
+                _stages.Record(stage.Took.TotalSeconds, NodeMetrics.Label("stage", _stageIds.Keeps(stage.Stage) ? stage.Stage : Other));
+                break;
+            case WorkflowEnded ended:
+                var length = _lengths.Keeps(ended.Stages) ? ended.Stages.ToString(CultureInfo.InvariantCulture) : Other;
+                _workflows.Record(ended.Took.TotalSeconds, NodeMetrics.Label("stages", length));
+                break;
+            case AttemptFailed failed:
+                var (tool, code) = _errors.Keeps((failed.Tool, failed.Code)) ? (failed.Tool, failed.Code) : (Other, Other);
+                _failures.Add(1, NodeMetrics.Label("tool", tool), NodeMetrics.Label("code", code));
+                break;
+            case BreakerMoved moved: OnBreaker(moved.Category, moved.State); break;
+            case WorkerBreakerMoved moved: OnBreaker($"worker/{moved.Pool}", moved.State); break;
+            case UndoEnded undo: _undos.Add(1, NodeMetrics.Label("result", undo.Code.Length == 0 ? "Succeeded" : "Failed")); break;
+            default: break;
+        }
+    }
+
+    private void OnBreaker(string category, BreakerState state) =>
+        _breakers.Add(
+            1, NodeMetrics.Label("category", _categories.Keeps(category) ? category : Other), NodeMetrics.Label("to", $"{state}"));
+
+    /// <summary>The first so many values of a label.</summary>
+    private sealed class KeptValues<T>(int max)
+    {
+        private readonly HashSet<T> _values = [];
+
+        public bool Keeps(T value) => _values.Contains(value) || (_values.Count < max && _values.Add(value));
+    }
+}

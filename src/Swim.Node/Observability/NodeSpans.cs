@@ -1,0 +1,39 @@
+using System.Diagnostics;
+using Swim.Core.Contract;
+
+namespace Swim.Node.Observability;
+
+/// <summary>A span for each workflow and attempt that this node has planned. It is made afterwards, with the times that it had.</summary>
+internal static class NodeSpans
+{
+    public const string SourceName = "Swim.Orchestrator";
+
+    private static readonly ActivitySource Source = new(SourceName);
+
+    /// <summary>True where somebody listens. A node asks when it starts.</summary>
+    public static bool AreWanted => Source.HasListeners();
+
+    public static void Record(SpanEnded ended)
+    {
+        var isAttempt = ended.Task.Length > 0;
+        var (name, start) = (isAttempt ? ended.Name : $"workflow {ended.Name}", TimeOf(ended.StartedUnixMs));
+        using var span = Source.StartActivity(name, ActivityKind.Internal, ParentOf(ended), startTime: start);
+        if (span is null) return;
+        span.SetTag("swim.workflow.id", ended.Workflow.ToString());
+        span.SetEndTime(TimeOf(Math.Max(ended.StartedUnixMs, ended.EndedUnixMs)).UtcDateTime);
+        if (isAttempt) span.SetTag("swim.task", ended.Task).SetTag("swim.attempt", ended.Attempt).SetTag("swim.node", $"{ended.Executor}");
+        if (ended.Failure is { Code.Length: > 0 } failure)
+            span.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
+    }
+
+    // The times come from other nodes.
+    private static DateTimeOffset TimeOf(long unixMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+
+    // Without a trace of the submitter, the ID of the workflow is that of the trace.
+    private static ActivityContext ParentOf(SpanEnded ended) =>
+        ended.Trace.Split(' ', 2) is var parts
+        && ActivityContext.TryParse(parts[0], parts.ElementAtOrDefault(1), isRemote: true, out var parent)
+            ? parent
+            : new ActivityContext(ActivityTraceId.CreateFromString(ended.Workflow.ToString()), default, ActivityTraceFlags.Recorded);
+}

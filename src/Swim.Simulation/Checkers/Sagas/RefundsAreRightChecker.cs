@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Simulation.Sagas;
+
+namespace Swim.Simulation.Checkers.Sagas;
+
+/// <summary>
+/// No charge is refunded twice, and a refund gets what its charge answered. While nothing fails in the cluster, a charge is not refunded
+/// before one that used its output.
+/// </summary>
+internal sealed class RefundsAreRightChecker : IChecker, IObserver
+{
+    private readonly Simulator _cluster;
+    private readonly Bank _bank;
+    private readonly HashSet<ulong> _waived = [];
+    private string? _violation;
+
+    public RefundsAreRightChecker(Simulator cluster, Bank bank)
+    {
+        (_cluster, _bank) = (cluster, bank);
+        bank.Refunding += OnRefunding;
+    }
+
+    /// <inheritdoc/>
+    public string Name => "RefundsAreRight";
+
+    /// <inheritdoc/>
+    public bool IsEventual => false;
+
+    /// <inheritdoc/>
+    public string? FindViolation(Simulator cluster) =>
+        _violation ??= _bank.Payments.Values.Where(static payment => payment.Refunds.Count > 1)
+            .Select(static payment => $"{payment} was refunded twice").FirstOrDefault();
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Effect && CellPayloads.Read(cell, EffectFact.Read).Kind == EffectFactKind.Waived)
+            _waived.Add(cell.Key.Subkey.B);
+    }
+
+    private void OnRefunding(Payment payment, JsonNode? paid)
+    {
+        if (paid is null ? !payment.IsUndoneIfUnknown : !payment.Answers.Contains($"{paid}"))
+            _violation ??= $"the refund of {payment} was given {paid?.ToString() ?? "no output"}";
+        if (_cluster.Faults.Count > 0 || _bank.Payments.Values.Count(other => IsBeside(other, payment.Task)) != 1) return;
+        var later = _bank.Payments.Values.FirstOrDefault(other => other.Workflow == payment.Workflow && other.After == payment.Task
+            && other is { HasSucceeded: true, Refunds.Count: 0 } && !_waived.Contains(other.Key));
+        if (later is not null) _violation ??= $"{payment} was refunded before {later}";
+
+        // With several, as in a loop, the names do not tell which one was used.
+        bool IsBeside(Payment other, string task) => other.Workflow == payment.Workflow && other.Task == task;
+    }
+}

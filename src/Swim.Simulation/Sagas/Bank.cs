@@ -1,0 +1,90 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Flows;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Sagas;
+
+/// <summary>
+/// What really was charged and refunded, whatever the nodes believe. It acts when an attempt begins, so one that times out, is stopped or
+/// is lost has had its effect. It heeds idempotency keys, and does not remember a refund that found nothing.
+/// </summary>
+internal sealed class Bank(Workload work) : IObserver
+{
+    public const string Charge = "charge", Refund = "refund", Work = "work", Clean = "clean";
+
+    private readonly Dictionary<WorkflowId, Lineage> _lineages = [];
+    private readonly HashSet<ulong> _askedFor = [];
+
+    /// <summary>By idempotency key.</summary>
+    public SortedDictionary<ulong, Payment> Payments { get; } = [];
+
+    /// <summary>Is told before a payment is refunded, with what the refund says that it gave.</summary>
+    public event Action<Payment, JsonNode?>? Refunding;
+
+    /// <summary>True where some refund has named that key, even one that found nothing.</summary>
+    public bool WasAskedFor(ulong key) => _askedFor.Contains(key);
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind != CellKind.Lineage) return;
+        _lineages[cell.Key.Workflow] = CellPayloads.Read(cell, Lineage.Read);
+        work.Adopt(cell.Key.Workflow, _lineages[cell.Key.Workflow].Root);
+    }
+
+    /// <inheritdoc/>
+    public void OnTaskStarted(int node, StartTask task)
+    {
+        var arguments = JsonNode.Parse(task.Arguments.Span)!.AsObject();
+        if (ProbeTool.Run(node, arguments) is not { IsSuccess: true } outcome) return;
+        var value = arguments["value"]!;
+        if ($"{value["act"]}" == Refund) Repay(ulong.Parse($"{value["key"]}", NumberStyles.HexNumber, null), task.IdempotencyKey, value);
+        if ($"{value["act"]}" != Charge) return;
+        var lineage = _lineages.GetValueOrDefault(task.Attempt.Workflow);
+        Payments.TryAdd(task.IdempotencyKey, new Payment(
+            task.IdempotencyKey, lineage?.Root ?? task.Attempt.Workflow, lineage?.Saga ?? 0, task.Attempt.Workflow, $"{value["task"]}",
+            $"{value["after"]}", (bool)value["undone_if_unknown"]!));
+        Payments[task.IdempotencyKey].Answers.Add($"{JsonNode.Parse(outcome.OutputJson.Span)!["n"]}");
+    }
+
+    /// <inheritdoc/>
+    public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome)
+    {
+        if (outcome.Kind == AttemptOutcomeKind.Succeeded) Payments.GetValueOrDefault(task.IdempotencyKey)?.HasSucceeded = true;
+    }
+
+    private void Repay(ulong key, ulong undoKey, JsonNode value)
+    {
+        _askedFor.Add(key);
+        if (!Payments.TryGetValue(key, out var payment)) return;
+        Refunding?.Invoke(payment, value["paid"]);
+        payment.Refunds.Add(undoKey);
+    }
+}
+
+/// <summary>A charge that has gone through.</summary>
+/// <param name="Key">Its idempotency key.</param>
+/// <param name="Run">The top-level workflow.</param>
+/// <param name="Saga">Its element; 0 for none.</param>
+/// <param name="Workflow">That of its first attempt.</param>
+/// <param name="Task">Its task, as the document names it.</param>
+/// <param name="After">The charge whose output it used; empty for none.</param>
+/// <param name="IsUndoneIfUnknown">As its document says.</param>
+internal sealed record Payment(
+    ulong Key, WorkflowId Run, ulong Saga, WorkflowId Workflow, string Task, string After, bool IsUndoneIfUnknown)
+{
+    /// <summary>What its attempts answered, or would have.</summary>
+    public HashSet<string> Answers { get; } = [];
+
+    /// <summary>True once an executor has seen one of them succeed.</summary>
+    public bool HasSucceeded { get; set; }
+
+    /// <summary>The idempotency keys under which it was paid back.</summary>
+    public HashSet<ulong> Refunds { get; } = [];
+
+    public override string ToString() => $"the charge {Key:x16} of {Task} in {Workflow}";
+}
