@@ -22,7 +22,7 @@ readonly NODES=(n0 n1 n2 n3 n4) RATE=15
 # Two private networks: one on which the nodes talk, which is cut, and one on which their clients reach them.
 readonly PEER_NET=10.213.1 CLIENT_NET=10.213.0
 PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) CHOSEN=() WORK='' LOAD_PID='' NETWORK='' CONSISTENCY=any
-NODE_ARGS=() NEEDS='' WITHOUT_SYNC=0 OLDER=''
+NODE_ARGS=() NEEDS='' WITHOUT_SYNC=0 OLDER='' HAS_BRIDGES=0
 
 usage() { sed -n '2,12s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 say() { echo "[$SECONDS s] $*" >&2; }
@@ -59,6 +59,7 @@ fi
 network_up() {
   NETWORK="swim$(($$ % 1000))"
   local i leg
+  ip link set lo up
   for bridge in "${NETWORK}a" "${NETWORK}b" "${NETWORK}c"; do ip link add "$bridge" type bridge && ip link set "$bridge" up; done
   ip address add "$CLIENT_NET.254/24" dev "${NETWORK}c"
   for i in "${!NODES[@]}"; do
@@ -90,7 +91,7 @@ move() {
 }
 
 has_network() {
-  NEEDS='root, `ip` and network namespaces'
+  NEEDS='root, `ip` and network namespaces' HAS_BRIDGES=1
   [[ $EUID == 0 ]] && command -v ip >/dev/null && ip netns add "swim-probe-$$" 2>/dev/null && ip netns delete "swim-probe-$$"
 }
 
@@ -296,6 +297,7 @@ finish() {
   if ((status != 0)) && [[ -n $WORK ]]; then
     say "FAILED; the ends of the nodes' logs:"
     tail -n 5 "$WORK"/*.err >&2 2>/dev/null || true
+    if [[ -n $NETWORK ]]; then { bridge link; ip neighbour; } >&2 || true; fi
   fi
   cleanup
 }
@@ -314,7 +316,11 @@ if ! around means "${CHOSEN[0]}"; then
   echo "{\"scenario\":\"${CHOSEN[0]}\",\"ok\":false,\"not_run\":\"no $NEEDS here\"}"
   exit 77
 fi
-scripts/swim.sh --version >&2
-say "building the load and the checks"
-dotnet build chaos/Swim.Chaos -c Release --no-restore --tl:off -nologo -v:quiet >&2
+if [[ -z ${SWIM_CHAOS_ISOLATED:-} ]]; then
+  scripts/swim.sh --version >&2
+  say "building the load and the checks"
+  dotnet build chaos/Swim.Chaos -c Release --no-restore --tl:off -nologo -v:quiet >&2
+  # The bridges and the clients get a network namespace too, in which this machine's routes and firewall have no say.
+  if ((HAS_BRIDGES)); then SWIM_CHAOS_ISOLATED=1 exec unshare --net chaos/run.sh "${CHOSEN[0]}" --seconds "$PHASE" --seed "$SEED"; fi
+fi
 run_scenario "${CHOSEN[0]}"

@@ -9,7 +9,7 @@ internal static class Detection
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The time from now on, or null when it took longer than <paramref name="patience"/>.</summary>
+    /// <summary>The time from now on. Null after <paramref name="patience"/>; standard error then has what each server sees.</summary>
     public static async Task<TimeSpan?> OfAsync(IReadOnlyList<ServerAddress> servers, string[] names, string state, TimeSpan patience)
     {
         var watch = Stopwatch.StartNew();
@@ -20,7 +20,13 @@ internal static class Detection
             {
                 while (!await SeesAsync(client, names, state).ConfigureAwait(false))
                 {
-                    if (watch.Elapsed > patience) return null;
+                    if (watch.Elapsed > patience)
+                    {
+                        var views = await Task.WhenAll(clients.Select(ViewOfAsync)).ConfigureAwait(false);
+                        await Console.Error.WriteLineAsync(string.Join('\n', servers.Zip(views))).ConfigureAwait(false);
+                        return null;
+                    }
+
                     await Task.Delay(Period).ConfigureAwait(false);
                 }
             }
@@ -30,6 +36,19 @@ internal static class Detection
         finally
         {
             clients.ForEach(static client => client.Dispose());
+        }
+    }
+
+    private static async Task<string> ViewOfAsync(SwimClient client)
+    {
+        try
+        {
+            var members = (await client.MembersAsync().ConfigureAwait(false)).Members;
+            return string.Join(", ", members.Select(static member => $"{member.Name} {member.State}"));
+        }
+        catch (SwimException failure)
+        {
+            return failure.Message;
         }
     }
 

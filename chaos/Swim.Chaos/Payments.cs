@@ -93,13 +93,13 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
           - id: ship
             depends_on: [charge]
             tool: shell:exec
-            arguments: { argv: [sh, -c, 'sleep 3; test \$((\$\$ % 2)) = 0'] }
+            arguments: { argv: [sh, -c, 'sleep 3; test $(($$ % 2)) = 0'] }
         """;
 
     private string Payment(string tag, string ifUnknown)
     {
-        var pay = $@"echo {tag} >>{bank}/\$SWIM_IDEMPOTENCY_KEY.paid; sleep 0.3";
-        var refund = $@"test ! -e {bank}/\$0.paid || echo \$SWIM_IDEMPOTENCY_KEY >>{bank}/\$0.back; sleep 0.3";
+        var pay = $@"echo {tag} >>{bank}/$SWIM_IDEMPOTENCY_KEY.paid; sleep 0.3";
+        var refund = $@"test ! -e {bank}/$0.paid || echo $SWIM_IDEMPOTENCY_KEY >>{bank}/$0.back; sleep 0.3";
         return $$"""tool: "shell:exec", arguments: { argv: [sh, -c, '{{pay}}'] }, """
             + $$"""compensate: { tool: "shell:exec", if_unknown: {{ifUnknown}}, arguments: { argv: [sh, -c, '{{refund}}', $UNDO.key] } }""";
     }
