@@ -29,7 +29,8 @@ internal sealed class MajorityClaimOnMostChecker(Workload work) : IChecker, IObs
         if (have < (owners / 2) + 1) _violation = $"n{node} began attempt {task.Attempt.Attempt} of task {task.Attempt.Task} of {task.Attempt.Workflow}, of which {have} nodes know";
     }
 
-    private static bool Knows(SimNode node, AttemptId attempt) =>
-        node.LastReplica?.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { } status
-        && (status.State.IsTerminal() || status.Attempt >= attempt.Attempt);
+    // A node that has deleted the workflow never starts the attempt again either.
+    private static bool Knows(SimNode node, AttemptId attempt) => node.LastReplica?.HasTombstone(attempt.Workflow) == true
+        || (node.LastReplica?.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { } status
+            && (status.State.IsTerminal() || status.Attempt >= attempt.Attempt));
 }

@@ -21,7 +21,8 @@ public sealed class OwnClientTests
         var spans = new ConcurrentQueue<Activity>();
         using var listener = new ActivityListener
         {
-            ShouldListenTo = static _ => true,
+            // The planner's own spans are for 'swim node', which has no others.
+            ShouldListenTo = static source => source.Name != Node.Observability.NodeSpans.SourceName,
             Sample = static (ref options) => options.Name == "order" || options.Parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
                 ? ActivitySamplingResult.AllDataAndRecorded
                 : ActivitySamplingResult.None,

@@ -32,6 +32,9 @@ public sealed class ScenarioTests
     [InlineData("returned-retry", 4, 28)]
     public void Control_flow_and_retries_by_hand_end_as_the_oracle_says(string name, int nodes, ulong seed) => Holds(name, nodes, seed);
 
+    [Fact]
+    public void An_undo_whose_workflow_was_deleted_on_the_other_side_is_not_counted_as_queued() => Holds("sagas-split", 4, 182);
+
     public static TheoryData<int, ulong> ColdStarts
     {
         get

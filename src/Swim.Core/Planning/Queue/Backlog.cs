@@ -68,7 +68,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
         Shares.Add(gone.Namespace, -gone.Workflows, -gone.Tasks);
     }
 
-    // One may have ended while this node was not ready to plan.
+    // One may have ended while this node was not ready to plan. A child of a deleted workflow stays until it is collected.
     private bool IsGone(WorkflowId id) =>
-        store.Find(id) is not { Run: { } run } cells || !call.Plans(cells) || run.Outcome.IsTerminal();
+        store.Find(id) is not { Run: { } run, Root: not null } cells || !call.Plans(cells) || run.Outcome.IsTerminal();
 }
