@@ -10,6 +10,7 @@
 #   scripts/bench.sh flow [SLOTS of each node, default 16]       large loops, fan-ins, chains and many waits on three nodes
 #   scripts/bench.sh schedules [SLOTS of each node, default 16]  how late 10,000 schedules start on three nodes
 #   scripts/bench.sh delayed                                     memory, restart and lateness of an application with 100,000 delayed jobs
+#   scripts/bench.sh page                                        the web page over 100,000 runs and for 10,000 tasks; the cost of open pages
 #   scripts/bench.sh adapt [SEEDS, default 20] [PART...]         what is gained where things fail, simulated; parts: breaker, limit, routing
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
@@ -23,7 +24,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|adapt|state|gossip|ring|membership'
+readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|page|adapt|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -72,6 +73,14 @@ if [[ $NAME == steal || $NAME == backlog || $NAME == flow || $NAME == schedules 
   for ((i = 1; i < count; i++)); do start_node "n$i" --slots "$slots" "${ports[@]}" --seeds "${NODE_GRPC[n0]}"; done
   until_holds "all have joined" sees_alive "${NODE_GRPC[n0]}" "$count"
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "${NODE_GRPC[n0]}" "$slots" "${NODE_PID[@]}"
+  exit
+fi
+
+if [[ $NAME == page ]]; then
+  start_node n0 "${ports[@]}"
+  wait_ready n0
+  web="$(sed -nE 's/^ready .*\bhttp=([^ ]+).*/\1/p' "$WORK/n0.out")"
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll page "$COMMIT" "${NODE_GRPC[n0]}" "$web"
   exit
 fi
 

@@ -12,4 +12,8 @@ export default [
       "prefer-const": "error",
     },
   },
+  {
+    files: ["src/Swim.Node/Web/**"],
+    languageOptions: { globals: globals.browser },
+  },
 ];

@@ -80,6 +80,15 @@ if (args is ["tls", var measured, var open, var disk, var length] && int.TryPars
     return 0;
 }
 
+if (args is ["page", var shown, var grpc, var web])
+{
+    using var client = new SwimClient(new SwimClientOptions { Servers = [ServerAddress.Parse(grpc)] });
+    using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri($"http://{web}/") };
+    var pages = await new PageBenchmark(client, http).RunAsync();
+    Report.Write(Console.Out, "page", shown, pages);
+    return pages.All(measure => measure.IsReached) ? 0 : 1;
+}
+
 if (args is ["ring", var made])
 {
     var ring = RingBenchmark.Run();

@@ -16,7 +16,7 @@ public sealed class WorkflowBenchmark(SwimClient client, int nodes, string direc
     // Submission, [t1, t2], t3, [t4, t5]: each must be durable before the next begins.
     private const int SerialCommits = 4;
 
-    private const string Document = """
+    internal const string Document = """
         {"name":"five","tasks":[
         {"id":"t1","tool":"builtin:echo","arguments":{"value":1}},
         {"id":"t2","tool":"builtin:echo","arguments":{"value":2}},

@@ -6,17 +6,16 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
-using Swim.Node.Api.Pages;
 using Swim.Node.Http;
 using Swim.Node.Startup;
+using Swim.Node.Web;
 
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// <c>swim ui</c>: serves the overview on this machine and asks the cluster with the user's token. It only reads. The path is a secret,
+/// <c>swim ui</c>: serves the web page on this machine and asks the cluster with the user's token. The path is a secret,
 /// which keeps out other users of the machine and the pages of other sites.
 /// </summary>
 internal static class UiCommand
@@ -29,18 +28,19 @@ internal static class UiCommand
             HelpName = "PORT",
             CustomParser = static given => WholeNumber.Read(given),
         };
-        var command = new Command("ui", "Serves an overview of the cluster to a browser on this machine, until Ctrl-C.") { port };
-        command.SetAction((parsed, cancel) =>
-            runner.RunAsync(parsed, follows: true, (run, limit) => ServeAsync(run, parsed.GetValue(port) ?? 0, limit), cancel));
+        var changes = new Option<bool>("--allow-changes") { Description = "Lets the page act. Without it, the page only reads." };
+        var command = new Command("ui", "Serves the web page to a browser on this machine, until Ctrl-C.") { port, changes };
+        command.SetAction((parsed, cancel) => runner.RunAsync(
+            parsed, follows: true, (run, limit) => ServeAsync(run, parsed.GetValue(port) ?? 0, parsed.GetValue(changes), limit), cancel));
         return command;
     }
 
-    private static async Task<int> ServeAsync(CommandRun run, int port, CancellationToken end)
+    private static async Task<int> ServeAsync(CommandRun run, int port, bool mayChange, CancellationToken end)
     {
         if (port is < 0 or > ushort.MaxValue) throw new BadInputException($"--port {port} is not a port: give 1 to 65535.");
         await run.AskAsync(run.Client.StatusAsync(end)).ConfigureAwait(false);
         var root = $"/{RandomNumberGenerator.GetHexString(32, lowercase: true)}";
-        using var web = Build(run, root, port);
+        using var web = Build(run, root, port, mayChange, end);
         try
         {
             await web.StartAsync(end).ConfigureAwait(false);
@@ -58,45 +58,37 @@ internal static class UiCommand
         return ExitCode.Ok;
     }
 
-    private static WebApplication Build(CommandRun run, string root, int port)
+    private static WebApplication Build(CommandRun run, string root, int port, bool mayChange, CancellationToken end)
     {
         var builder = WebHosting.Create();
         builder.Services.AddRoutingCore();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port));
         var web = builder.Build();
-        web.Use(ReportAsync);
-        web.MapGet(root, http => OverviewAsync(http, run, root));
-        web.MapGet(root + "/v1/workflows/{id}", http => WorkflowAsync(http, run.Client));
+        web.Use(HttpFailures.InvokeAsync);
+        var group = web.MapGroup(root);
+        foreach (var route in new WebSite(http => Task.FromResult<Visitor?>(VisitorOf(http))).Routes) route.Map(group);
+        group.MapGet("/v1/workflows/{id}", http => WorkflowAsync(http, VisitorOf(http)));
         return web;
-    }
 
-    private static async Task OverviewAsync(HttpContext http, CommandRun run, string root)
-    {
-        var request = OverviewPage.RequestOf(http, Grants.Of(Credential.Of(run.Options)?.Token.Grants ?? ""));
-        var workflows = await run.Client.ListAsync(request, http.RequestAborted).ConfigureAwait(false);
-        var workers = await run.Client.WorkersAsync("", http.RequestAborted).ConfigureAwait(false);
-        var members = await run.Client.MembersAsync(http.RequestAborted).ConfigureAwait(false);
-        await HtmlPage.WriteAsync(http, OverviewPage.Tables(root, workflows, workers, members)).ConfigureAwait(false);
-    }
-
-    private static async Task WorkflowAsync(HttpContext http, SwimClient client)
-    {
-        var asking =
-            client.GetAsync($"{http.Request.RouteValues["id"]}", $"{http.Request.Query["namespace"]}", default, http.RequestAborted);
-        await ProtoJson.WriteAsync(http, await asking.ConfigureAwait(false)).ConfigureAwait(false);
-    }
-
-    private static async Task ReportAsync(HttpContext http, RequestDelegate next)
-    {
-        (http.Response.Headers.XContentTypeOptions, http.Response.Headers.CacheControl) = ("nosniff", "no-store");
-        try
+        Visitor VisitorOf(HttpContext http)
         {
-            await next(http).ConfigureAwait(false);
+            var token = Credential.Of(run.Options)?.Token;
+            var (name, grants) = token is null ? (Environment.UserName, Grants.All) : (token.Name, Grants.Of(token.Grants));
+            var invoker = new UiInvoker(run.Client, mayChange, http.RequestAborted);
+            return new Visitor(invoker, name, grants, () => run.Terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds(), end)
+            {
+                OnlyReads = !mayChange,
+            };
         }
-        catch (SwimException failure)
+    }
+
+    private static async Task WorkflowAsync(HttpContext http, Visitor visitor)
+    {
+        var request = new V1.GetWorkflowRequest
         {
-            var problem = Problem.Of(Problem.StatusOf(failure.Status, failure.Retryable), failure.Code, failure.Message);
-            await problem.WriteAsync(http).ConfigureAwait(false);
-        }
+            WorkflowId = $"{http.Request.RouteValues["id"]}",
+            Namespace = $"{http.Request.Query["namespace"]}",
+        };
+        await ProtoJson.WriteAsync(http, await visitor.Workflows.GetWorkflowAsync(request).ConfigureAwait(false)).ConfigureAwait(false);
     }
 }

@@ -22,6 +22,7 @@ internal static class DevText
             string.Create(CultureInfo.InvariantCulture, $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {took.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
         };
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
+        lines.Add($"in a browser: {PageOf(nodes[0])}");
         if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: export SWIM_DATA='{directory.Of(0)}'");
         lines.Add($"try: {FirstCommand(nodes, SettingText.Variable(environment, CommandVariable) ?? "swim")}");
         lines.Add("Ctrl-C stops the cluster.");
@@ -35,6 +36,7 @@ internal static class DevText
         ["ready_ms"] = (long)took.TotalMilliseconds,
         ["data"] = directory.Path,
         ["temporary"] = directory.IsTemporary,
+        ["page"] = PageOf(nodes[0]),
         ["nodes"] = new JsonArray([.. nodes.Select(static node => (JsonNode)new JsonObject
         {
             ["name"] = node.Name,
@@ -43,6 +45,8 @@ internal static class DevText
             ["udp"] = Address(node.UdpPort),
         })]),
     }.ToJsonString(new JsonSerializerOptions());
+
+    private static string PageOf(NodeHost node) => $"{(node.Parts.Security is null ? "http" : "https")}://{Address(node.HttpPort)}/";
 
     // Of the last node, so that it is seen that any will do.
     private static string FirstCommand(IReadOnlyList<NodeHost> nodes, string command) =>

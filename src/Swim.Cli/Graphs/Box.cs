@@ -1,14 +1,14 @@
 using Swim.Cli.Live;
 using Swim.Cli.Output;
+using Swim.Node.Drawing;
 
 namespace Swim.Cli.Graphs;
 
 /// <summary>A task in a drawing, or the workflow around all of them. Its texts come from users; each format makes them safe.</summary>
-internal sealed record Box(string Id, IReadOnlyList<string> Facts)
+internal sealed record Box(string Id, IReadOnlyList<string> Facts) : IBox
 {
     private const int ColumnsMax = 64;
 
-    /// <summary>The IDs of the boxes beside it that it waits for.</summary>
     public IReadOnlyList<string> After { get; init; } = [];
 
     /// <summary>The tasks of the child that it runs.</summary>

@@ -1,3 +1,5 @@
+using Swim.Node.Drawing;
+
 namespace Swim.Cli.Graphs;
 
 /// <summary>Boxes in the language of Graphviz. Nodes are named by their place, so users' text stands only in labels.</summary>

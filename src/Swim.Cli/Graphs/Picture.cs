@@ -1,12 +1,11 @@
 using System.Drawing;
-using Sugiyama;
 using Swim.Cli.Live;
+using Swim.Node.Drawing;
 
 namespace Swim.Cli.Graphs;
 
 /// <summary>
-/// A box with its size, and the places of what is in it, in pixels from its own corner. Steps go from top to bottom. The layout library
-/// orders and spaces each step. Its routes are not used, because they run through boxes.
+/// A box with its size, and the places of what is in it, in pixels from its own corner. Steps go from top to bottom.
 /// </summary>
 internal sealed class Picture
 {
@@ -16,7 +15,8 @@ internal sealed class Picture
 
     public Picture(Box box, PictureRoom room)
     {
-        (Box, Lines, Lanes) = (box, [.. box.Label], new Lanes(box.Inner, room));
+        room.Take(box.Inner.Count, box.Inner.Sum(static inner => inner.After.Count));
+        (Box, Lines, Lanes) = (box, [.. box.Label], new Lanes(box.Inner, () => room.Take(1, 0)));
         Inner = [.. box.Inner.Select(inner => new Picture(inner, room))];
         var label = new Size((int)(Lines.Max(TextWidth.Of) * ColumnWidth) + 2 * Margin, Lines.Count * LineHeight + 2 * Margin);
         Places = Inner.Count == 0 ? [] : Place(label.Height);
@@ -41,30 +41,14 @@ internal sealed class Picture
 
     private Rectangle[] Place(int top)
     {
-        var (lefts, places) = (Lefts(), new Rectangle[Lanes.StepOf.Count]);
+        var (lefts, places) = (Lanes.Offsets(place => SizeOf(place).Width, Gap), new Rectangle[Lanes.StepOf.Count]);
         foreach (var step in Enumerable.Range(0, places.Length).GroupBy(place => Lanes.StepOf[place]).OrderBy(static step => step.Key))
         {
-            var (height, free) = (step.Max(place => SizeOf(place).Height), Margin);
-            foreach (var place in step.OrderBy(place => lefts[place]))
-            {
-                places[place] = new Rectangle(Math.Max(free, Margin + lefts[place]), top, SizeOf(place).Width, height);
-                free = places[place].Right + Gap;
-            }
-
+            var height = step.Max(place => SizeOf(place).Height);
+            foreach (var place in step) places[place] = new Rectangle(Margin + lefts[place], top, SizeOf(place).Width, height);
             top += height + StepGap;
         }
 
         return places;
-    }
-
-    private int[] Lefts()
-    {
-        var nodes = Lanes.StepOf.Select((_, place) => new LayoutNode($"{place}", SizeOf(place).Width, LineHeight)).ToList();
-        var edges = Lanes.Links.Order().Select(static link => new LayoutEdge($"{link.From}", $"{link.To}")).ToList();
-        var options = new LayoutOptions { NodeSpacing = Gap, SeparateComponents = false };
-        var lefts = SugiyamaLayout.Compute(new LayoutGraph(LayoutDirection.TD, nodes, edges, []), options).Nodes
-            .ToDictionary(static node => node.Id, static node => node.X);
-        var least = lefts.Values.Min();
-        return [.. nodes.Select(node => (int)(lefts[node.Id] - least))];
     }
 }

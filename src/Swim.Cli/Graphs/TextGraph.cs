@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Cli.Output;
+using Swim.Node.Drawing;
 
 namespace Swim.Cli.Graphs;
 

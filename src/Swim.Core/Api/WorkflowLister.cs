@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
@@ -10,22 +11,39 @@ using Swim.Core.Runs.Sagas;
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(ReplicaCall call, ReplicationAcks acks, RunTable runs)
+internal sealed class WorkflowLister(ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, PoolDirectory pools)
 {
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
     public Listed List(ListCommand list, BucketSet served, BucketSet missing)
     {
-        var page = new List<WorkflowSummary>();
-        foreach (var (place, run) in runs.After(list.After))
+        var (page, finder) = (new List<WorkflowSummary>(), new ConcernFinder(call, pools));
+        foreach (var (place, run) in CandidatesOf(list))
         {
             if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;
             if (!served.Contains(run.Cells.Bucket) || run.Summary is not { } summary || !Matches(list, run.Cells, summary)) continue;
+            if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) continue;
             if (page.Count == list.Limit) return new Listed(page, true, missing);
-            page.Add(Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0));
+            var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0);
+            page.Add(list.WithDetails ? shown with { Details = finder.DetailsOf(run.Cells, summary) } : shown);
         }
 
         return new Listed(page, false, missing);
     }
+
+    // A whole ID needs no search.
+    private IEnumerable<(ListPlace Place, DerivedRun Run)> CandidatesOf(ListCommand list)
+    {
+        if (!WorkflowId.TryParse(list.IdPrefix, out var id)) return runs.After(list.After);
+        if (store.Find(id) is not { Submission: not null } cells) return [];
+        var place = new ListPlace(cells.Created, id);
+        return place > list.After ? [(place, DerivedRun.Of(cells))] : [];
+    }
+
+    private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
+        run.Name.Contains(focus.NamePart, StringComparison.OrdinalIgnoreCase)
+        && (focus.FailedTool.Length == 0 || run.Failure?.Tool == focus.FailedTool)
+        && (focus.FailedCode.Length == 0 || run.Failure?.Code == focus.FailedCode)
+        && (focus.Concerns == Concerns.None || (finder.Of(cells, run) & focus.Concerns) == focus.Concerns);
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
         run.Namespace == list.Namespace
@@ -39,9 +57,31 @@ internal sealed class WorkflowLister(ReplicaCall call, ReplicationAcks acks, Run
     private static bool Matches(RunSearch search, WorkflowCells cells, RunSummary run) =>
         (search.UntilUnixMs == 0 || cells.Created.PhysicalMs < search.UntilUnixMs)
         && (!search.OnlyPaused || run.Facts?.IsPaused == true)
-        && search.Labels.All(wanted => run.Facts?.Labels.Any(label => label == wanted || label.Split('=')[0] == wanted) == true)
+        && HasAll(run.Facts?.Labels ?? [], search.Labels)
         && (search.Error.Length == 0 || (run.Outcome != WorkflowState.Succeeded && HasError(cells, search.Error))
             || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells.Run!.Effects!, search.Error)));
+
+    // Asked of every workflow, so it allocates nothing.
+    private static bool HasAll(IReadOnlyList<string> labels, IReadOnlyList<string> wanted)
+    {
+        for (var at = 0; at < wanted.Count; at++)
+        {
+            if (!Has(labels, wanted[at])) return false;
+        }
+
+        return true;
+    }
+
+    private static bool Has(IReadOnlyList<string> labels, string wanted)
+    {
+        for (var at = 0; at < labels.Count; at++)
+        {
+            var label = labels[at];
+            if (label == wanted || (label.IndexOf('=') == wanted.Length && label.StartsWith(wanted, StringComparison.Ordinal))) return true;
+        }
+
+        return false;
+    }
 
     private static bool HasFailedUndo(EffectBook book, string wanted) =>
         wanted.Equals(RollbackView.FailedCode, StringComparison.OrdinalIgnoreCase)

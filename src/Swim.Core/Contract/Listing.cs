@@ -59,7 +59,13 @@ public sealed record ListCommand(
     /// <summary>Null for no further conditions.</summary>
     public RunSearch? Search { get; init; }
 
-    internal override int OwnerLevel => Search is null ? 0 : TaskFlow.Level;
+    /// <summary>True to have <see cref="WorkflowSummary.Details"/> from the owners that know them.</summary>
+    public bool WithDetails { get; init; }
+
+    /// <summary>Null for no such conditions.</summary>
+    public RunFocus? Focus { get; init; }
+
+    internal override int OwnerLevel => Focus is not null ? RunDetails.Level : Search is null ? 0 : TaskFlow.Level;
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new Listed([.. entries.OfType<WorkflowSummary>()], hasMore, missing);
@@ -90,4 +96,7 @@ public sealed record WorkflowSummary(
 
     /// <summary>Null where it has no labels, no parent and no pause.</summary>
     public RunFacts? Facts { get; init; }
+
+    /// <summary>Null unless asked for.</summary>
+    public RunDetails? Details { get; init; }
 }

@@ -29,6 +29,7 @@ internal enum CommandType : byte
     RevokeToken = 17,
     Find = 18,
     Input = 19,
+    Overview = 20,
 }
 
 /// <summary>The same for replies.</summary>
@@ -53,6 +54,7 @@ internal enum ReplyType : byte
     TokenRevoked = 17,
     Found = 18,
     Input = 19,
+    Overview = 20,
     NamespaceUse = 24,
 }
 
@@ -66,6 +68,7 @@ internal static class Calls
         Commands.Add(CommandType.WithPrincipal, ForwardCodec.WithPrincipal);
         Commands.Add(CommandType.GetChanges, ViewCodec.GetChanges);
         Commands.Add(CommandType.List, ListCodec.List);
+        Commands.Add(CommandType.Overview, OverviewCodec.Command);
         Add(CommandType.Submit, SubmitCommand.Form, static (api, asker, command) => api.Submissions.Serve(asker, command));
         Add(CommandType.Get, ViewCodec.Get, static (api, asker, command) => api.Gets.Serve(asker, command));
         Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.Show(command, LogViews.Of));
@@ -90,6 +93,7 @@ internal static class Calls
         Replies.Add(ReplyType.View, ViewCodec.Whole);
         Replies.Add(ReplyType.Refused, RefusalCodec.Form);
         Replies.Add(ReplyType.Listed, ListCodec.Page);
+        Replies.Add(ReplyType.Overview, OverviewCodec.Reply);
         Replies.Add(ReplyType.Logs, TaskViewCodec.Logs);
         Replies.Add(ReplyType.History, HistoryShown.Form);
         Replies.Add(ReplyType.Input, InputShown.Form);

@@ -14,6 +14,7 @@ internal sealed class CommandParts
     private readonly CommandServer _server;
     private readonly SubmitWaits _writesAwaited;
     private readonly WorkflowLister _lister;
+    private readonly Overviews _overviews;
     private readonly ListHandler _lists;
 
     public CommandParts(ReplicaParts parts)
@@ -38,7 +39,9 @@ internal sealed class CommandParts
             Duties = parts.Duties,
             Plans = parts.Due,
         };
-        _lister = new WorkflowLister(call, replicator.Acks, parts.Runs);
+        var pools = parts.Planner.Waiting.Offers.Directory;
+        _lister = new WorkflowLister(call, store, replicator.Acks, parts.Runs, pools);
+        _overviews = new Overviews(call, parts.Runs, pools);
         _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
         _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, Serve);
     }
@@ -139,7 +142,10 @@ internal sealed class CommandParts
 
     private Reply? Serve(Origin asker, BucketCommand command) => Calls.Serve(this, asker, command);
 
-    private PageReply List(PageCommand command, BucketSet served, BucketSet missing) => command is ListSchedulesCommand schedules
-        ? ScheduleServer.List(schedules, served, missing)
-        : _lister.List((ListCommand)command, served, missing);
+    private PageReply List(PageCommand command, BucketSet served, BucketSet missing) => command switch
+    {
+        ListSchedulesCommand schedules => ScheduleServer.List(schedules, served, missing),
+        OverviewCommand overview => new Overview([_overviews.PartOf(overview.Namespace, served)], false, missing),
+        _ => _lister.List((ListCommand)command, served, missing),
+    };
 }

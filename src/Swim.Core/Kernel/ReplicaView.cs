@@ -67,6 +67,12 @@ public abstract class ReplicaView
     /// <summary>How many tasks planned here wait for what no worker has served for five minutes.</summary>
     public int UnservedCount => Parts.Planner.Waiting.Unserved.Count;
 
+    /// <summary>The limits of a namespace that this node owns, and that are in use.</summary>
+    public IEnumerable<LimitLook> LimitsIn(string space) => Parts.Planner.Waiting.Limits.In(space);
+
+    /// <summary>The circuit breakers that this planner has for a namespace.</summary>
+    public IEnumerable<BreakerLook> BreakersIn(string space) => Parts.Planner.Waiting.Breakers.In(space);
+
     /// <summary>What this node plans that is not done, and when it next has to act by itself.</summary>
     internal Outlook Outlook => new(Parts);
 

@@ -15,6 +15,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     private RunState? _state;
     private MergeReport? _merges;
     private RunSummary? _summary;
+    private OpenWork? _work;
     private bool _isReviewed;
     private long _effectBytes;
 
@@ -51,6 +52,17 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     /// <summary>What lists show of it. Null until a definition that can be read arrived.</summary>
     public RunSummary? Summary => _summary ??= State is { } state ? RunSummary.Of(cells, state) : null;
 
+    /// <summary>What it waits for. Null unless it is open.</summary>
+    public OpenWork? Work
+    {
+        get
+        {
+            if (_work is not null || !IsOpen) return _work;
+            using var holding = cells.TakeInHand();
+            return _work = OpenWork.Of(cells, State!);
+        }
+    }
+
     /// <summary>True while a task has not ended. Of one that rests its summary tells.</summary>
     public bool IsOpen => Summary is { } run && !run.Outcome.IsTerminal();
 
@@ -78,6 +90,8 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
             return report.IsEmpty ? null : report;
         }
     }
+
+    private DerivedRun? Parent => cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent ? Of(parent) : null;
 
     private MergeReport? Report
     {
@@ -111,9 +125,11 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     {
         _state?.OnCell(key);
         CountEffects();
-        (_summary, _isReviewed) = (null, false);
+        (_summary, _work, _isReviewed) = (null, null, false);
         // The parent shows how far its child is.
-        if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
+        Parent?._state?.Shown?.Forget(cells.Lineage!.Task);
+        // Its summary may name a failure in this child, whose cells have come later.
+        for (var above = Parent; above?._summary?.Failure is not null; above = above.Parent) above._summary = null;
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
         table?.Note(this);
         if (key.Kind == CellKind.Definition) table?.Place(this, cells.Created);

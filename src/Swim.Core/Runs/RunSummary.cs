@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs;
@@ -17,13 +18,24 @@ namespace Swim.Core.Runs;
 internal sealed record RunSummary(
     string Namespace, string Name, WorkflowState Outcome, WorkflowState Open, int Tasks, int Ended, int Failed, long FinishedMs)
 {
+    private const int MessageBytesMax = 200;
+
     /// <summary>The summary of a run as it stands now.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
         cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount, run.CountOf(TaskState.Failed),
         run.Outcome.IsTerminal() ? LastEndMs(cells, run) : 0)
-    { Facts = FactsOf(cells, run) };
+    {
+        Facts = FactsOf(cells, run),
+        Failure = run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? FailureOf(cells, run) : null,
+        HasUndos = run.Effects is not null,
+    };
 
     public RunFacts? Facts { get; private init; }
+
+    /// <summary>Null unless it has failed, as a whole or in part, through a task.</summary>
+    public RunFailure? Failure { get; private init; }
+
+    public bool HasUndos { get; private init; }
 
     public static RunFacts? FactsOf(WorkflowCells cells, RunState run)
     {
@@ -32,6 +44,17 @@ internal sealed record RunSummary(
         return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null || rollback is not null
             ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
             : null;
+    }
+
+    private static RunFailure? FailureOf(WorkflowCells cells, RunState run)
+    {
+        if ((run.FirstFailed() ?? run.FirstFailedHandler()) is not { } index) return null;
+        var (task, failure) = (run.Definition.Tasks[index], cells.StatusOf(index)!.Detail.Failure);
+        // Not by ChildOf, which would read the definition of a child that rests.
+        var child = failure.Code == FlowCodes.ChildFailed && cells.ChildIdOf(index) is { } id ? cells.Home?.Find(id) : null;
+        return child is not null && DerivedRun.Of(child).Summary?.Failure is { } inner
+            ? inner with { Task = $"{task.Id}/{inner.Task}" }
+            : new RunFailure(task.Id, task.Tool, failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax));
     }
 
     private static long LastEndMs(WorkflowCells cells, RunState run)

@@ -92,6 +92,8 @@ internal static class ApiMethods
             Get(OneWorkflow + "/input", "Returns the input and the document of a workflow, or the arguments of one attempt.")),
         new(Workflows, nameof(WorkflowsService.FindWorkflow), Role.Read,
             Get("/v1/find", "Returns the ID of the workflow that has an idempotency key.")),
+        new(Workflows, nameof(WorkflowsService.GetOverview), Role.Read,
+            Get("/v1/overview", "Counts the workflows that need a person, the failures, and the last 15 minutes.", ListRefusals)),
         new(Workers, nameof(WorkersService.ListWorkers), Role.Read, Get("/v1/workers", "Lists which workers serve which tasks.", []))
         { Audience = Audience.UsersAndNodes },
         new(Workflows, nameof(WorkflowsService.ListMerges), Role.Read,
@@ -105,6 +107,9 @@ internal static class ApiMethods
             Get("/v1/cluster/reach", "Shows how each member answered the last probe: UDP, UDP through another member, or gRPC.", [429])),
         new(Cluster, nameof(ClusterService.GetRtt), Role.Read,
             Get("/v1/cluster/rtt", "Returns round-trip times between members, estimated and measured.", [400, 404, 429])),
+        new(Cluster, nameof(ClusterService.GetReports), Role.Read,
+            Get("/v1/cluster/reports", "Returns version, load, reach, limits and breakers of each member that is up.", [400]))
+        { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.GetRing), Role.Read,
             Get("/v1/cluster/ring", "Returns the ring as the answering node sees it, and the owners of a workflow.", [400, 503])),
         new(Cluster, nameof(ClusterService.RemoveMember), Role.Operate,
@@ -148,6 +153,9 @@ internal static class ApiMethods
 
     /// <summary>The row of a method of gRPC; null for one that is not in the protos.</summary>
     public static ApiMethod? Find(IMethod method) => ByFullName.GetValueOrDefault($"{method.ServiceName}.{method.Name}");
+
+    /// <summary>The role that a method needs, by its name.</summary>
+    public static Role RoleOf(string name) => All.First(method => method.Rule.Name == name).Rule.Role;
 
     /// <summary>The HTTP routes, served by the node that <paramref name="parts"/> will be.</summary>
     public static IReadOnlyList<HttpRoute> RoutesOf(Task<IApiNode> parts) =>

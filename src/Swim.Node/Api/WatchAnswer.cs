@@ -27,15 +27,13 @@ internal static class WatchAnswer
         {
             await TellAsync(context, parts, request).ConfigureAwait(false);
         }
-        catch (RpcException failure) when (!context.Response.HasStarted && IsEventSource(context.Request) && Problem.Of(failure) is { Error.Retryable: true } problem)
+        catch (RpcException failure) when (!context.Response.HasStarted && EventStream.IsAskedFor(context.Request)
+            && Problem.Of(failure) is { Error.Retryable: true } problem)
         {
+            // Other clients are told by the status when to come again.
             await new EventStream(context.Response, KeepAlive).PutOffAsync(problem, context.RequestAborted).ConfigureAwait(false);
         }
     }
-
-    // Other clients are told by the status when to come again.
-    private static bool IsEventSource(HttpRequest request) =>
-        HttpMethods.IsGet(request.Method) && request.Headers.Accept.Any(static accept => accept?.Contains(EventStream.ContentType, StringComparison.OrdinalIgnoreCase) is true);
 
     private static async Task TellAsync(HttpContext context, IApiNode parts, WatchWorkflowRequest request)
     {

@@ -11,6 +11,7 @@ using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 using Swim.Client.Security;
+using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
 using Swim.Node.Serving;

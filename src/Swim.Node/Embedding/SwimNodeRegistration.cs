@@ -7,10 +7,10 @@ using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Node.Api;
-using Swim.Node.Api.Pages;
 using Swim.Node.Calls;
 using Swim.Node.Embedding;
 using Swim.Node.Http;
+using Swim.Node.Web;
 
 namespace Swim.Node;
 
@@ -40,7 +40,7 @@ public static class SwimNodeRegistration
     }
 
     /// <summary>
-    /// Serves an overview page and the HTTP API below <paramref name="prefix"/>. The application does not start unless the result gets
+    /// Serves the web page and the HTTP API below <paramref name="prefix"/>. The application does not start unless the result gets
     /// <c>RequireAuthorization</c> or <c>AllowAnonymous</c>, or there is a fallback policy.
     /// </summary>
     /// <exception cref="InvalidOperationException">The application is no node.</exception>
@@ -51,7 +51,10 @@ public static class SwimNodeRegistration
         var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(node.Api));
         foreach (var route in routes)
             group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync)));
-        group.MapGet("/", Hosted(context => OverviewPage.WriteAsync(context, node.Api)));
+        var site = new WebSite(async context => Visitor.Of(context, await node.Api.ConfigureAwait(false), isInApplication: true));
+        // After a route that the application has for the same path.
+        foreach (var route in site.Routes)
+            group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync))).WithOrder(1);
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
                 context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));

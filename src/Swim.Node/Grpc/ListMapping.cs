@@ -26,10 +26,21 @@ internal static class ListMapping
         if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
         return new ListCommand(
-            @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketSet.All())
+            @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketsOf(idPrefix))
         {
             Search = SearchOf(request),
+            WithDetails = request.Details,
+            Focus = OverviewMapping.FocusOf(request),
         };
+    }
+
+    // For a whole ID, only its owner is asked.
+    private static BucketSet BucketsOf(string idPrefix)
+    {
+        if (!WorkflowId.TryParse(idPrefix, out var id)) return BucketSet.All();
+        var one = new BucketSet();
+        one.Add(Buckets.BucketOf(id.Place));
+        return one;
     }
 
     // Null where older members can answer too.
@@ -70,6 +81,7 @@ internal static class ListMapping
         Paused = summary.Facts?.IsPaused == true,
         Rollback = RollbackMapping.ToProto(summary.Facts?.Rollback),
         ParentId = summary.Facts?.Parent?.ToString() ?? "",
+        Details = OverviewMapping.ToProto(summary.Details),
     };
 
     /// <summary>The token of the next page; empty after the last.</summary>

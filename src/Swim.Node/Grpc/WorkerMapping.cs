@@ -65,6 +65,7 @@ internal static class WorkerMapping
         Slots = group.Slots,
         WorkerIds = { group.WorkerIds },
         InProcess = group.IsInProcess,
+        Tripped = group.Tripped,
         InputSchemas =
         {
             group.Tools.Where(tool => group.SchemaOf(tool).Length > 0).ToDictionary(static tool => tool.Split(':')[^1], group.SchemaOf),

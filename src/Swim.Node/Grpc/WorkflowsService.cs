@@ -130,6 +130,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Tasks = definition.Tasks.Count,
             Layers = definition.Layers,
             Warnings = { _compiler.Warnings(definition) },
+            Plan = { request.WithPlan ? PlanMapping.ToProto(definition) : [] },
         };
     }
 
@@ -159,6 +160,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         var command = ListMapping.FromProto(request, NamespaceOf(request.Namespace, context));
         return ListMapping.ToProto(await _core.AskAsync<Listed>(command, context).ConfigureAwait(false), command.Namespace);
+    }
+
+    public override async Task<GetOverviewResponse> GetOverview(GetOverviewRequest request, ServerCallContext context)
+    {
+        var command = new OverviewCommand(NamespaceOf(request.Namespace, context), BucketSet.All());
+        var overview = await _core.AskAsync<Overview>(command, context).ConfigureAwait(false);
+        return OverviewMapping.ToProto(overview, node.NowMs, (ApiCall.Of(context)?.Grants ?? Grants.All).Covers);
     }
 
     public override async Task<ListMergesResponse> ListMerges(ListMergesRequest request, ServerCallContext context)

@@ -18,6 +18,10 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
     private const int ReconnectMs = 1_000;
     private long _reconnectMs = ReconnectMs;
 
+    /// <summary>True for the request of an EventSource.</summary>
+    public static bool IsAskedFor(HttpRequest request) => HttpMethods.IsGet(request.Method)
+        && request.Headers.Accept.Any(static accept => accept?.Contains(ContentType, StringComparison.OrdinalIgnoreCase) is true);
+
     /// <summary>Tells all that comes, until its end. Throws the failure it ends with when nothing has been told.</summary>
     public async Task TellAsync(ChannelReader<ServerEvent> events, CancellationToken cancellation)
     {

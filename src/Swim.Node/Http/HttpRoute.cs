@@ -28,13 +28,14 @@ internal sealed record HttpRoute : HttpOperation
     /// <summary>A page of another origin may not act through the browser of somebody who can reach the node.</summary>
     public Task ServeAsync(HttpContext context)
     {
-        if (Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request.Host))
+        if (Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request))
             throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED",
                 "Web pages of another origin cannot change anything here. A proxy in between must pass the Host header on.");
         return Handle(context);
     }
 
-    private static bool IsOwn(StringValues origin, HostString host) =>
-        origin is [var text] && Uri.TryCreate(text, UriKind.Absolute, out var page)
-        && page.Authority.Equals(host.Value, StringComparison.OrdinalIgnoreCase);
+    // Browsers say so themselves on https and localhost, and no page can set that header. It holds whatever a proxy makes of the host.
+    private static bool IsOwn(StringValues origin, HttpRequest request) => request.Headers["Sec-Fetch-Site"] is ["same-origin"]
+        || (origin is [var text] && Uri.TryCreate(text, UriKind.Absolute, out var page)
+            && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
 }

@@ -20,16 +20,19 @@ internal sealed class NamespaceRouting(NamespaceRules rules)
         if (rules.All.Count == 0 || !route.Pattern.StartsWith("/v1/", StringComparison.Ordinal)) return [route];
         var bases = rules.All.Where(static rule => rule.Kind == "path").Select(static rule => $"/{rule.Value.Trim('/')}".TrimEnd('/'))
             .Distinct();
-        return bases.Select(path => $"{path}/{{{Key}}}").Prepend("").Select(prefix => route with
-        {
-            Pattern = prefix + route.Pattern,
-            Handle = context =>
-            {
-                context.Items[Key] = rules.All.Select(rule => Find(rule, context.Request)).FirstOrDefault(static name => name is [_, ..]);
-                return route.Handle(context);
-            },
-        });
+        return bases.Select(path => $"{path}/{{{Key}}}").Prepend("")
+            .Select(prefix => Ruled(route) with { Pattern = prefix + route.Pattern });
     }
+
+    /// <summary>The route with the rules applied, at its own path alone.</summary>
+    public HttpRoute Ruled(HttpRoute route) => route with
+    {
+        Handle = context =>
+        {
+            context.Items[Key] = rules.All.Select(rule => Find(rule, context.Request)).FirstOrDefault(static name => name is [_, ..]);
+            return route.Handle(context);
+        },
+    };
 
     private static string? Find((string Kind, string Value) rule, HttpRequest request) => rule.Kind switch
     {

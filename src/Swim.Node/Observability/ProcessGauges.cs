@@ -17,6 +17,8 @@ internal static class ProcessGauges
         meter.CreateObservableGauge("process_resident_memory_bytes", static () => Environment.WorkingSet, description: "Memory of the process.");
         meter.CreateObservableGauge("process_open_fds", MeasureOpenFiles, description: "Files and sockets that the process has open.");
         meter.CreateObservableGauge("dotnet_gc_heap_bytes", static () => GC.GetTotalMemory(false), description: "Managed memory in use.");
+        meter.CreateObservableCounter(
+            "dotnet_gc_allocated_bytes_total", static () => GC.GetTotalAllocatedBytes(), description: "Managed memory allocated so far.");
         meter.CreateObservableCounter("dotnet_gc_pause_seconds_total", static () => GC.GetTotalPauseDuration().TotalSeconds, description: "Time that garbage collection paused the process.");
         meter.CreateObservableCounter("dotnet_gc_collections_total", static () => Enumerable.Range(0, Generations).Select(static generation => NodeMetrics.Labelled(GC.CollectionCount(generation), "generation", $"{generation}")), description: "Garbage collections, by generation.");
         meter.CreateObservableGauge("dotnet_thread_pool_threads", static () => ThreadPool.ThreadCount, description: "Threads in the thread pool.");

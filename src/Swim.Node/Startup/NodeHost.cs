@@ -34,6 +34,7 @@ using Swim.Node.Security.Joining;
 using Swim.Node.Serving;
 using Swim.Node.Startup;
 using Swim.Node.Transport;
+using Swim.Node.Web;
 
 namespace Swim.Node;
 
@@ -344,6 +345,18 @@ public sealed class NodeHost : IAsyncDisposable
         StandardServices.Map(_web);
         new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
             .Map(_web, new(_options.HttpNamespace));
+        MapPage();
+    }
+
+    private void MapPage()
+    {
+        var login = _options.Tls == TlsMode.On ? new LoginPages(_parts.Task, _security!, _options.Clock) : null;
+        login?.Map(_web);
+        var routing = new NamespaceRouting(new(_options.HttpNamespace));
+        foreach (var route in new WebSite(login is null ? AnybodyAsync : login.VisitorOfAsync).Routes) routing.Ruled(route).Map(_web);
+
+        async Task<Visitor?> AnybodyAsync(HttpContext http) =>
+            Visitor.Of(http, await _parts.Task.WaitAsync(http.RequestAborted).ConfigureAwait(false), isInApplication: false);
     }
 
     // Puts the gate before all that is added after it.
@@ -355,7 +368,6 @@ public sealed class NodeHost : IAsyncDisposable
             await security.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
         });
         _web.MapGrpcService<JoinService>();
-        if (_options.Tls == TlsMode.On) new LoginPages(_parts.Task, security, _options.Clock).Map(_web);
     }
 
     private void OnFullChanged(bool isFull)

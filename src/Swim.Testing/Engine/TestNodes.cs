@@ -11,6 +11,7 @@ using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 using Swim.Core.Primitives;
 using Swim.Node;
+using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Embedding;
 using Swim.Node.Serving;

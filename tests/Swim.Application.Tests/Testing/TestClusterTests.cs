@@ -225,7 +225,9 @@ public sealed class TestClusterTests
 
         Assert.Equal(job.Id, (await http.GetFromJsonAsync<Dictionary<string, string>>("/swim/v1/find?key=a%2Fb%20c"))!.Values.Single());
         Assert.Contains("orderId", await http.GetStringAsync($"/swim/v1/workflows/{job.Id}/input?task_id=swim-job"));
-        Assert.Contains("<td>SUCCEEDED</td>", await http.GetStringAsync("/swim"));
+        Assert.Contains("1 succeeded", await http.GetStringAsync("/swim"));
+        Assert.Contains("orderId", await http.GetStringAsync($"/swim?run={job.Id}"));
+        Assert.Contains("The members are not known", await http.GetStringAsync("/swim?view=cluster"));
         Assert.Equal(HealthStatus.Healthy, (await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status);
         Assert.False(Directory.Exists(data));
         await app.StopAsync();

@@ -77,7 +77,7 @@ public sealed class StartTests
 
         Assert.Contains("WORKFLOW_STATE_SUCCEEDED", await http.GetStringAsync($"{place}?wait_ms=30000"));
         Assert.Contains("\"42\"", await http.GetStringAsync($"{place}/logs?task_id=t"));
-        Assert.Contains("<td>&lt;b&gt;</td>", await http.GetStringAsync("/x/jobs"));
+        Assert.Contains("<strong>&lt;b&gt;</strong>", await http.GetStringAsync("/x/jobs"));
         Assert.Contains("\"url\": \"/x/jobs\"", await http.GetStringAsync("/x/jobs/openapi.json"));
         Assert.Equal("application/problem+json", (await http.GetAsync("/x/jobs/v1/workflows/7")).Content.Headers.ContentType?.MediaType);
         Assert.Equal(HealthStatus.Healthy,

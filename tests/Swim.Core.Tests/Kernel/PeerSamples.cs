@@ -170,7 +170,16 @@ internal static class PeerSamples
         new ForwardAnswer(1, new Found(Workflow)),
         new Forward(1, new InputCommand("default", Workflow, "t", 2)),
         new ForwardAnswer(1, new InputShown("1"u8.ToArray(), "{}"u8.ToArray(), "[]"u8.ToArray(), 2)),
+        new Forward(1, new OverviewCommand("default", SomeBuckets())),
+        new ForwardAnswer(1, new Overview(
+            [new(7, 99, [new(1, 2, 3)], [1, 2], [new(2, Failure, 5)], [new("a:b", 2, 1)], ["other"])], false, SomeBuckets())),
+        new Forward(1, new ListCommand("default", ListPlace.Start, 10, 6, "", "", SomeBuckets())
+        {
+            Focus = new RunFocus(Concerns.Stuck, "part", "a:b", "CODE"),
+        }),
     ];
+
+    private static RunFailure Failure => new("g/a", "a:b", "CODE", "why");
 
     private static IEnumerable<PeerMessage> OfOperations()
     {
@@ -188,6 +197,7 @@ internal static class PeerSamples
         var stolen = new TaskRun(1, new NodeId(7), new NodeId(8), new HlcTimestamp(5), true, 77, "") { StolenFrom = new NodeId(9) };
         var merges = Report() with { Tasks = [Report().Tasks[0] with { Runs = [stolen] }] };
         var lost = new AttemptOutcome(AttemptOutcomeKind.Stopped, default, new("WORKER_LOST", "The worker w 1 was lost.", true), 1, 2);
+        var details = new RunDetails(Concerns.Approval, Failure, [new("g/w", "approval")], 2, true);
         var permit = new PermitId(new LimitKey("default", "db", TimeSpan.FromMinutes(1)), Attempt, 9);
         Command[] commands =
         [
@@ -198,13 +208,17 @@ internal static class PeerSamples
             new AdmitCommand("default", Workflow, 3),
             new NamespacesCommand(null),
             new ListSchedulesCommand("default", place, 10, SomeBuckets()),
-            new ListCommand("default", place, 10, 6, "name", "00ab", SomeBuckets()) { Search = new(["a=b"], "CODE", 1, 2, true, true) },
+            new ListCommand("default", place, 10, 6, "name", "00ab", SomeBuckets())
+            {
+                Search = new(["a=b"], "CODE", 1, 2, true, true),
+                WithDetails = true,
+            },
         ];
         Reply[] replies =
         [
             new Shown(View() with { Tasks = [task], Merges = merges, Facts = facts, SubmittedBy = "ada" }) { Page = (0, 2) },
             new Shown(View()) { IsChanges = true },
-            new Listed([new WorkflowSummary(place, "name", WorkflowState.Running, 3, 2, 1, 0) { Facts = facts }], false, SomeBuckets()),
+            new Listed([new(place, "name", WorkflowState.Running, 3, 2, 1, 0) { Facts = facts, Details = details }], false, SomeBuckets()),
             new SchedulesListed([new ListedSchedule(place, schedule)], true, SomeBuckets()),
             new ScheduleShown(schedule, AckLevel.K),
             new NamespacesShown([new NamespaceLimits("a", 1, 2, 3, 4)]),

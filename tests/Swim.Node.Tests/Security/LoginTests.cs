@@ -81,7 +81,7 @@ public sealed class LoginTests
         Assert.Matches("^__Host-swim=.*; path=/; secure; samesite=strict; httponly$", cookie);
         var copy = ClusterToken.Read(cookie.Split('=', ';')[1])!;
         Assert.True(copy.Id == token.Id && copy.Expires <= DateTimeOffset.UtcNow.AddHours(12));
-        Assert.Contains($"{id}?namespace=a", await browser.GetStringAsync("/"));
+        Assert.Contains($"?run={id}", await browser.GetStringAsync("/"));
         Assert.Equal(HttpStatusCode.Forbidden, (await browser.GetAsync("/?namespace=b")).StatusCode);
 
         using var foreign = new HttpRequestMessage(HttpMethod.Post, $"/v1/workflows/{id}/cancel?namespace=a");

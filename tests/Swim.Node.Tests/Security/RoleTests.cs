@@ -21,7 +21,7 @@ public sealed partial class RoleTests
         ("none", "GetLive GetReady GetStarted Health"),
         ("read", "GetWorkflow WatchWorkflow ListWorkflows ListMerges ExplainWorkflow ValidateWorkflow GetLogs GetMembers WatchMembers "
             + "GetStatus GetRing GetReach GetRtt GetMetrics GetDescription ServerReflectionInfo ListKeys ListWorkers GetHistory Unknown "
-            + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations"),
+            + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations GetOverview GetReports"),
         ("submit", "SubmitWorkflow CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
             + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
             + "RollbackWorkflow WaiveEffects CancelKeepingEffects"),

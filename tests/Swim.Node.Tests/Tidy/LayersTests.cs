@@ -9,8 +9,9 @@ public sealed partial class LayersTests
 {
     private static readonly string[] Order =
     [
-        "Platform", "Disk", "Sealing", "Documents", "Schemas", "Secrets", "Schedules", "Configuration", "Observability", "Trust",
-        "Transport", "Workers", "Hosting", "Calls", "Http", "Security", "Serving", "Grpc", "Mcp", "Pools", "Api", "Startup", "Embedding",
+        "Platform", "Disk", "Sealing", "Documents", "Schemas", "Secrets", "Schedules", "Configuration", "Observability", "Drawing", "Trust",
+        "Transport", "Workers", "Hosting", "Calls", "Http", "Security", "Serving", "Grpc", "Mcp", "Pools", "Api", "Web", "Startup",
+        "Embedding",
     ];
 
     private static readonly Layers Node = new("src/Swim.Node", Order, hasProtos: true);

@@ -33,14 +33,29 @@ internal static class ListCodec
             TaskFlow.Level,
             static summary => summary.Facts is not null,
             static (ref to, summary, level) => FactsCodec.Write(ref to, summary.Facts, level),
-            static (ref from, summary) => summary with { Facts = from.ReadOptional(FactsCodec.Read) });
+            static (ref from, summary) => summary with { Facts = from.ReadOptional(FactsCodec.Read) })
+        .Then(
+            RunDetails.Level,
+            static summary => summary.Details is not null,
+            static (ref to, summary, level) => RunDetails.Form.Write(ref to, summary.Details, level),
+            static (ref from, summary) => summary with { Details = from.ReadOptional(RunDetails.Form.Read) });
 
     public static WireForm<ListCommand> List => CommandForm.Of<ListCommand>(7, Write, Read, static list => (list.Namespace, list.After.Id))
         .Then(
             0,
             static list => list.Search is not null,
             static (ref to, list) => to.WriteOptional(list.Search, static (ref inner, search) => search.Write(ref inner)),
-            static (ref from, list) => list with { Search = from.ReadOptional(RunSearch.Read) });
+            static (ref from, list) => list with { Search = from.ReadOptional(RunSearch.Read) })
+        .Then(
+            RunDetails.Level,
+            static list => list.WithDetails,
+            static (ref to, list) => to.Write(list.WithDetails),
+            static (ref from, list) => list with { WithDetails = from.ReadBoolean() })
+        .Then(
+            0,
+            static list => list.Focus is not null,
+            static (ref to, list, level) => RunFocus.Form.Write(ref to, list.Focus, level),
+            static (ref from, list) => list with { Focus = from.ReadOptional(RunFocus.Form.Read) });
 
     public static WireForm<Listed> Page => new(
         3,

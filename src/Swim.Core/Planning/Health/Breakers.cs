@@ -61,6 +61,10 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         var probing => $"the circuit breaker '{probing.Name.Rule.Category}', which is half-open: one attempt goes at a time.",
     };
 
+    /// <summary>Those of a namespace.</summary>
+    public IEnumerable<BreakerLook> In(string @namespace) => _all.Values.Where(entry => entry.Name.Namespace == @namespace)
+        .Select(static entry => new BreakerLook(entry.Name.Rule.Category, entry.Breaker.State, entry.Waiting.Count));
+
     /// <summary>Time has passed.</summary>
     public void Tend()
     {

@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
@@ -32,6 +33,14 @@ internal sealed class LimitOwner(ReplicaCall call)
             if (LeaseOf(planner, ask) is { } lease) Renew(lease, ask, asks.SentTicks);
         }
     }
+
+    /// <summary>Those of a namespace that tasks hold or wait for.</summary>
+    public IEnumerable<LimitLook> In(string @namespace) =>
+        from limit in _limits.Values
+        where limit.Key.Namespace == @namespace && limit.Leases.Count > 0
+        let most = limit.Leases.Values.First().Ask.Max
+        let allowed = _learned.GetValueOrDefault(limit.Key)?.Within(most) ?? most
+        select new LimitLook(limit.Key.Name, limit.Key.Period, allowed, limit.Holders.Count, limit.Leases.Count - limit.Holders.Count);
 
     /// <summary>Time has passed.</summary>
     public void Tend()

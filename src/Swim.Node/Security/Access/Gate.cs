@@ -56,6 +56,14 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
+    /// <summary>For a call that a web page makes, with the rights of the request for that page.</summary>
+    public Task InvokeForAsync(ApiCall visitor, HttpContext http, MethodRule rule, RequestDelegate next)
+    {
+        var call = new ApiCall(http, rule) { Token = visitor.Token, Name = visitor.Name, Grants = visitor.Grants };
+        if (call.Grants.Role < rule.Role) call.Denied = call.Lacks($"the role {Grants.NameOf(rule.Role)}");
+        return ServeAsync(call, next);
+    }
+
     /// <summary>For one message of a stream that goes on.</summary>
     public void NoteRefusal(ApiCall call, Denial denial)
     {

@@ -4,7 +4,6 @@ using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Swim.Node.Api;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Grpc;
@@ -12,7 +11,7 @@ using Swim.Node.Http;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 
-namespace Swim.Node.Embedding;
+namespace Swim.Node.Api.Local;
 
 /// <summary>One call without a socket. It has the limits, the errors and the audit trail of one that comes over gRPC.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
@@ -24,6 +23,12 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
 
     /// <inheritdoc cref="LocalInvoker.OnEnded"/>
     public Action<string, string>? OnEnded { get; init; }
+
+    /// <inheritdoc cref="LocalInvoker.Visitor"/>
+    public ApiCall? Visitor { get; init; }
+
+    /// <inheritdoc cref="LocalInvoker.IsInApplication"/>
+    public bool IsInApplication { get; init; }
 
     public void Cancel() => _ending.Cancel();
 
@@ -38,7 +43,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         var failure = await Task.Run(() => PassGateAsync(bytes, serve), CancellationToken.None).ConfigureAwait(false);
         _ending.CancelAfter(Timeout.Infinite);
         OnEnded?.Invoke(method.FullName, (failure?.StatusCode ?? StatusCode.OK).ToString());
-        if (failure is not null) throw WithSettingNames(failure);
+        if (failure is not null) throw IsInApplication ? WithSettingNames(failure) : failure;
     }
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
@@ -54,10 +59,14 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     private async Task<RpcException?> PassGateAsync(byte[] request, Serving serve)
     {
         var api = ApiMethods.Find(method)!;
-        var http = new DefaultHttpContext { RequestAborted = _ending.Token, Connection = { RemoteIpAddress = IPAddress.Loopback } };
+        var from = Visitor is null ? IPAddress.Loopback : Visitor.Http.Connection.RemoteIpAddress;
+        var http = new DefaultHttpContext { RequestAborted = _ending.Token, Connection = { RemoteIpAddress = from } };
         foreach (var header in options.Headers ?? []) http.Request.Headers[header.Key] = header.Value;
         RpcException? failure = null;
-        await (node.Gate?.InvokeOwnAsync(http, api.Rule, ServeAsync) ?? ServeAsync(http)).ConfigureAwait(false);
+        var serving = node.Gate is not { } gate ? ServeAsync(http)
+            : Visitor is null ? gate.InvokeOwnAsync(http, api.Rule, ServeAsync)
+            : gate.InvokeForAsync(Visitor, http, api.Rule, ServeAsync);
+        await serving.ConfigureAwait(false);
         return failure ?? http.Features.Get<ApiCall>()?.Denied?.ToException();
 
         async Task ServeAsync(HttpContext context)

@@ -1,9 +1,10 @@
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 
-namespace Swim.Node.Embedding;
+namespace Swim.Node.Api.Local;
 
 /// <summary>Lets a gRPC client call the services of a node in its own process, without a socket.</summary>
 /// <param name="node">Whose services.</param>
@@ -15,10 +16,16 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     /// <summary>Told the route and the status of each call that has ended.</summary>
     public Action<string, string>? OnEnded { get; init; }
 
+    /// <summary>The request for a web page whose caller makes the calls; null for the application's own client.</summary>
+    public ApiCall? Visitor { get; init; }
+
+    /// <summary>True where messages are to name settings, and not the options of <c>swim node</c>.</summary>
+    public bool IsInApplication { get; init; } = true;
+
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        var call = new LocalCall(node, method, options, closed) { OnEnded = OnEnded };
+        var call = CallOf(method, options);
         return new(AnswerAsync(), NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
 
         async Task<TResponse> AnswerAsync()
@@ -34,7 +41,7 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        var call = new LocalCall(node, method, options, closed) { OnEnded = OnEnded };
+        var call = CallOf(method, options);
         var pipe = new Pipe<TResponse>();
         _ = pipe.CloseAfterAsync(call.RunAsync((IMessage)request, (api, copy, context) =>
         {
@@ -52,6 +59,9 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw NotUsed(method);
+
+    private LocalCall CallOf(IMethod method, CallOptions options) =>
+        new(node, method, options, closed) { OnEnded = OnEnded, Visitor = Visitor, IsInApplication = IsInApplication };
 
     private static NotSupportedException NotUsed(IMethod method) => new($"The client does not call {method.Name} in this way.");
 

@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -10,31 +9,34 @@ using Swim.Node.Http;
 using Swim.Node.Security;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
+using Swim.Node.Web.Screens;
 
-namespace Swim.Node.Api.Pages;
+namespace Swim.Node.Web;
 
 /// <summary>The way in for browsers: a form takes a token, and a cookie holds a short-lived copy that every node can verify.</summary>
 internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, TimeProvider clock)
 {
-    private const string LogoutForm = """<form method="post" action="/logout"><button>Log out</button></form>""";
     private static readonly TimeSpan CookieLife = TimeSpan.FromHours(12);
 
     public void Map(WebApplication web)
     {
-        Page(HttpMethods.Get, "/", "GetPage", ShowAsync);
-        Page(HttpMethods.Get, "/login", "GetPage", static http => FormAsync(http.Features.Get<ApiCall>()!));
-        Page(HttpMethods.Post, "/login", "Login", LoginAsync);
-        Page(HttpMethods.Post, "/logout", "Logout", static http => GoHomeAsync(http, "", TimeSpan.Zero));
+        Route(HttpMethods.Get, "/login", "GetPage", static http => AssetFiles.TryServe(http) ?? FormAsync(http.Features.Get<ApiCall>()!));
+        Route(HttpMethods.Post, "/login", "Login", LoginAsync);
+        Route(HttpMethods.Post, "/logout", "Logout", static http => GoHomeAsync(http, "", TimeSpan.Zero));
 
-        void Page(string method, string path, string name, RequestDelegate handle) =>
+        void Route(string method, string path, string name, RequestDelegate handle) =>
             new HttpRoute(new(method, path, ""), new(name, Audience.Visitors), handle).Map(web);
     }
 
-    private Task ShowAsync(HttpContext http)
+    /// <summary>Who may see the page. Anybody else is answered with the form, and gives null.</summary>
+    public async Task<Visitor?> VisitorOfAsync(HttpContext http)
     {
         var call = http.Features.GetRequiredFeature<ApiCall>();
         if (call.Doubt != Denial.NoToken) call.Denied = WhyNot(call);
-        return WhyNot(call) is null ? OverviewPage.WriteAsync(http, NodeParts.AsApiAsync(parts), LogoutForm) : FormAsync(call);
+        if (WhyNot(call) is null)
+            return Visitor.Of(http, await parts.ConfigureAwait(false), isInApplication: false) with { CanLogOut = true };
+        await (EventStream.IsAskedFor(http.Request) ? LivePages.EndAsync(http) : FormAsync(call)).ConfigureAwait(false);
+        return null;
     }
 
     private async Task LoginAsync(HttpContext http)
@@ -57,22 +59,17 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
 
     private static Denial? WhyNot(ApiCall call) => call.Doubt ?? (call.Grants.Role >= Role.Read ? null : call.Lacks("the role read"));
 
+    // Relative, as every address of the page: a proxy may serve it below any path.
     private static Task GoHomeAsync(HttpContext http, string cookie, TimeSpan life)
     {
         http.Response.Cookies.Append(
             CallerCheck.Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Strict, MaxAge = life });
-        (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, "/");
+        (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"./{AskedFor(http)}".TrimEnd('?'));
         return Task.CompletedTask;
     }
 
-    private static Task FormAsync(ApiCall call)
-    {
-        if (call.Denied is not null) call.Http.Response.StatusCode = StatusCodes.Status403Forbidden;
-        return HtmlPage.WriteAsync(call.Http, $"""
-            <form method="post" action="/login">
-            <label>Token <input type="password" name="token" size="40" required autofocus></label> <button>Log in</button>
-            </form>
-            <p>{WebUtility.HtmlEncode(call.Denied?.Message ?? "'swim token user' on a node makes one.")}</p>
-            """);
-    }
+    private static PageAddress AskedFor(HttpContext http) => PageAddress.Of(http.Request.Query).Plain;
+
+    private static Task FormAsync(ApiCall call) =>
+        new Page(new LoginScreen(AskedFor(call.Http), call.Denied?.Message), null).WriteAsync(call.Http);
 }

@@ -1,4 +1,13 @@
-namespace Swim.Cli.Graphs;
+namespace Swim.Node.Drawing;
+
+/// <summary>Something in a drawing of tasks.</summary>
+internal interface IBox
+{
+    string Id { get; }
+
+    /// <summary>The IDs of the boxes beside it that it waits for.</summary>
+    IReadOnlyList<string> After { get; }
+}
 
 /// <summary>
 /// The arrows between boxes that lie side by side, and the step of each box: the longest chain that leads to it, from 0.
@@ -7,7 +16,7 @@ internal sealed class Steps
 {
     private readonly int[] _steps;
 
-    public Steps(IReadOnlyList<Box> boxes)
+    public Steps(IReadOnlyList<IBox> boxes)
     {
         var places = boxes.Index().ToLookup(static box => box.Item.Id, static box => box.Index, StringComparer.Ordinal);
         Arrows = [.. boxes.SelectMany((box, to) => box.After.Distinct().SelectMany(id => places[id]).Select(from => (from, to)))];

@@ -1,0 +1,82 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Api;
+
+/// <summary>Finds the <see cref="Concerns"/> of workflows, for the length of one call. Any owner finds the same.</summary>
+internal sealed class ConcernFinder(ReplicaCall call, PoolDirectory pools)
+{
+    private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
+
+    private readonly Dictionary<TaskNeed, bool> _served = [];
+    private readonly List<OpenWork> _tree = [];
+
+    /// <summary>Is told of the tasks of each need that wait in a workflow which is not paused, and whether anybody can run them.</summary>
+    public Action<TaskNeed, int, bool>? OnWaiting { get; init; }
+
+    /// <summary>Those of the open workflows that it has looked into.</summary>
+    public long TasksSeen { get; private set; }
+
+    public Concerns Of(WorkflowCells cells, RunSummary run)
+    {
+        var concerns = (run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None)
+            | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
+        _tree.Clear();
+        if (run.Outcome.IsTerminal()) return concerns;
+        Add(cells);
+        if (run.Facts?.Rollback is not null) AddUndos(cells);
+        foreach (var work in _tree)
+        {
+            if (work.AwaitsApproval) concerns |= Concerns.Approval;
+            if (!cells.IsPaused) concerns |= OfReady(work);
+        }
+
+        // The more exact reason is enough.
+        return (concerns & Concerns.Unserved) == 0 ? concerns : concerns & ~Concerns.Stuck;
+    }
+
+    public RunDetails DetailsOf(WorkflowCells cells, RunSummary run)
+    {
+        var concerns = Of(cells, run);
+        var waits = _tree.SelectMany(static work => work.Waits)
+            .OrderByDescending(static wait => AwaitedEvent.IsApproval(wait.Name)).Take(RunDetails.WaitsMax);
+        return new RunDetails(concerns, run.Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos);
+    }
+
+    private void Add(WorkflowCells? cells)
+    {
+        if (cells is null || DerivedRun.Of(cells).Work is not { } work) return;
+        _tree.Add(work);
+        TasksSeen += work.Tasks;
+        for (var at = 0; at < work.Children.Count; at++) Add(cells.Relative(work.Children[at]));
+    }
+
+    private void AddUndos(WorkflowCells cells)
+    {
+        if (cells.Run!.Effects is not { } book) return;
+        foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started)) Add(cells.Relative(undo));
+    }
+
+    private Concerns OfReady(OpenWork work)
+    {
+        var concerns = work.KeepsFailing ? Concerns.Stuck : Concerns.None;
+        if (work.Ready is null) return concerns;
+        foreach (var (need, count) in work.Ready)
+        {
+            if (!_served.TryGetValue(need, out var isServed)) _served[need] = isServed = IsServed(need);
+            if (!isServed) concerns |= Concerns.Unserved;
+            OnWaiting?.Invoke(need, count, isServed);
+        }
+
+        return call.Now.WallMs - work.IdleSinceMs >= StuckAfterMs ? concerns | Concerns.Stuck : concerns;
+    }
+
+    private bool IsServed(TaskNeed need) => need.IsForWorker
+        ? pools.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
+        : call.Placement.Executors.Any(node => call.Placement.MayRun(node, need));
+}

@@ -1,0 +1,65 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Workflows;
+using static Swim.Core.Contract.OverviewPart;
+
+namespace Swim.Core.Api;
+
+/// <summary>Adds workflows up to an <see cref="OverviewPart"/>.</summary>
+internal sealed class OverviewTally(long nowMs)
+{
+    // Codes and tools come from users. Further ones are in the other counts, but have no line.
+    private const int DistinctMax = 10 * ListedMax;
+
+    private readonly long _lastSlot = nowMs / SlotMs;
+    private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _opened = new int[SlotCount];
+    private readonly int[] _concerned = new int[ConcernCount];
+    private readonly Dictionary<(string Tool, string Code), (int Count, RunSummary Latest)> _failures = [];
+    private readonly Dictionary<string, (int Waiting, int Unserved)> _tools = [];
+    private readonly HashSet<string> _namespaces = [];
+
+    public void Add(long createdMs, RunSummary run, Concerns concerns)
+    {
+        for (var bit = 0; bit < ConcernCount; bit++) _concerned[bit] += ((int)concerns >> bit) & 1;
+        if (run.Failure is { } failure) AddFailure((failure.Tool, failure.Code), run);
+        var (begin, end) = (Math.Max(0, SlotOf(createdMs)), SlotOf(Math.Max(createdMs, run.FinishedMs)));
+        if (!run.Outcome.IsTerminal()) _opened[begin]++;
+        if (!run.Outcome.IsTerminal() || end < 0) return;
+        _opened[begin]++;
+        _opened[end]--;
+        if (run.Outcome == WorkflowState.Succeeded) _succeeded[end]++;
+        else if (run.Outcome != WorkflowState.Cancelled) _failed[end]++;
+    }
+
+    public void AddWaiting(TaskNeed need, int count, bool isServed)
+    {
+        if (!_tools.TryGetValue(need.Tool, out var tool) && _tools.Count >= DistinctMax) return;
+        _tools[need.Tool] = (tool.Waiting + count, tool.Unserved + (isServed ? 0 : count));
+    }
+
+    public void AddNamespace(string name)
+    {
+        if (_namespaces.Count < ListedMax) _namespaces.Add(name);
+    }
+
+    public OverviewPart ToPart(int firstBucket)
+    {
+        var (slots, open) = (new SlotTally[SlotCount], 0);
+        for (var at = 0; at < SlotCount; at++) slots[at] = new SlotTally(_succeeded[at], _failed[at], open += _opened[at]);
+        var failures = _failures.Values.Select(static one => new FailureTally(one.Count, one.Latest.Failure!, one.Latest.FinishedMs))
+            .OrderByDescending(static one => one.Count).Take(ListedMax);
+        var tools = _tools.Select(static one => new ToolTally(one.Key, one.Value.Waiting, one.Value.Unserved))
+            .OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax);
+        return new OverviewPart(firstBucket, _lastSlot, slots, _concerned, [.. failures], [.. tools], [.. _namespaces]);
+    }
+
+    private void AddFailure((string, string) key, RunSummary run)
+    {
+        if (!_failures.TryGetValue(key, out var group) && _failures.Count >= DistinctMax) return;
+        _failures[key] = (group.Count + 1, group.Latest?.FinishedMs >= run.FinishedMs ? group.Latest : run);
+    }
+
+    // Negative before the first. Another node's clock may be ahead.
+    private int SlotOf(long unixMs) => (int)Math.Clamp((unixMs / SlotMs) - _lastSlot + SlotCount - 1, -1, SlotCount - 1);
+}

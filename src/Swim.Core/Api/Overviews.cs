@@ -1,0 +1,38 @@
+using Swim.Core.Contract;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Makes this owner's part of an overview. That takes a look at each workflow, so a part is kept for a time that grows with their
+/// number: however many pages are open, they take a small, fixed share of the loop.
+/// </summary>
+internal sealed class Overviews(ReplicaCall call, RunTable runs, PoolDirectory pools)
+{
+    private const int KeptMax = 16;
+    private static readonly TimeSpan LifePerWorkflow = TimeSpan.FromMicroseconds(20), LifePerTask = TimeSpan.FromMicroseconds(5);
+
+    private readonly List<(string Namespace, BucketSet Buckets, long UntilTicks, OverviewPart Part)> _kept = [];
+
+    public OverviewPart PartOf(string @namespace, BucketSet served)
+    {
+        _kept.RemoveAll(one => one.UntilTicks <= call.Now.Ticks);
+        if (_kept.Find(one => one.Namespace == @namespace && one.Buckets.Bytes.SequenceEqual(served.Bytes)).Part is { } kept) return kept;
+        var tally = new OverviewTally(call.Now.WallMs);
+        var finder = new ConcernFinder(call, pools) { OnWaiting = tally.AddWaiting };
+        foreach (var (place, run) in runs.After(ListPlace.Start))
+        {
+            if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) continue;
+            if (summary.Namespace == @namespace) tally.Add(place.Created.PhysicalMs, summary, finder.Of(run.Cells, summary));
+            else tally.AddNamespace(summary.Namespace);
+        }
+
+        var part = tally.ToPart(served.Members.First());
+        if (_kept.Count == KeptMax) _kept.RemoveAt(0);
+        _kept.Add((@namespace, served, call.Now.After((runs.Count * LifePerWorkflow) + (finder.TasksSeen * LifePerTask)), part));
+        return part;
+    }
+}

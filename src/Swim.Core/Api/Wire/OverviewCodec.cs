@@ -1,0 +1,68 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Api.Wire;
+
+/// <summary>The bytes of an overview.</summary>
+internal static class OverviewCodec
+{
+    private static readonly WireForm<SlotTally> SlotForm = new(
+        3,
+        static (ref to, slot) =>
+        {
+            to.Write(slot.Succeeded);
+            to.Write(slot.Failed);
+            to.Write(slot.Open);
+        },
+        static (ref from) => new(from.ReadIndex(), from.ReadIndex(), from.ReadIndex()));
+
+    private static readonly WireForm<FailureTally> FailureForm = new(
+        3,
+        static (ref to, group, level) =>
+        {
+            to.Write(group.Count);
+            RunFailure.Form.Write(ref to, group.Latest, level);
+            to.Write(group.LatestUnixMs);
+        },
+        static (ref from) => new(from.ReadIndex(), RunFailure.Form.Read(ref from), from.ReadInt64()));
+
+    private static readonly WireForm<ToolTally> ToolForm = new(
+        3,
+        static (ref to, tool) =>
+        {
+            to.Write(tool.Tool);
+            to.Write(tool.Waiting);
+            to.Write(tool.Unserved);
+        },
+        static (ref from) => new(from.ReadText(), from.ReadIndex(), from.ReadIndex()));
+
+    private static readonly WireForm<OverviewPart> PartForm = new(
+        7,
+        static (ref to, part, level) =>
+        {
+            to.Write(part.FirstBucket);
+            to.Write(part.LastSlot);
+            SlotForm.WriteList(ref to, part.Slots, level);
+            to.WriteList(part.Concerned, static (ref inner, count) => inner.Write(count));
+            FailureForm.WriteList(ref to, part.Failures, level);
+            ToolForm.WriteList(ref to, part.Tools, level);
+            to.WriteTexts(part.Namespaces);
+        },
+        static (ref from) => new(
+            from.ReadIndex(), from.ReadCount(), from.ReadList(SlotForm.Read, OverviewPart.SlotCount),
+            from.ReadList(static (ref inner) => inner.ReadIndex()), from.ReadList(FailureForm.Read, OverviewPart.ListedMax),
+            from.ReadList(ToolForm.Read, OverviewPart.ListedMax), from.ReadTexts()));
+
+    public static WireForm<OverviewCommand> Command => CommandForm.Of<OverviewCommand>(
+        1, static (ref to, command) => to.Write(command.Buckets.Bytes), static (ref from, space, _) => new(space, from.ReadBuckets()));
+
+    public static WireForm<Overview> Reply => new(
+        3,
+        static (ref to, overview, level) =>
+        {
+            PartForm.WriteList(ref to, overview.Parts, level);
+            to.Write(overview.HasMore);
+            to.Write(overview.Missing.Bytes);
+        },
+        static (ref from) => new(from.ReadList(PartForm.Read, ListCommand.LimitMax), from.ReadBoolean(), from.ReadBuckets()));
+}

@@ -1,0 +1,108 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract;
+
+/// <summary>Why a person may have to look at a workflow. What holds for a child holds for those above it.</summary>
+[Flags]
+public enum Concerns
+{
+    /// <summary>No reason.</summary>
+    None = 0,
+
+    /// <summary>It has failed, as a whole or in part.</summary>
+    Failed = 1,
+
+    /// <summary>An undo has used up its attempts.</summary>
+    RollbackFailed = 2,
+
+    /// <summary>It waits for an event with "approv" in its name.</summary>
+    Approval = 4,
+
+    /// <summary>A task is ready that no worker or node can run.</summary>
+    Unserved = 8,
+
+    /// <summary>A task is ready and nothing has moved for five minutes, or a task is still tried after three attempts.</summary>
+    Stuck = 16,
+}
+
+/// <summary>The failure that came first in a workflow.</summary>
+/// <param name="Task">Its path through the children.</param>
+/// <param name="Tool">Of that task.</param>
+/// <param name="Code">Of its error.</param>
+/// <param name="Message">The beginning of the error's message.</param>
+public sealed record RunFailure(string Task, string Tool, string Code, string Message)
+{
+    internal static WireForm<RunFailure> Form { get; } = new(
+        4,
+        static (ref to, failure) =>
+        {
+            to.Write(failure.Task);
+            to.Write(failure.Tool);
+            to.Write(failure.Code);
+            to.Write(failure.Message);
+        },
+        static (ref from) => new(from.ReadText(), from.ReadText(), from.ReadText(), from.ReadText()));
+}
+
+/// <summary>A task, by its path, and the event that it waits for.</summary>
+public sealed record AwaitedEvent(string Task, string Name)
+{
+    internal static WireForm<AwaitedEvent> Form { get; } = new(
+        2,
+        static (ref to, wait) =>
+        {
+            to.Write(wait.Task);
+            to.Write(wait.Name);
+        },
+        static (ref from) => new(from.ReadText(), from.ReadText()));
+
+    /// <summary>Any event can approve or reject. Its name is the only sign that a person is to send it.</summary>
+    public static bool IsApproval(string name) => name.Contains("approv", StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>What a list tells of a workflow only where it is asked to.</summary>
+/// <param name="Concerns">All that hold.</param>
+/// <param name="Failure">Null unless it has ended with one.</param>
+/// <param name="Waits">At most <see cref="WaitsMax"/>, approvals first.</param>
+/// <param name="WaitCount">How many tasks wait for an event.</param>
+/// <param name="HasUndos">True where it can be rolled back.</param>
+public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnlyList<AwaitedEvent> Waits, int WaitCount, bool HasUndos)
+{
+    /// <summary>So that a page of 1,000 workflows stays small.</summary>
+    public const int WaitsMax = 5;
+
+    internal const int Level = 3;
+
+    internal static WireForm<RunDetails> Form { get; } = new(
+        5,
+        static (ref to, details, level) =>
+        {
+            to.Write((int)details.Concerns);
+            RunFailure.Form.Write(ref to, details.Failure, level);
+            AwaitedEvent.Form.WriteList(ref to, details.Waits, level);
+            to.Write(details.WaitCount);
+            to.Write(details.HasUndos);
+        },
+        static (ref from) => new(
+            (Concerns)from.ReadIndex(), from.ReadOptional(RunFailure.Form.Read), from.ReadList(AwaitedEvent.Form.Read, WaitsMax),
+            from.ReadIndex(), from.ReadBoolean()));
+}
+
+/// <summary>Conditions of a list that need language level 3 of all members. One that is empty holds for every workflow.</summary>
+/// <param name="Concerns">It has all of these.</param>
+/// <param name="NamePart">Its name has this, in any letter case.</param>
+/// <param name="FailedTool">Its <see cref="RunFailure"/> has this tool.</param>
+/// <param name="FailedCode">And this code.</param>
+public sealed record RunFocus(Concerns Concerns, string NamePart = "", string FailedTool = "", string FailedCode = "")
+{
+    internal static WireForm<RunFocus> Form { get; } = new(
+        4,
+        static (ref to, focus) =>
+        {
+            to.Write((int)focus.Concerns);
+            to.Write(focus.NamePart);
+            to.Write(focus.FailedTool);
+            to.Write(focus.FailedCode);
+        },
+        static (ref from) => new((Concerns)from.ReadIndex(), from.ReadText(), from.ReadText(), from.ReadText()));
+}

@@ -1,0 +1,79 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs;
+
+/// <summary>What one open workflow waits for, by its cells alone. It does not depend on the time, so it can be kept.</summary>
+internal sealed class OpenWork
+{
+    private const int AttemptsOfStuck = 3;
+
+    // Most open workflows only wait for a time, and share this.
+    private static readonly OpenWork Nothing = new();
+
+    private List<WorkflowId>? _children;
+    private List<AwaitedEvent>? _waits;
+    private Dictionary<TaskNeed, int>? _ready;
+    private int _approvals;
+    private long _movedMs;
+    private long _dueMs = long.MaxValue;
+
+    /// <summary>The children that it follows now.</summary>
+    public IReadOnlyList<WorkflowId> Children => _children ?? (IReadOnlyList<WorkflowId>)[];
+
+    /// <summary>The first <see cref="RunDetails.WaitsMax"/> approvals, and as many other waits.</summary>
+    public IReadOnlyList<AwaitedEvent> Waits => _waits ?? (IReadOnlyList<AwaitedEvent>)[];
+
+    /// <summary>How many tasks were looked at to make it.</summary>
+    public int Tasks { get; private init; }
+
+    public int WaitCount { get; private set; }
+
+    public bool AwaitsApproval { get; private set; }
+
+    /// <summary>The tasks that are ready or wait for their next attempt, by what they need; null for none.</summary>
+    public Dictionary<TaskNeed, int>? Ready => _ready;
+
+    /// <summary>From when one of those could have started, and nothing else has happened.</summary>
+    public long IdleSinceMs => Math.Max(_movedMs, _dueMs);
+
+    public bool KeepsFailing { get; private set; }
+
+    public static OpenWork Of(WorkflowCells cells, RunState run)
+    {
+        var work = new OpenWork { _movedMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
+        foreach (var task in run.Definition.Tasks) work.Take(cells, run, task);
+        return work is { _children: null, _ready: null, WaitCount: 0, KeepsFailing: false } ? Nothing : work;
+    }
+
+    private void Take(WorkflowCells cells, RunState run, TaskDefinition task)
+    {
+        var (state, status) = (run[task.Index], cells.StatusOf(task.Index));
+        _movedMs = Math.Max(_movedMs, status?.Timestamp.PhysicalMs ?? 0);
+        if (state.IsTerminal()) return;
+        KeepsFailing |= status?.Attempt - (state == TaskState.RetryWait ? 0 : 1) >= AttemptsOfStuck;
+        if (state == TaskState.Running && cells.FollowedBy(task.Index, status) is { } followed) Follow(cells, task, status!, followed);
+        if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReady(task)) return;
+        _ready ??= [];
+        _ready[task.Need] = _ready.GetValueOrDefault(task.Need) + 1;
+        _dueMs = Math.Min(_dueMs, state == TaskState.RetryWait ? status!.Detail.RetryAtUnixMs : 0);
+    }
+
+    private void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, Followed followed)
+    {
+        if (followed is FollowedChild child) (_children ??= []).Add(child.Id);
+        if (followed is not FollowedWait || task.Arguments["event"] is not { } written) return;
+        var isApproval = AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
+        AwaitsApproval |= isApproval;
+        WaitCount++;
+        var number = isApproval ? ++_approvals : WaitCount - _approvals;
+        // A name may be an expression, and a loop may have 100,000 of them.
+        if (number > RunDetails.WaitsMax || Events.NameOf(cells, task, status) is not { } name) return;
+        AwaitsApproval |= AwaitedEvent.IsApproval(name);
+        (_waits ??= []).Add(new AwaitedEvent(cells.PathOf(task.Index), name));
+    }
+}

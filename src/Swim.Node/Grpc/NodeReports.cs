@@ -1,0 +1,98 @@
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Kernel;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Node.Serving;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Makes the report of this node, and gathers those of the others.</summary>
+internal sealed class NodeReports(NodeParts parts, string @namespace, ServerCallContext context)
+{
+    private const int ListedMax = 100;
+    private const int Level = 3;
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    public static string Version { get; } = typeof(NodeReports).Assembly.GetName().Version!.ToString(3);
+
+    public async Task<GetReportsResponse> GatherAsync(bool isLocal)
+    {
+        var others = parts.Members.Where(member => !isLocal && member.IsLive && member.Id != parts.Self).Take(ListedMax - 1);
+        return new GetReportsResponse { Reports = { await Task.WhenAll([OwnAsync(), .. others.Select(AskAsync)]).ConfigureAwait(false) } };
+    }
+
+    private static bool IsTroubled(MemberReach member) =>
+        member.State is V1.MemberState.Suspect or V1.MemberState.Dead || member.Way is V1.ReachWay.Helper or V1.ReachWay.Stream;
+
+    private static LimitReport ToProto(LimitLook limit) => new()
+    {
+        Key = limit.Name,
+        PeriodMs = (long)limit.Period.TotalMilliseconds,
+        Max = limit.Max,
+        Held = limit.Held,
+        Waiting = limit.Waiting,
+    };
+
+    private static BreakerReport ToProto(BreakerLook breaker) =>
+        new() { Category = breaker.Category, State = EnumName.Of(breaker.State), Waiting = breaker.Waiting };
+
+    private async Task<NodeReport> OwnAsync()
+    {
+        try
+        {
+            var report = await LookAsync().WaitAsync(Patience, context.CancellationToken).ConfigureAwait(false);
+            report.NodeId = $"{parts.Self}";
+            return report;
+        }
+        catch (TimeoutException)
+        {
+            return new NodeReport { NodeId = $"{parts.Self}", Problem = "It is too busy to answer." };
+        }
+    }
+
+    private async Task<NodeReport> LookAsync()
+    {
+        var reach = await new ClusterService(parts).GetReach(new GetReachRequest(), context).ConfigureAwait(false);
+        var report = await parts.State.LookAtRingAsync((_, replica) => Of(replica)).ConfigureAwait(false);
+        var running = await parts.State.LookAtSchedulerAsync(static core => Tuple.Create(core.Running + core.WorkerAttempts))
+            .ConfigureAwait(false);
+        if (report is null) return new NodeReport { Problem = "It has not joined yet." };
+        report.TasksRunning = running?.Item1 ?? 0;
+        report.Troubled.Add(reach.Members.Where(IsTroubled).Take(ListedMax));
+        return report;
+    }
+
+    private NodeReport Of(ReplicaView replica)
+    {
+        var limits = replica.LimitsIn(@namespace).OrderByDescending(static limit => (limit.Waiting, limit.Held));
+        var breakers = replica.BreakersIn(@namespace).OrderBy(static breaker => breaker.State == BreakerState.Closed);
+        return new NodeReport
+        {
+            Version = Version,
+            TasksWaiting = replica.WaitingCount,
+            Limits = { limits.Take(ListedMax).Select(ToProto) },
+            Breakers = { breakers.Take(ListedMax).Select(ToProto) },
+        };
+    }
+
+    private async Task<NodeReport> AskAsync(MemberRecord member)
+    {
+        var silent = new NodeReport { NodeId = $"{member.Id}", Problem = "It does not answer." };
+        if (member.Meta.Level < Level) return new NodeReport(silent) { Problem = "Its version is older than 0.4." };
+        var request = new GetReportsRequest { Namespace = @namespace, Local = true };
+        try
+        {
+            using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
+                .GetReportsAsync(request, null, DateTime.UtcNow + Patience, context.CancellationToken);
+            // Another node may have its address by now.
+            return (await call.ConfigureAwait(false)).Reports.FirstOrDefault(report => report.NodeId == silent.NodeId) ?? silent;
+        }
+        catch (RpcException)
+        {
+            return silent;
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Swim.Core.Contract;
+using Swim.Node.Calls;
+using Swim.Node.Serving;
+using Swim.V1;
+using static Swim.Core.Contract.OverviewPart;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Translates concerns and failures, and adds the owners' parts of an overview up.</summary>
+internal static class OverviewMapping
+{
+    private static readonly RunConcern[] All = [.. Enum.GetValues<RunConcern>().Skip(1)];
+
+    /// <summary>Null where older members can answer too.</summary>
+    public static RunFocus? FocusOf(ListWorkflowsRequest request)
+    {
+        if (request is { Concern: RunConcern.Unspecified, NamePart: "", FailedTool: "", FailedCode: "" }) return null;
+        if (!Enum.IsDefined(request.Concern)) throw ApiErrors.Invalid($"concern: {(int)request.Concern} is no value of RunConcern.");
+        RequestText.Check("name_part", request.NamePart);
+        RequestText.Check("failed_tool", request.FailedTool);
+        RequestText.Check("failed_code", request.FailedCode);
+        return new RunFocus(BitOf(request.Concern), request.NamePart, request.FailedTool, request.FailedCode);
+    }
+
+    public static WorkflowDetails? ToProto(RunDetails? details) => details is null ? null : new()
+    {
+        Concerns = { All.Where(concern => details.Concerns.HasFlag(BitOf(concern))) },
+        Failure = ToProto(details.Failure),
+        Waits = { details.Waits.Select(static wait => new EventWait { Task = wait.Task, Event = wait.Name }) },
+        WaitCount = details.WaitCount,
+        HasUndos = details.HasUndos,
+    };
+
+    public static GetOverviewResponse ToProto(Overview overview, long nowMs, Func<string, bool> mayRead)
+    {
+        var (parts, firstSlot) = (overview.Parts, (nowMs / SlotMs) - SlotCount + 1);
+        var namespaces = parts.SelectMany(static part => part.Namespaces).Distinct().Where(mayRead).Order(StringComparer.Ordinal);
+        return new GetOverviewResponse
+        {
+            Concerns = { All.Select((concern, bit) => new V1.ConcernCount { Concern = concern, Workflows = CountOf(parts, bit) }) },
+            Failures = { FailuresOf(parts).OrderByDescending(static one => (one.Workflows, one.LatestUnixMs)).Take(ListedMax) },
+            Slots = { Enumerable.Range(0, SlotCount).Select(at => SlotOf(parts, firstSlot + at)) },
+            Tools = { ToolsOf(parts).OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax) },
+            Namespaces = { namespaces.Take(ListedMax) },
+            Incomplete = overview.HasMore || !overview.Missing.IsEmpty,
+        };
+    }
+
+    private static Concerns BitOf(RunConcern concern) => (Concerns)((1 << (int)concern) >> 1);
+
+    private static FirstFailure? ToProto(RunFailure? failure) =>
+        failure is null ? null : new() { Task = failure.Task, Tool = failure.Tool, Code = failure.Code, Message = failure.Message };
+
+    private static long CountOf(IReadOnlyList<OverviewPart> parts, int bit) =>
+        parts.Sum(part => (long)part.Concerned.ElementAtOrDefault(bit));
+
+    private static IEnumerable<FailureGroup> FailuresOf(IReadOnlyList<OverviewPart> parts) =>
+        from tally in parts.SelectMany(static part => part.Failures)
+        group tally by (tally.Latest.Tool, tally.Latest.Code) into same
+        let latest = same.MaxBy(static one => one.LatestUnixMs)!
+        let count = same.Sum(static one => (long)one.Count)
+        select new FailureGroup { Workflows = count, Latest = ToProto(latest.Latest), LatestUnixMs = latest.LatestUnixMs };
+
+    private static IEnumerable<ToolBacklog> ToolsOf(IReadOnlyList<OverviewPart> parts) =>
+        from tally in parts.SelectMany(static part => part.Tools)
+        group tally by tally.Tool into same
+        let waiting = same.Sum(static one => (long)one.Waiting)
+        select new ToolBacklog { Tool = same.Key, Waiting = waiting, Unserved = same.Sum(static one => (long)one.Unserved) };
+
+    // A part may have been counted a few slots ago. What was open then is taken to be so still.
+    private static OverviewSlot SlotOf(IReadOnlyList<OverviewPart> parts, long number)
+    {
+        var slot = new OverviewSlot { StartUnixMs = number * SlotMs };
+        foreach (var part in parts.Where(static part => part.Slots.Count > 0))
+        {
+            var at = number - part.LastSlot + part.Slots.Count - 1;
+            var nearest = part.Slots[(int)Math.Clamp(at, 0, part.Slots.Count - 1)];
+            slot.Open += nearest.Open;
+            if (at < 0 || at >= part.Slots.Count) continue;
+            slot.Succeeded += nearest.Succeeded;
+            slot.Failed += nearest.Failed;
+        }
+
+        return slot;
+    }
+}

@@ -1,0 +1,23 @@
+using Swim.Core.Workflows;
+using Swim.V1;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>The tasks that a document would run.</summary>
+internal static class PlanMapping
+{
+    private const int TasksMax = 10_000;
+
+    public static IEnumerable<PlannedTask> ToProto(WorkflowDefinition definition) => TasksOf(definition, "").Take(TasksMax);
+
+    private static IEnumerable<PlannedTask> TasksOf(WorkflowDefinition body, string path) => body.Tasks.SelectMany(task =>
+        (task.Flow.Body is { } child ? TasksOf(child, $"{path}{task.Id}/") : []).Prepend(new PlannedTask
+        {
+            Path = path + task.Id,
+            Tool = task.Tool,
+            DependsOn = { task.DependsOn.Select(at => body.Tasks[at].Id) },
+            When = task.Flow.When ?? "",
+            UndoTool = task.Compensation?.Tasks[0].Tool ?? "",
+            Repeats = task.Flow.Body?.Group?.IsRepeated == true,
+        }));
+}

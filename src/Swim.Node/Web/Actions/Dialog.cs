@@ -1,0 +1,29 @@
+using Swim.Node.Web.Screens;
+
+namespace Swim.Node.Web.Actions;
+
+/// <summary>Asks before an action, or tells where it has failed.</summary>
+/// <param name="Action">What is to be done.</param>
+/// <param name="Lines">All that it is done to. The form sends these, and never a filter, which may match others by then.</param>
+internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines)
+{
+    /// <summary>What will happen.</summary>
+    public string Effect { get; init; } = Action.Effect;
+
+    /// <summary>What else to know.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Null while it asks. Afterwards, how often it has worked; the lines are then those that failed.</summary>
+    public int? Done { get; init; }
+
+    /// <summary>True where a cancel would start undos.</summary>
+    public bool HasUndos { get; init; }
+
+    /// <summary>Of the whole page, where it differs from that of the screen.</summary>
+    public int? Status { get; init; }
+
+    public string Counted(int count) => Texts.Count(count, Action.IsForSchedule ? "schedule" : Action.IsForEvent ? "answer" : "run");
+}
+
+/// <summary>A target, its name and state, and what of it is touched or why that has failed.</summary>
+internal sealed record DialogLine(Target Target, string Name, Look? Look, string Detail);

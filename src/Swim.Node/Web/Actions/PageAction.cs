@@ -1,0 +1,164 @@
+using System.Text.Json.Nodes;
+using Swim.Node.Grpc;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Web.Actions;
+
+/// <summary>Something that a button does, after a dialog.</summary>
+/// <param name="Name">In the address.</param>
+/// <param name="Label">On the button.</param>
+/// <param name="Method">Of the API. Its role decides who sees the button.</param>
+/// <param name="Effect">What the dialog says will happen.</param>
+/// <param name="CallAsync">Does it to one target.</param>
+internal sealed record PageAction(string Name, string Label, string Method, string Effect, Func<Visit, Target, PostedForm, Task> CallAsync)
+{
+    public static readonly PageAction Retry = new(
+        "retry", "Retry", nameof(WorkflowsService.RetryWorkflow),
+        "Tasks that did not succeed run again, and keep their idempotency keys. Where an undo has failed, only the undos start again.",
+        static (visit, target, form) => visit.Visitor.Workflows.RetryWorkflowAsync(RetryOf(visit, target, form)).ResponseAsync)
+    { AppliesTo = static run => run.State > WorkflowState.Succeeded && !IsRolledBack(run), IsForTask = true, TakesReason = true };
+
+    public static readonly PageAction Approve = new(
+        "approve", "Approve", nameof(WorkflowsService.SignalWorkflow),
+        "Every task that waits for this event succeeds, anywhere in the run and its children.",
+        static (visit, target, form) => SignalAsync(visit, target, form, AnswerOf(visit, form, isApproved: true)))
+    { AppliesTo = AwaitsApproval, IsForEvent = true, TakesReason = true };
+
+    public static readonly PageAction Reject = new(
+        "reject", "Reject", nameof(WorkflowsService.SignalWorkflow),
+        "Every task that waits for this event fails with REJECTED, anywhere in the run and its children.",
+        static (visit, target, form) => SignalAsync(visit, target, form, AnswerOf(visit, form, isApproved: false)))
+    { AppliesTo = AwaitsApproval, IsForEvent = true, TakesReason = true, IsDrastic = true };
+
+    public static readonly PageAction Signal = new(
+        "signal", "Signal", nameof(WorkflowsService.SignalWorkflow), "The event is kept until a task waits for it.",
+        static (visit, target, form) => SignalAsync(visit, target with { Part = form["event"].Trim() }, form, form["payload"].Trim()))
+    { AppliesTo = static run => run.State == WorkflowState.Running };
+
+    public static readonly PageAction Pause = new(
+        "pause", "Pause", nameof(WorkflowsService.PauseWorkflow), "No further task starts. Running tasks, waits and timeouts go on.",
+        static (visit, target, form) => visit.Visitor.Workflows.PauseWorkflowAsync(PauseOf(visit, target, form)).ResponseAsync)
+    { AppliesTo = static run => run is { State: WorkflowState.Running, Paused: false, ParentId: "" }, TakesReason = true };
+
+    public static readonly PageAction Resume = new(
+        "resume", "Resume", nameof(WorkflowsService.ResumeWorkflow), "Tasks start again.",
+        static (visit, target, form) => visit.Visitor.Workflows.ResumeWorkflowAsync(PauseOf(visit, target, form)).ResponseAsync)
+    { AppliesTo = static run => run.Paused, TakesReason = true };
+
+    public static readonly PageAction Cancel = new(
+        "cancel", "Cancel", nameof(WorkflowsService.CancelWorkflow),
+        "Running tasks are stopped, and no others start. What has an undo is undone, and clean-up tasks run.", CancelAsync)
+    { AppliesTo = static run => run is { State: WorkflowState.Running, ParentId: "" }, IsDrastic = true };
+
+    public static readonly PageAction RollBack = new(
+        "rollback", "Roll back", nameof(WorkflowsService.RollbackWorkflow),
+        "Running tasks are stopped, and the undos run, the last effect first. Even a run that has succeeded ends as cancelled, and it "
+        + "cannot be retried.",
+        static (visit, target, form) => visit.Visitor.Workflows.RollbackWorkflowAsync(RollbackOf(visit, target, form)).ResponseAsync)
+    { AppliesTo = HasEffectsLeft, TakesReason = true, IsDrastic = true };
+
+    public static readonly PageAction Waive = new(
+        "waive", "Waive", nameof(WorkflowsService.WaiveEffects),
+        "You have settled this effect by hand. It counts as undone, and the undos that it has held back start.",
+        static (visit, target, form) => visit.Visitor.Workflows.WaiveEffectsAsync(RollbackOf(visit, target, form)).ResponseAsync)
+    { IsForTask = true, TakesReason = true, IsDrastic = true };
+
+    public static readonly PageAction Delete = new(
+        "delete", "Delete", nameof(WorkflowsService.DeleteWorkflow), "Children, outputs, logs and history go too. This cannot be undone.",
+        static (visit, target, _) =>
+            visit.Visitor.Workflows.DeleteWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = target.Id }).ResponseAsync)
+    { AppliesTo = static run => run is { State: >= WorkflowState.Succeeded, ParentId: "" }, IsDrastic = true };
+
+    public static readonly PageAction PauseSchedule = new(
+        "pause-schedule", "Pause", nameof(SchedulesService.PauseSchedule), "Its ticks have no runs until it is resumed.",
+        static (visit, target, _) => visit.Visitor.Schedules.PauseScheduleAsync(ScheduleOf(visit, target)).ResponseAsync)
+    { IsForSchedule = true };
+
+    public static readonly PageAction ResumeSchedule = new(
+        "resume-schedule", "Resume", nameof(SchedulesService.ResumeSchedule), "It goes on with its next tick.",
+        static (visit, target, _) => visit.Visitor.Schedules.ResumeScheduleAsync(ScheduleOf(visit, target)).ResponseAsync)
+    { IsForSchedule = true };
+
+    public static readonly PageAction Trigger = new(
+        "trigger", "Run now", nameof(SchedulesService.TriggerSchedule), "One run starts, even if it is paused or another is under way.",
+        static (visit, target, form) => visit.Visitor.Schedules
+            .TriggerScheduleAsync(new() { Namespace = visit.Namespace, Name = target.Id, RequestId = form.RequestId }).ResponseAsync)
+    { IsForSchedule = true };
+
+    /// <summary>Those for whole runs, in the order of their buttons.</summary>
+    public static IReadOnlyList<PageAction> ForRuns { get; } = [Retry, Approve, Reject, Signal, Pause, Resume, Cancel, RollBack, Delete];
+
+    public Func<WorkflowSummary, bool> AppliesTo { get; private init; } = static _ => false;
+
+    /// <summary>True where the part of a target is an event.</summary>
+    public bool IsForEvent { get; private init; }
+
+    /// <summary>True where it is a task, or the key of an effect.</summary>
+    public bool IsForTask { get; private init; }
+
+    public bool IsForSchedule { get; private init; }
+
+    public bool TakesReason { get; private init; }
+
+    /// <summary>True where it ends or destroys something.</summary>
+    public bool IsDrastic { get; private init; }
+
+    public static PageAction? Find(string name) =>
+        ForRuns.Concat([Waive, PauseSchedule, ResumeSchedule, Trigger]).FirstOrDefault(action => action.Name == name);
+
+    public static RetryWorkflowRequest RetryOf(Visit visit, Target target, PostedForm? form) => new()
+    {
+        Namespace = visit.Namespace,
+        WorkflowId = target.Id,
+        TaskId = target.Part,
+        DryRun = form is null,
+        Reason = form?["reason"] ?? "",
+        RequestId = form?.RequestId ?? "",
+    };
+
+    /// <summary>True where its effects are taken back, so that none of its tasks may run again.</summary>
+    public static bool IsRolledBack(WorkflowSummary run) =>
+        run is { State: WorkflowState.Failed or WorkflowState.Cancelled, Rollback: { Failed: 0, Undone: > 0 } };
+
+    private static bool AwaitsApproval(WorkflowSummary run) => run.Details?.Concerns.Contains(RunConcern.Approval) == true;
+
+    private static bool HasEffectsLeft(WorkflowSummary run) =>
+        run.Details?.HasUndos == true
+        && (run.Rollback is null || run.State is WorkflowState.Running or WorkflowState.Partial or WorkflowState.Succeeded);
+
+    private static PauseWorkflowRequest PauseOf(Visit visit, Target target, PostedForm form) =>
+        new() { Namespace = visit.Namespace, WorkflowId = target.Id, Reason = form["reason"], RequestId = form.RequestId };
+
+    private static RollbackWorkflowRequest RollbackOf(Visit visit, Target target, PostedForm form) => new()
+    {
+        Namespace = visit.Namespace,
+        WorkflowId = target.Id,
+        TaskId = target.Part,
+        Reason = form["reason"],
+        RequestId = form.RequestId,
+    };
+
+    private static ScheduleRequest ScheduleOf(Visit visit, Target target) => new() { Namespace = visit.Namespace, Name = target.Id };
+
+    private static string AnswerOf(Visit visit, PostedForm form, bool isApproved) =>
+        new JsonObject { ["approved"] = isApproved, ["by"] = visit.Visitor.Name, ["comment"] = form["reason"] }.ToJsonString();
+
+    private static Task<SignalWorkflowResponse> SignalAsync(Visit visit, Target target, PostedForm form, string payload) =>
+        visit.Visitor.Workflows.SignalWorkflowAsync(new()
+        {
+            Namespace = visit.Namespace,
+            WorkflowId = target.Id,
+            Name = target.Part,
+            PayloadJson = payload,
+            EventId = form.RequestId,
+        }).ResponseAsync;
+
+    private static Task CancelAsync(Visit visit, Target target, PostedForm form)
+    {
+        var (api, request) = (visit.Visitor.Workflows, new CancelWorkflowRequest { Namespace = visit.Namespace, WorkflowId = target.Id });
+        return form["keep"].Length > 0
+            ? api.CancelKeepingEffectsAsync(request).ResponseAsync
+            : api.CancelWorkflowAsync(request).ResponseAsync;
+    }
+}

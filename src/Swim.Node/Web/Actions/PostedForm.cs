@@ -1,0 +1,46 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Swim.Node.Http;
+
+namespace Swim.Node.Web.Actions;
+
+/// <summary>What a form of the page has sent.</summary>
+internal sealed class PostedForm(IFormCollection fields)
+{
+    private static readonly FormOptions Limits =
+        new() { ValueCountLimit = 2 * Questions.TargetsMax, ValueLengthLimit = RequestBody.BytesMax };
+
+    /// <summary>Empty where it is not there.</summary>
+    public string this[string name] => fields[name] is [{ } text, ..] ? text : "";
+
+    /// <summary>Made with the form, so that sending it twice does no more than sending it once.</summary>
+    public string RequestId => this["request"];
+
+    public IReadOnlyList<Target> Targets => [.. fields["target"].Distinct().Select(static text => Target.Read(text ?? ""))];
+
+    public static async Task<PostedForm> ReadAsync(HttpContext http)
+    {
+        if (http.Request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) != true)
+            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, "UNSUPPORTED_MEDIA_TYPE", "This path takes only forms.");
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            limit.MaxRequestBodySize = RequestBody.BytesMax;
+        try
+        {
+            // A middleware of the application may have read it.
+            var read = http.Features.Get<IFormFeature>()?.Form;
+            return new(read ?? await new FormFeature(http.Request, Limits).ReadFormAsync(http.RequestAborted).ConfigureAwait(false));
+        }
+        catch (InvalidDataException fault)
+        {
+            throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form cannot be read: {fault.Message}");
+        }
+    }
+}
+
+/// <summary>What an action is done to: a run or a schedule, and maybe one task or event of that run.</summary>
+internal sealed record Target(string Id, string Part = "")
+{
+    public static Target Read(string text) => text.Split(':', 2) is [var id, var part] ? new(id, part) : new(text);
+
+    public override string ToString() => Part.Length == 0 ? Id : $"{Id}:{Part}";
+}

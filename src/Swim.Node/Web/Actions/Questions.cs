@@ -1,0 +1,114 @@
+using Microsoft.AspNetCore.Http;
+using Swim.Node.Web.Screens;
+using Swim.V1;
+using AwaitedEvent = Swim.Core.Contract.AwaitedEvent;
+
+namespace Swim.Node.Web.Actions;
+
+/// <summary>Finds out what an action would touch, for its dialog.</summary>
+internal static class Questions
+{
+    /// <summary>In one dialog.</summary>
+    public const int TargetsMax = 1_000;
+
+    private const int PagesMax = 20;
+    private const int NamedMax = 20;
+    private const string OfChild =
+        "This run is a child. Tasks of its parent, and of the other children, that wait for the event get it too.";
+    private const string OfRetry = "What an on_failure or finally task has taken back is not done again: tasks that succeeded stay so.";
+
+    /// <summary>Null where the address asks for no action, or the screen has nothing to do it to.</summary>
+    public static async Task<Dialog?> AskAsync(Visit visit, Screen screen)
+    {
+        if (PageAction.Find(visit.Address["do"]) is not { } action) return null;
+        if (!visit.Visitor.May(action.Method))
+            return new(action, []) { Notes = ["You may not do this."], Status = StatusCodes.Status403Forbidden };
+        var on = visit.Address["on"];
+        var asking = (screen, action.IsForSchedule) switch
+        {
+            (SchedulesScreen, true) => ForScheduleAsync(visit, action, on),
+            (RunScreen run, false) => ForRunAsync(visit, action, run, on),
+            (RunsScreen, false) => ForFilterAsync(visit, action),
+            _ => null,
+        };
+        if (asking is null) return null;
+        var answer = await asking.TryAsync().ConfigureAwait(false);
+        return answer.Value ?? new Dialog(action, []) { Notes = [answer.Why] };
+    }
+
+    private static async Task<Dialog> ForScheduleAsync(Visit visit, PageAction action, string name)
+    {
+        var found = await visit.Visitor.Schedules.GetScheduleAsync(new() { Namespace = visit.Namespace, Name = name })
+            .ConfigureAwait(false);
+        return new Dialog(action, [new(new Target(found.Name), found.Name, Look.Of(found), $"{found.WorkflowName}, {found.Description}")]);
+    }
+
+    private static async Task<Dialog> ForRunAsync(Visit visit, PageAction action, RunScreen screen, string on)
+    {
+        var (run, target) = (screen.Summary, new Target(screen.Run.WorkflowId, action.IsForTask ? on : ""));
+        if (action.IsForEvent) return new Dialog(action, [.. EventsOf(run, on)]) { Notes = run.ParentId.Length > 0 ? [OfChild] : [] };
+        if (action != PageAction.Retry)
+        {
+            var fits = action.IsForTask || action.AppliesTo(run);
+            return new Dialog(action, fits ? [LineOf(run, target, TouchedIn(screen.Run, action, on))] : [])
+            {
+                HasUndos = run.Details?.HasUndos == true,
+            };
+        }
+
+        var tried = await visit.Visitor.Workflows.RetryWorkflowAsync(PageAction.RetryOf(visit, target, null)).ConfigureAwait(false);
+        return new Dialog(action, [LineOf(run, target, $"runs again: {Texts.Some(tried.Tasks, tried.TaskCount, NamedMax)}")])
+        {
+            Effect = on.Length > 0 ? "The task runs again, even if it has succeeded, and keeps its idempotency key." : action.Effect,
+            Notes = tried.Warnings,
+        };
+    }
+
+    private static string TouchedIn(Workflow run, PageAction action, string on)
+    {
+        if (action == PageAction.Waive)
+            return $"the effect of {run.Rollback?.Effects.FirstOrDefault(effect => effect.Key == on)?.Task ?? on}";
+        var open = run.Tasks.Where(static task => task.State < TaskState.Succeeded).Select(static task => task.Id).ToList();
+        var isStopped = action == PageAction.Cancel || action == PageAction.RollBack;
+        return isStopped && open.Count > 0 ? $"not ended: {Texts.Some(open, open.Count, NamedMax)}" : "";
+    }
+
+    private static async Task<Dialog> ForFilterAsync(Visit visit, PageAction action)
+    {
+        var search = await RunSearch.OfAsync(visit).ConfigureAwait(false);
+        var (lines, token, pages) = (new List<DialogLine>(), "", 0);
+        var (passedOver, hasUndos, isIncomplete) = (0, false, false);
+        do
+        {
+            var page = await search.PageAsync(TargetsMax, token).ConfigureAwait(false);
+            var fitting = page.Workflows.Where(action.AppliesTo).ToList();
+            lines.AddRange(fitting.SelectMany(run => action.IsForEvent ? EventsOf(run, "") : [LineOf(run, new(run.WorkflowId), "")]));
+            passedOver += page.Workflows.Count - fitting.Count;
+            hasUndos |= fitting.Exists(static run => run.Details?.HasUndos == true);
+            isIncomplete |= page.Incomplete;
+            token = page.NextPageToken;
+        }
+        while (token.Length > 0 && lines.Count < TargetsMax && ++pages < PagesMax);
+        string?[] notes =
+        [
+            passedOver > 0 ? $"Left out, because this does not apply to them: {Texts.Count(passedOver, "run")}." : null,
+            token.Length > 0 || lines.Count > TargetsMax ? "More match. Only those listed are touched; 'swim bulk' takes all." : null,
+            action == PageAction.Retry && lines.Count > 0 ? OfRetry : null,
+            isIncomplete ? "A part of the cluster did not answer. Its runs are not listed, and not touched." : null,
+        ];
+        return new Dialog(action, [.. lines.Take(TargetsMax)]) { Notes = [.. notes.OfType<string>()], HasUndos = hasUndos };
+    }
+
+    // The one that is named, or else all approvals.
+    private static IEnumerable<DialogLine> EventsOf(WorkflowSummary run, string name) =>
+        from wait in run.Details?.Waits ?? []
+        where name.Length > 0 ? wait.Event == name : AwaitedEvent.IsApproval(wait.Event)
+        group wait.Task by wait.Event into tasks
+        select LineOf(run, new Target(run.WorkflowId, tasks.Key), $"'{tasks.Key}' for {string.Join(", ", tasks)}{UnnamedIn(run.Details!)}");
+
+    private static string UnnamedIn(WorkflowDetails details) => details.WaitCount - details.Waits.Count is > 0 and var more
+        ? $". Further tasks that wait: {Texts.Number(more)}. Those for this event get it too, and those for others do not."
+        : "";
+
+    private static DialogLine LineOf(WorkflowSummary run, Target target, string detail) => new(target, run.Name, Look.Of(run), detail);
+}

@@ -1,0 +1,69 @@
+using Swim.Node.Web.Screens;
+using Swim.V1;
+
+namespace Swim.Node.Web.Graphs;
+
+/// <summary>The graph of a run, with the state of each box. A loop is one box, which tells how far its child is.</summary>
+internal static class RunGraph
+{
+    // Each costs two calls.
+    private const int ChildrenMax = 12;
+    private const int FirstTasks = 20;
+
+    public static async Task<Graph?> DrawAsync(Visit visit, IReadOnlyList<TaskGroup> groups)
+    {
+        if (groups.Count == 0) return null;
+        var (boxes, children) = (new List<GraphBox>(), 0);
+        foreach (var group in groups)
+        {
+            var box = group.Tasks is [var task] ? BoxOf(visit, task) : BoxOf(visit, group);
+            var isOpened = group.Tasks is [{ ChildId.Length: > 0 }] && children++ < ChildrenMax;
+            boxes.Add(isOpened ? await WithChildAsync(visit, box, group.Tasks[0].ChildId).ConfigureAwait(false) : box);
+        }
+
+        return new Graph(groups, boxes);
+    }
+
+    private static GraphBox BoxOf(Visit visit, V1.Task task)
+    {
+        var look = Look.Of(task);
+        var time = task is { StartedUnixMs: > 0, State: TaskState.Running or TaskState.Succeeded or TaskState.Failed }
+            ? $" · {visit.Clock.Took(task.StartedUnixMs, task.FinishedUnixMs)}"
+            : "";
+        var link = $"{visit.Address.Plain.Without("attempt").With("task", task.Id)}#task";
+        return new GraphBox(task.Id, look.Word + time, look, link) { IsChosen = visit.Address["task"] == task.Id };
+    }
+
+    private static GraphBox BoxOf(Visit visit, TaskGroup group)
+    {
+        var look = Look.Of(group.Tasks.MinBy(TaskGroups.RankOf)!);
+        var ended = group.Tasks.Count(static task => task.State >= TaskState.Succeeded);
+        var detail = DetailOf(look, group.Tasks.Count, ended, group.Tasks.Count(static task => task.State == TaskState.Failed));
+        var link = $"{visit.Address.Plain.Without("from").With("group", group.Id)}#tasks";
+        return new GraphBox(Graph.TitleOf(group), detail, look, link) { IsFolded = true, IsChosen = visit.Address["group"] == group.Id };
+    }
+
+    private static string DetailOf(Look look, int tasks, int ended, int failed)
+    {
+        var progress = ended < tasks ? $"{100L * ended / tasks} % ended" : null;
+        var failures = failed > 0 ? $"{Texts.Number(failed)} failed" : null;
+        return string.Join(", ", new[] { progress, failures }.OfType<string>().DefaultIfEmpty(look.Word));
+    }
+
+    // The counts come from the child's line in lists, and the names from its first tasks: neither grows with the loop.
+    private static async Task<GraphBox> WithChildAsync(Visit visit, GraphBox box, string id)
+    {
+        var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, PageSize = FirstTasks };
+        var first = await visit.Visitor.Workflows.GetWorkflowAsync(request).TryAsync().ConfigureAwait(false);
+        if (first.Value is not { } child || await visit.SummaryAsync(id).ConfigureAwait(false) is not { Tasks: > 0 } counts) return box;
+        var stems = child.Tasks.Select(static task => TaskGroups.StemOf(task.Id)).Distinct().ToList();
+        var isLoop = child.Tasks.Count > 0 && stems[0] != child.Tasks[0].Id && (stems.Count < FirstTasks || counts.Tasks <= FirstTasks);
+        return box with
+        {
+            Title = isLoop ? $"{Texts.Number(counts.Tasks / stems.Count)} × {box.Title}" : box.Title,
+            Detail = DetailOf(box.Look, counts.Tasks, counts.TasksDone, counts.TasksFailed),
+            Link = $"{visit.Address.Run(id)}",
+            IsFolded = true,
+        };
+    }
+}

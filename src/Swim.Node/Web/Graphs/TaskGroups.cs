@@ -1,0 +1,64 @@
+using Swim.Node.Drawing;
+using Swim.V1;
+
+namespace Swim.Node.Web.Graphs;
+
+/// <summary>The tasks that one box stands for. Its ID is that of the first.</summary>
+internal sealed record TaskGroup(string Id, IReadOnlyList<V1.Task> Tasks, IReadOnlyList<string> After) : IBox;
+
+/// <summary>
+/// Folds tasks until their graph is small enough to be read and drawn at once: the elements of a loop, then the tasks of one tool in one
+/// step, then whole steps. Arrows only lead to later steps, so no folding makes a cycle.
+/// </summary>
+internal static class TaskGroups
+{
+    private const int BoxesMax = 40, ArrowsMax = 150, PlacesMax = 120, BandsMax = 8;
+
+    public static IReadOnlyList<TaskGroup> Of(IReadOnlyList<V1.Task> tasks)
+    {
+        var steps = new Steps([.. tasks.Select(static task => new TaskGroup(task.Id, [], task.DependsOn))]);
+        var folded = Fold(tasks, at => (steps[at], StemOf(tasks[at].Id))) ?? Fold(tasks, at => (steps[at], tasks[at].Tool));
+        if (folded is not null) return folded;
+        var stepsInBand = (Enumerable.Range(0, tasks.Count).Max(at => steps[at]) / BandsMax) + 1;
+        var bands = tasks.Index().GroupBy(task => steps[task.Index] / stepsInBand, static task => task.Item)
+            .OrderBy(static band => band.Key).Select(static band => band.ToList()).ToList();
+        return [.. bands.Select((band, at) => new TaskGroup(band[0].Id, band, at == 0 ? [] : [bands[at - 1][0].Id]))];
+    }
+
+    /// <summary>The ID without the number of its element: resize for resize.17.</summary>
+    public static string StemOf(string id) =>
+        id.LastIndexOf('.') is > 0 and var dot && dot + 1 < id.Length && !id.AsSpan(dot + 1).ContainsAnyExceptInRange('0', '9')
+            ? id[..dot]
+            : id;
+
+    /// <summary>Lower for a task that needs a look sooner.</summary>
+    public static int RankOf(V1.Task task) => task.State switch
+    {
+        TaskState.Failed => 0,
+        TaskState.RetryWait => 1,
+        TaskState.Running or TaskState.Claimed => 2,
+        TaskState.Pending => 3,
+        TaskState.Cancelled => 4,
+        TaskState.Succeeded => 5,
+        _ => 6,
+    };
+
+    // Null where too much is left.
+    private static List<TaskGroup>? Fold(IReadOnlyList<V1.Task> tasks, Func<int, (int Step, string Name)> keyOf)
+    {
+        var same = Enumerable.Range(0, tasks.Count).ToLookup(keyOf, at => tasks[at]);
+        if (same.Count > BoxesMax) return null;
+        var boxOf = new Dictionary<string, string>(tasks.Count, StringComparer.Ordinal);
+        foreach (var group in same)
+        {
+            var first = group.First().Id;
+            foreach (var task in group) boxOf[task.Id] = first;
+        }
+
+        var groups = same.Select(group => new TaskGroup(group.First().Id, [.. group], [.. ArrowsTo(group).Distinct()])).ToList();
+        return groups.Sum(static group => group.After.Count) <= ArrowsMax && new Lanes(groups).StepOf.Count <= PlacesMax ? groups : null;
+
+        IEnumerable<string> ArrowsTo(IEnumerable<V1.Task> group) =>
+            group.SelectMany(static task => task.DependsOn).Select(id => boxOf.GetValueOrDefault(id)).OfType<string>();
+    }
+}

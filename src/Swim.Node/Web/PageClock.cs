@@ -1,0 +1,58 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using NodaTime;
+using Swim.Core.Workflows;
+using Swim.Node.Calls;
+using Swim.Node.Drawing;
+using Swim.Node.Schedules;
+
+namespace Swim.Node.Web;
+
+/// <summary>Writes and reads every time of a page, in the one zone that the visitor has chosen.</summary>
+internal sealed class PageClock(NamedZone zone, long nowMs)
+{
+    private const int ZoneLengthMax = 64;
+    private static readonly long LastMs = new DateTimeOffset(9999, 1, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
+
+    public string Zone => zone.Name;
+
+    public long NowMs => nowMs;
+
+    /// <summary>The script of the page sets the cookie.</summary>
+    public static PageClock Of(HttpRequest request, long nowMs)
+    {
+        var wished = request.Cookies["swim-zone"] is { Length: <= ZoneLengthMax } name ? TimeZones.Find(name) : null;
+        return new PageClock(wished ?? TimeZones.Find("UTC")!, nowMs);
+    }
+
+    /// <summary>With the date unless that is today's. Empty for 0.</summary>
+    public string Text(long unixMs) => unixMs == 0 ? ""
+        : Format(unixMs, LocalOf(unixMs).Date == LocalOf(nowMs).Date ? "HH:mm:ss" : "yyyy-MM-dd HH:mm:ss");
+
+    public string Dated(long unixMs) => Format(unixMs, "yyyy-MM-dd HH:mm:ss");
+
+    public string Exact(long unixMs) => Format(unixMs, "HH:mm:ss.fff");
+
+    public string Minute(long unixMs) => Format(unixMs, "HH:mm");
+
+    /// <summary>Until now where the end is 0.</summary>
+    public string Took(long fromMs, long toMs) => ElapsedText.Of((toMs == 0 ? nowMs : toMs) - fromMs);
+
+    /// <summary>A time as people type it: so long ago, or a date whose year comes first. 0 for an empty text.</summary>
+    public long Read(string field, string text)
+    {
+        if (text.Length == 0) return 0;
+        if (DurationText.TryParse(text, out var ago)) return Math.Max(1, nowMs - (long)ago.TotalMilliseconds);
+        var plain = CultureInfo.InvariantCulture;
+        if (!text.Take(4).All(char.IsAsciiDigit) || !DateTime.TryParse(text, plain, DateTimeStyles.AdjustToUniversal, out var time))
+            throw ApiErrors.Invalid($"{field}: '{text}' is not a time. Write 90m, 1d, 2027-01-31 or 2027-01-31 08:00.");
+        var unixMs = new DateTimeOffset(time.Ticks, TimeSpan.Zero).ToUnixTimeMilliseconds();
+        if (time.Kind == DateTimeKind.Utc || unixMs < 0 || unixMs > LastMs) return Math.Max(1, unixMs);
+        return Math.Max(1, zone.Rules.AtLeniently(LocalDateTime.FromDateTime(time)).ToInstant().ToUnixTimeMilliseconds());
+    }
+
+    private string Format(long unixMs, string pattern) => LocalOf(unixMs).ToString(pattern, CultureInfo.InvariantCulture);
+
+    private DateTime LocalOf(long unixMs) =>
+        Instant.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, LastMs)).InZone(zone.Rules).ToDateTimeUnspecified();
+}

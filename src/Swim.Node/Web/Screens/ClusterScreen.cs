@@ -1,0 +1,21 @@
+using Swim.Node.Web.Graphs;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>The members, who reaches whom, the ring, and what ran twice.</summary>
+internal sealed record ClusterScreen(
+    IReadOnlyDictionary<string, NodeReport> Reports, ReachPicture Reach, Answer<GetRingResponse> Ring, Answer<ListMergesResponse> Merges)
+    : Screen("Cluster", "cluster")
+{
+    public static async Task<ClusterScreen> ReadAsync(Visit visit)
+    {
+        var (visitor, space) = (visit.Visitor, visit.Namespace);
+        var merges = visitor.Workflows.ListMergesAsync(new() { Namespace = space, PageToken = visit.Address["after"] }).TryAsync();
+        var ring = visitor.Cluster.GetRingAsync(new()).TryAsync();
+        var gathered = await visitor.Cluster.GetReportsAsync(new() { Namespace = space }).TryAsync().ConfigureAwait(false);
+        var reports = (gathered.Value?.Reports ?? []).DistinctBy(static one => one.NodeId).ToDictionary(static one => one.NodeId);
+        var picture = new ReachPicture(visit.Members, reports);
+        return new ClusterScreen(reports, picture, await ring.ConfigureAwait(false), await merges.ConfigureAwait(false));
+    }
+}

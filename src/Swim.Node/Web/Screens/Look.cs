@@ -1,0 +1,88 @@
+using System.ComponentModel;
+using Swim.Core.Workflows.Control;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>How the web page shows a state. Colour never tells it alone. Not for use by programs.</summary>
+/// <param name="Word">The state in words.</param>
+/// <param name="Tone">The class that gives it a colour: good, bad, warn, busy, ask or calm.</param>
+/// <param name="Icon">One of the symbols of the page.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record Look(string Word, string Tone, string Icon)
+{
+    internal static readonly Look Succeeded = new("Succeeded", "good", "check"), Failed = new("Failed", "bad", "cross");
+    internal static readonly Look Running = new("Running", "busy", "play"), Waiting = new("Waiting", "ask", "clock");
+    internal static readonly Look Cancelled = new("Cancelled", "calm", "stop"), Paused = new("Paused", "calm", "pause");
+    internal static readonly Look Pending = new("Pending", "calm", "ring");
+
+    /// <summary>A concern says more than "running".</summary>
+    internal static Look Of(WorkflowSummary run) => run.Details?.Concerns.Where(static one => one != RunConcern.Failed).ToList() switch
+    {
+        [var concern, ..] when !run.Paused => Of(concern),
+        _ when run is { State: WorkflowState.Running, Paused: false, Details.WaitCount: > 0 } => Waiting,
+        _ => run.Paused ? Paused : Of(run.State),
+    };
+
+    internal static Look Of(WorkflowState state) => state switch
+    {
+        WorkflowState.Succeeded => Succeeded,
+        WorkflowState.Failed => Failed,
+        WorkflowState.Partial => new("Partly failed", "bad", "cross"),
+        WorkflowState.Cancelled => Cancelled,
+        WorkflowState.Cancelling => new("Cancelling", "warn", "stop"),
+        WorkflowState.RollingBack => new("Rolling back", "warn", "undo"),
+        _ => Running,
+    };
+
+    internal static Look Of(RunConcern concern) => concern switch
+    {
+        RunConcern.RollbackFailed => new("Rollback failed", "bad", "undo"),
+        RunConcern.Approval => new("Needs approval", "ask", "person"),
+        RunConcern.Unserved => new("Nobody serves it", "bad", "plug"),
+        RunConcern.Stuck => new("Stuck", "warn", "alert"),
+        _ => Failed,
+    };
+
+    internal static Look Of(V1.Task task) => task is { State: TaskState.Running, Tool: ControlTools.Wait } ? Waiting : Of(task.State);
+
+    internal static Look Of(TaskState state) => state switch
+    {
+        TaskState.Succeeded => Succeeded,
+        TaskState.Failed => Failed,
+        TaskState.Cancelled => Cancelled,
+        TaskState.Skipped => new("Skipped", "calm", "skip"),
+        TaskState.Running or TaskState.Claimed => Running,
+        TaskState.RetryWait => new("Will retry", "warn", "again"),
+        _ => Pending,
+    };
+
+    internal static Look Of(EffectState state) => state switch
+    {
+        EffectState.Undone => new("Undone", "good", "undo"),
+        EffectState.Waived => new("Waived", "calm", "person"),
+        EffectState.Owed => new("Owed", "warn", "clock"),
+        EffectState.Unknown => new("May have happened", "warn", "alert"),
+        _ => new("Undo failed", "bad", "cross"),
+    };
+
+    internal static Look Of(Member member) => member switch
+    {
+        { State: MemberState.Dead } => new("Out of reach", "bad", "cross"),
+        { State: MemberState.Suspect } => new("Suspect", "warn", "alert"),
+        { Leaving: true } => new("Leaving", "warn", "skip"),
+        { Draining: true } => new("Draining", "warn", "pause"),
+        { Flapping: true } => new("Flapping", "warn", "again"),
+        _ => new("Alive", "good", "check"),
+    };
+
+    internal static Look Of(Schedule schedule) =>
+        schedule.Paused ? Paused : schedule.Problem.Length > 0 ? new("Held up", "warn", "alert") : new("Active", "good", "clock");
+
+    internal static Look Of(BreakerReport breaker) => breaker.State switch
+    {
+        "OPEN" => new("Open", "bad", "stop"),
+        "HALF_OPEN" => new("Half-open", "warn", "again"),
+        _ => new("Closed", "good", "check"),
+    };
+}

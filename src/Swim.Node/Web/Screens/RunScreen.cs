@@ -1,0 +1,70 @@
+using Swim.Node.Web.Graphs;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>One run. Of its parts it has those that the chosen tab shows.</summary>
+/// <param name="Run">With all its tasks.</param>
+/// <param name="Summary">Its line in lists, which decides the buttons.</param>
+/// <param name="Sentence">Why it has failed, or what it waits for.</param>
+internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, string Sentence) : Screen(Run.Name, "")
+{
+    private const int HistoryPageSize = 200;
+
+    public Graph? Graph { get; private init; }
+
+    public Timeline? Timeline { get; private init; }
+
+    public TaskDetails? Task { get; private init; }
+
+    public Answer<GetHistoryResponse>? History { get; private init; }
+
+    public Answer<GetInputResponse>? Input { get; private init; }
+
+    public static async Task<RunScreen> ReadAsync(Visit visit)
+    {
+        var (api, space, address) = (visit.Visitor.Workflows, visit.Namespace, visit.Address);
+        var run = await api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = address["run"] }).ConfigureAwait(false);
+        var summary = SummaryOf(run, await visit.SummaryAsync(run.WorkflowId).ConfigureAwait(false));
+        var screen = new RunScreen(run, summary, await new RunSentence(visit, run, summary).MakeAsync().ConfigureAwait(false));
+        if (address["tab"] == "input")
+        {
+            var input = api.GetInputAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
+            return screen with { Input = await input.TryAsync().ConfigureAwait(false) };
+        }
+
+        if (address["tab"] != "history") return await screen.WithTasksAsync(visit).ConfigureAwait(false);
+        var history = api.GetHistoryAsync(
+            new() { Namespace = space, WorkflowId = run.WorkflowId, PageSize = HistoryPageSize, PageToken = address["after"] });
+        return screen with { History = await history.TryAsync().ConfigureAwait(false) };
+    }
+
+    // The two were read at different moments, maybe from different owners. Details of another state would contradict the run.
+    private static WorkflowSummary SummaryOf(Workflow run, WorkflowSummary? listed) => new()
+    {
+        WorkflowId = run.WorkflowId,
+        Name = run.Name,
+        State = run.State,
+        Paused = run.Paused,
+        ParentId = run.ParentId,
+        Rollback = run.Rollback,
+        Details = listed?.State == run.State ? listed.Details : null,
+    };
+
+    // Without a choice it shows the task that one would look for first.
+    private string? ChosenTask(Visit visit) => visit.Address["task"] is [_, ..] asked
+        ? asked
+        : Summary.Details?.Failure?.Task ?? (Run.Tasks is [var only] ? only.Id : null);
+
+    private async Task<RunScreen> WithTasksAsync(Visit visit)
+    {
+        var groups = TaskGroups.Of(Run.Tasks);
+        var shown = groups.FirstOrDefault(group => group.Id == visit.Address["group"])?.Tasks ?? Run.Tasks;
+        return this with
+        {
+            Graph = await RunGraph.DrawAsync(visit, groups).ConfigureAwait(false),
+            Timeline = new Timeline(visit, Run, shown),
+            Task = ChosenTask(visit) is { } path ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false) : null,
+        };
+    }
+}

@@ -1,0 +1,98 @@
+using Grpc.Core;
+using Swim.Node.Calls;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>The filter in an address, as a request for lists. The owners do the search.</summary>
+internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
+{
+    // As many as the page shows. Among many runs, some ID begins with any year or short word.
+    private const int IdDigitsMin = 8, IdDigits = 32;
+
+    /// <summary>The fields of an address that narrow the list.</summary>
+    public static readonly string[] Fields = ["q", "state", "needs", "label", "error", "tool", "code", "since", "until"];
+
+    public static IReadOnlyList<(string Name, string Label, WorkflowState[] States)> States { get; } =
+    [
+        ("", "Any state", []),
+        ("open", "Not ended", [WorkflowState.Running, WorkflowState.Cancelling, WorkflowState.RollingBack]),
+        ("paused", "Paused", []),
+        ("succeeded", "Succeeded", [WorkflowState.Succeeded]),
+        ("failed", "Failed", [WorkflowState.Failed, WorkflowState.Partial]),
+        ("cancelled", "Cancelled", [WorkflowState.Cancelled]),
+    ];
+
+    public static string NameOf(RunConcern concern) => $"{concern}".ToLowerInvariant();
+
+    public static async Task<RunSearch> OfAsync(Visit visit)
+    {
+        var (request, text) = (RequestOf(visit), visit.Address["q"]);
+        if (text.Length == 0) return new RunSearch(visit, request);
+        if (await IdOfAsync(visit, text).ConfigureAwait(false) is { } id) request.IdPrefix = id;
+        else request.NamePart = text;
+        return new RunSearch(visit, request);
+    }
+
+    public async Task<ListWorkflowsResponse> PageAsync(int size, string token)
+    {
+        var asked = new ListWorkflowsRequest(request) { PageSize = size, PageToken = token };
+        try
+        {
+            var page = await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
+            return page.Workflows.All(IsMatch) ? page : throw ApiErrors.Invalid("This filter needs a node of version 0.4 or later.");
+        }
+        catch (RpcException failure) when (asked.NamePart.Length > 0 && ApiErrors.CodeOf(failure) == "MEMBER_TOO_OLD")
+        {
+            (asked.NamePrefix, asked.NamePart) = (asked.NamePart, "");
+            return await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
+        }
+    }
+
+    private static ListWorkflowsRequest RequestOf(Visit visit)
+    {
+        var address = visit.Address;
+        var state = States.FirstOrDefault(one => one.Name.Equals(address["state"], StringComparison.OrdinalIgnoreCase));
+        var request = new ListWorkflowsRequest
+        {
+            Namespace = visit.Namespace,
+            Details = true,
+            States = { state.States ?? throw Unknown("state", address["state"], States.Skip(1).Select(static one => one.Name)) },
+            Paused = state.Name == "paused",
+            Concern = ConcernOf(address["needs"]),
+            Labels = { address["label"] is [_, ..] label ? [label] : Array.Empty<string>() },
+            Error = address["error"],
+            FailedTool = address["tool"],
+            FailedCode = address["code"],
+            SinceUnixMs = visit.Clock.Read("From", address["since"]),
+            UntilUnixMs = visit.Clock.Read("To", address["until"]),
+        };
+        return request.UntilUnixMs == 0 || request.SinceUnixMs <= request.UntilUnixMs
+            ? request
+            : throw ApiErrors.Invalid("'From' is later than 'To': swap them.");
+    }
+
+    private static RunConcern ConcernOf(string name)
+    {
+        var all = Enum.GetValues<RunConcern>();
+        var found = Array.Find(all, concern => NameOf(concern).Equals(name, StringComparison.OrdinalIgnoreCase));
+        return found != default || name.Length == 0 ? found : throw Unknown("needs", name, all.Skip(1).Select(NameOf));
+    }
+
+    private static RpcException Unknown(string field, string given, IEnumerable<string> known) =>
+        ApiErrors.Invalid($"{field} cannot be '{given}': use {string.Join(", ", known)}.");
+
+    // A key comes first, then the beginning of an ID. Null where the text is neither.
+    private static async Task<string?> IdOfAsync(Visit visit, string text)
+    {
+        var api = visit.Visitor.Workflows;
+        var keyed = await api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text }).TryAsync().ConfigureAwait(false);
+        if (keyed.Value is { } found) return found.WorkflowId;
+        var mayBeId = text.Length is >= IdDigitsMin and <= IdDigits && text.All(char.IsAsciiHexDigit);
+        return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;
+    }
+
+    // 'swim ui' may ask an older node, which passes over the conditions that it does not know.
+    private bool IsMatch(WorkflowSummary run) => run.Name.Contains(request.NamePart, StringComparison.OrdinalIgnoreCase)
+        && (run.Details is not null || request is { Concern: RunConcern.Unspecified, FailedTool: "", FailedCode: "" });
+}

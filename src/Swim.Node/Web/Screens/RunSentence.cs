@@ -1,0 +1,87 @@
+using Swim.V1;
+using AwaitedEvent = Swim.Core.Contract.AwaitedEvent;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>The one sentence on top of a run: why it has failed, or what it waits for.</summary>
+internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary summary)
+{
+    private const int MessageLengthMax = 200;
+    private const int DepthMax = 4;
+
+    // What a person can mend comes first.
+    private static readonly WaitReason[] Telling =
+    [
+        WaitReason.NoMember, WaitReason.Breaker, WaitReason.Majority, WaitReason.NotReady, WaitReason.Planner, WaitReason.Retry,
+        WaitReason.Limit, WaitReason.Event, WaitReason.Child, WaitReason.Slot,
+    ];
+
+    private string Took => visit.Clock.Took(run.CreatedUnixMs, run.FinishedUnixMs);
+
+    public async Task<string> MakeAsync() => run switch
+    {
+        { Rollback.Failed: > 0 } => OfFailedUndo(),
+        { State: WorkflowState.Succeeded } => $"Succeeded in {Took}.{(run.OutputError.Length > 0 ? $" No output: {run.OutputError}" : "")}",
+        { State: WorkflowState.Failed or WorkflowState.Partial } => OfFailure(),
+        { State: WorkflowState.Cancelled } => $"Cancelled{(run.CancelledBy.Length > 0 ? $" by {run.CancelledBy}" : "")} after {Took}.",
+        { State: WorkflowState.Cancelling } => "Being cancelled: its running tasks are stopped, and clean-up tasks run.",
+        { Paused: true } => "Paused: no further task starts until it is resumed.",
+        _ => await OfWaitAsync().ConfigureAwait(false) ?? OfProgress(),
+    };
+
+    private static string Because(string code, string message) => $"{code}: {Texts.FirstLine(message, MessageLengthMax)}".TrimEnd(' ', ':');
+
+    private string OfFailedUndo() => run.Rollback.Effects.FirstOrDefault(static one => one.State == EffectState.Failed) is { } effect
+        ? $"The undo of {effect.Task} has failed with {Because(effect.Error?.Code ?? "", effect.Error?.Message ?? "")}"
+        : "An undo has failed.";
+
+    private string OfFailure()
+    {
+        if (summary.Details?.Failure is { } first) return $"{first.Task} has failed with {Because(first.Code, first.Message)}";
+        var failed = run.Tasks.Where(static task => task is { State: TaskState.Failed or TaskState.Cancelled, Error: not null });
+        return failed.MinBy(static task => task.FinishedUnixMs) is { } task
+            ? $"{task.Id} has failed with {Because(task.Error.Code, task.Error.Message)}"
+            : $"Failed after {Took}.";
+    }
+
+    private string OfProgress()
+    {
+        if (run is { State: WorkflowState.RollingBack, Rollback: { } rollback })
+            return $"Rolls back: {Texts.Count(rollback.Undone, "effect")} undone, {Texts.Number(rollback.Owed)} to go.";
+        var running = run.Tasks.Where(static task => task.State is TaskState.Running or TaskState.Claimed)
+            .Select(static task => task.Id).ToList();
+        var ended = run.Tasks.Count(static task => task.State >= TaskState.Succeeded);
+        var progress = $"{Texts.Number(ended)} of {Texts.Count(run.Tasks.Count, "task")} ended.";
+        return running.Count == 0 ? progress : $"Runs {Texts.Some(running, running.Count, 3)}; {progress}";
+    }
+
+    // Null where it gets on by itself.
+    private async Task<string?> OfWaitAsync()
+    {
+        if (summary.Details?.Waits.FirstOrDefault(static wait => AwaitedEvent.IsApproval(wait.Event)) is { } approval)
+            return $"{approval.Task} waits for somebody to approve or reject it.";
+        var (api, id, path) = (visit.Visitor.Workflows, run.WorkflowId, "");
+        for (var depth = 0; depth < DepthMax; depth++)
+        {
+            var told = await api.ExplainWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = id })
+                .TryAsync().ConfigureAwait(false);
+            var first = told.Value?.Tasks.Where(static one => Telling.Contains(one.Reason))
+                .MinBy(static one => Array.IndexOf(Telling, one.Reason));
+            if (first is null || (first.Reason == WaitReason.Slot && run.Tasks.Any(static task => task.State == TaskState.Running)))
+                return null;
+            if (first.Reason != WaitReason.Child) return $"{path}{first.Task}: {TextOf(first)}";
+            var parent = await api.GetWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = id, TaskId = first.Task })
+                .TryAsync().ConfigureAwait(false);
+            if (parent.Value?.Tasks is not [{ ChildId: [_, ..] child }]) return null;
+            (id, path) = (child, $"{path}{first.Task}/");
+        }
+
+        return null;
+    }
+
+    // The node's own text has the time in UTC.
+    private string TextOf(TaskExplanation wait) => wait is { Reason: WaitReason.Event, UntilUnixMs: > 0 }
+        && wait.Text.LastIndexOf(" until ", StringComparison.Ordinal) is > 0 and var at
+        ? $"{wait.Text[..at]} until {visit.Clock.Text(wait.UntilUnixMs)}."
+        : wait.Text;
+}

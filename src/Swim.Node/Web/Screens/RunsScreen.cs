@@ -1,0 +1,32 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swim.Node.Calls;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>The first screen: what needs a person, the last 15 minutes, and the runs that match the filter.</summary>
+internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<ListWorkflowsResponse> List, bool IsFiltered)
+    : Screen("Runs", "")
+{
+    private const int PageSize = 30;
+
+    public static async Task<RunsScreen> ReadAsync(Visit visit)
+    {
+        var list = await ListAsync(visit).TryAsync().ConfigureAwait(false);
+        if (list.Problem is { Status: StatusCodes.Status403Forbidden, Error: var refusal })
+            throw ApiErrors.Of(StatusCode.PermissionDenied, refusal);
+        var overview = await visit.Visitor.Workflows.GetOverviewAsync(new() { Namespace = visit.Namespace })
+            .TryAsync().ConfigureAwait(false);
+        return new RunsScreen(overview, list, RunSearch.Fields.Any(field => visit.Address[field].Length > 0))
+        {
+            Status = list.Problem?.Status ?? StatusCodes.Status200OK,
+        };
+    }
+
+    private static async Task<ListWorkflowsResponse> ListAsync(Visit visit)
+    {
+        var search = await RunSearch.OfAsync(visit).ConfigureAwait(false);
+        return await search.PageAsync(PageSize, visit.Address["after"]).ConfigureAwait(false);
+    }
+}

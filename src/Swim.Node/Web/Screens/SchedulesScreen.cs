@@ -1,0 +1,33 @@
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>A page of schedules, each with its last run, and maybe one of them in full.</summary>
+internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList<WorkflowSummary?> LastRuns)
+    : Screen("Schedules", "schedules")
+{
+    private const int PageSize = 25, RunsShown = 10;
+
+    public Schedule? Chosen { get; private init; }
+
+    public Answer<ListWorkflowsResponse>? RunsOfChosen { get; private init; }
+
+    public static async Task<SchedulesScreen> ReadAsync(Visit visit)
+    {
+        var (api, space) = (visit.Visitor.Schedules, visit.Namespace);
+        var list = await api.ListSchedulesAsync(new() { Namespace = space, PageSize = PageSize, PageToken = visit.Address["after"] })
+            .ConfigureAwait(false);
+        var lastRuns = new List<WorkflowSummary?>();
+        // One after the other: a node gathers only so many lists at once.
+        foreach (var id in list.Schedules.Select(static schedule => schedule.LastWorkflowId))
+            lastRuns.Add(id.Length == 0 ? null : await visit.SummaryAsync(id).ConfigureAwait(false));
+        var screen = new SchedulesScreen(list, lastRuns);
+        if (visit.Address["schedule"] is not [_, ..] name) return screen;
+        var runs = new ListWorkflowsRequest { Namespace = space, Labels = { $"schedule={name}" }, PageSize = RunsShown, Details = true };
+        return screen with
+        {
+            Chosen = await api.GetScheduleAsync(new() { Namespace = space, Name = name }).ConfigureAwait(false),
+            RunsOfChosen = await visit.Visitor.Workflows.ListWorkflowsAsync(runs).TryAsync().ConfigureAwait(false),
+        };
+    }
+}

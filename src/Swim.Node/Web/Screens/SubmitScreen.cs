@@ -1,0 +1,69 @@
+using Microsoft.AspNetCore.Http;
+using Swim.Core.Primitives;
+using Swim.Node.Web.Actions;
+using Swim.Node.Web.Graphs;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>The form for a document, with its errors at their lines or with its plan.</summary>
+internal sealed record SubmitScreen() : Screen("Submit", "submit")
+{
+    private const int LinesAround = 1, LineLengthMax = 200;
+
+    public string Document { get; private init; } = "";
+
+    public string Input { get; private init; } = "";
+
+    public string Key { get; private init; } = "";
+
+    /// <summary>Null before the first check.</summary>
+    public ValidateWorkflowResponse? Verdict { get; private init; }
+
+    public Graph? Plan { get; private init; }
+
+    /// <summary>Why it could not be checked or submitted; else empty.</summary>
+    public string Refusal { get; private init; } = "";
+
+    /// <summary>Gives the address of the new run, or else the form again.</summary>
+    public static async Task<(PageAddress? Next, Page? Page)> ActAsync(Visit visit, PostedForm form)
+    {
+        // Browsers send each line break as CR LF, which would change the texts of the document.
+        var document = form["document"].Replace("\r\n", "\n", StringComparison.Ordinal);
+        var screen = new SubmitScreen { Document = document, Input = form["input"].Trim(), Key = form["key"].Trim() };
+        screen = await screen.CheckAsync(visit).ConfigureAwait(false);
+        if (screen.Verdict?.Valid != true || form["action"] != "submit") return (null, new Page(screen, visit));
+        var request = new SubmitWorkflowRequest
+        {
+            Namespace = visit.Namespace,
+            Document = document,
+            InputJson = screen.Input,
+            IdempotencyKey = screen.Key.Length > 0 ? screen.Key : KeyOf(form, document + screen.Input),
+        };
+        var stored = await visit.Visitor.Workflows.SubmitWorkflowAsync(request).TryAsync().ConfigureAwait(false);
+        return stored.Value is { } run
+            ? (visit.Address.Run(run.WorkflowId), null)
+            : (null, new Page(screen with { Refusal = stored.Why, Status = stored.Problem!.Status }, visit));
+    }
+
+    /// <summary>The line of a problem and its neighbours, by their numbers from 1.</summary>
+    public IEnumerable<(int Number, string Text)> LinesAt(Problem problem) =>
+        Lines.Index().Skip(problem.Line - 1 - LinesAround).TakeWhile(line => line.Index < problem.Line + LinesAround)
+            .Select(static line => (line.Index + 1, Texts.Cut(line.Item, LineLengthMax)));
+
+    private string[] Lines => field ??= Document.Split('\n');
+
+    // A double click starts one run. Going back and changing the form starts another.
+    private static string KeyOf(PostedForm form, string content) =>
+        form.RequestId.Length == 0 ? "" : $"page-{form.RequestId}-{StableHash.Of(content):x}";
+
+    private async Task<SubmitScreen> CheckAsync(Visit visit)
+    {
+        var request = new ValidateWorkflowRequest { Document = Document, WithPlan = true };
+        var (verdict, problem) = await visit.Visitor.Workflows.ValidateWorkflowAsync(request).TryAsync().ConfigureAwait(false);
+        if (verdict is null) return this with { Refusal = problem!.Error.Message, Status = problem.Status };
+        return verdict.Valid
+            ? this with { Verdict = verdict, Plan = PlanGraph.Draw(verdict.Plan) }
+            : this with { Verdict = verdict, Status = StatusCodes.Status422UnprocessableEntity };
+    }
+}

@@ -1,0 +1,23 @@
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>One task, with the arguments and the log of one of its attempts.</summary>
+/// <param name="Path">Through the children, from the run that is shown.</param>
+/// <param name="Found">The run with that task alone.</param>
+/// <param name="Arguments">With each secret as its name.</param>
+/// <param name="Log">Also tells which attempt is shown.</param>
+internal sealed record TaskDetails(string Path, Answer<Workflow> Found, Answer<GetInputResponse> Arguments, Answer<GetLogsResponse> Log)
+{
+    public V1.Task? Task => Found.Value?.Tasks.FirstOrDefault();
+
+    public static async Task<TaskDetails> ReadAsync(Visit visit, string id, string path)
+    {
+        var (api, space, attempt) = (visit.Visitor.Workflows, visit.Namespace, visit.Address.Number("attempt"));
+        var found = api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = id, TaskId = path }).TryAsync();
+        var arguments = api.GetInputAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }).TryAsync();
+        var log = api.GetLogsAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }).TryAsync();
+        return new TaskDetails(
+            path, await found.ConfigureAwait(false), await arguments.ConfigureAwait(false), await log.ConfigureAwait(false));
+    }
+}

@@ -1,0 +1,77 @@
+using Swim.Core.Workflows.Control;
+using Swim.Node.Web.Graphs;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>One page of a run's tasks, each with the times in which it waited and ran.</summary>
+internal sealed class Timeline
+{
+    public const int PageSize = 50;
+
+    private readonly Visit _visit;
+    private readonly Workflow _run;
+    private readonly Dictionary<string, V1.Task> _byId;
+
+    public Timeline(Visit visit, Workflow run, IReadOnlyList<V1.Task> tasks)
+    {
+        (_visit, _run) = (visit, run);
+        _byId = run.Tasks.DistinctBy(static task => task.Id).ToDictionary(static task => task.Id, StringComparer.Ordinal);
+        (Count, From) = (tasks.Count, Math.Min(visit.Address.Number("from"), Math.Max(0, tasks.Count - 1)));
+        EndMs = Math.Max(run.CreatedUnixMs + 1, run.FinishedUnixMs > 0 ? run.FinishedUnixMs : visit.Clock.NowMs);
+        // Where they fill several pages, those that need a look come first.
+        IEnumerable<V1.Task> ordered = tasks.Count > PageSize ? tasks.OrderBy(TaskGroups.RankOf) : tasks;
+        Rows = [.. ordered.Skip(From).Take(PageSize).Select(task => (task, SpansOf(task)))];
+    }
+
+    public int Count { get; }
+
+    public int From { get; }
+
+    public long EndMs { get; }
+
+    public IReadOnlyList<(V1.Task Task, IReadOnlyList<BarPart> Spans)> Rows { get; }
+
+    private List<BarPart> SpansOf(V1.Task task)
+    {
+        var before = task.DependsOn.Select(id => _byId.GetValueOrDefault(id)).OfType<V1.Task>().ToList();
+        if (task.Attempt == 0 && task.Attempts.Count == 0 && !IsReady(task, before)) return [];
+        var (spans, at) = (new List<BarPart>(), before.Select(static one => one.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
+        var hasOwnTimes = task.StartedUnixMs > 0 && task.State is not (TaskState.Pending or TaskState.RetryWait);
+        // Of an attempt that another has followed, only the end is stored.
+        foreach (var past in task.Attempts.Where(one => !hasOwnTimes || !IsCurrent(one, task)).OrderBy(static one => one.FinishedUnixMs))
+            Add("earlier", past.FinishedUnixMs, $"Attempt {past.Attempt} on {_visit.NameOf(past.Executor)}, {past.Error?.Code}");
+        var end = task.FinishedUnixMs > 0 ? task.FinishedUnixMs : EndMs;
+        if (!hasOwnTimes || task.Tool == ControlTools.Wait)
+        {
+            Add("waiting", end, "Waiting");
+            return spans;
+        }
+
+        Add("waiting", task.StartedUnixMs, "Waiting");
+        Add(Look.Of(task).Tone, end, task.Executor.Length == 0 ? "Running" : $"Attempt {task.Attempt} on {_visit.NameOf(task.Executor)}");
+        return spans;
+
+        void Add(string kind, long until, string what)
+        {
+            var (from, to) = (at, Math.Max(at, until));
+            var title = $"{what}: {_visit.Clock.Exact(from)} to {_visit.Clock.Exact(to)}";
+            if (to > from || kind != "waiting") spans.Add(new BarPart(kind, PercentOf(from), PercentOf(to), title));
+            at = to;
+        }
+    }
+
+    private static bool IsReady(V1.Task task, List<V1.Task> before) =>
+        task.State == TaskState.Pending && before.TrueForAll(static one => one.State >= TaskState.Succeeded);
+
+    private static bool IsCurrent(TaskAttempt past, V1.Task task) => (past.Generation, past.Attempt) == (task.Generation, task.Attempt);
+
+    private double PercentOf(long unixMs) => Math.Clamp(100.0 * (unixMs - _run.CreatedUnixMs) / (EndMs - _run.CreatedUnixMs), 0, 100);
+}
+
+/// <summary>A part of a task's bar, in percent of the run's time.</summary>
+/// <param name="Kind">waiting; earlier, for a past attempt with the wait before it; or the tone of the task's state.</param>
+/// <param name="From">Its beginning.</param>
+/// <param name="To">Its end.</param>
+/// <param name="Title">The same in words.</param>
+internal sealed record BarPart(string Kind, double From, double To, string Title);

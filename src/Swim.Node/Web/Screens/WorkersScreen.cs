@@ -1,0 +1,35 @@
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>Pools with their workers and the tasks that wait for them; limits and breakers.</summary>
+internal sealed record WorkersScreen(
+    IReadOnlyList<PoolLine> Pools, Answer<GetOverviewResponse> Overview, Answer<GetReportsResponse> Reports, NamespaceStatus? Limits)
+    : Screen("Workers", "workers")
+{
+    public static async Task<WorkersScreen> ReadAsync(Visit visit)
+    {
+        var (visitor, space) = (visit.Visitor, visit.Namespace);
+        var overview = await visitor.Workflows.GetOverviewAsync(new() { Namespace = space }).TryAsync().ConfigureAwait(false);
+        var reports = await visitor.Cluster.GetReportsAsync(new() { Namespace = space }).TryAsync().ConfigureAwait(false);
+        var limited = await visitor.Namespaces.ListNamespacesAsync(new()).TryAsync().ConfigureAwait(false);
+        var groups = (await visitor.Workers.ListWorkersAsync(new()).ConfigureAwait(false)).Groups.ToLookup(static group => group.Pool);
+        var tools = (overview.Value?.Tools ?? []).ToLookup(static tool => tool.Tool.Split(':')[0]);
+        var pools = groups.Select(static pool => pool.Key).Union(tools.Select(static pool => pool.Key))
+            .Select(name => new PoolLine(name, [.. groups[name]], [.. tools[name]]))
+            .OrderBy(static pool => pool.Unserved == 0).ThenBy(static pool => pool.Name, StringComparer.Ordinal);
+        return new WorkersScreen([.. pools], overview, reports, limited.Value?.Namespaces.FirstOrDefault(one => one.Name == space));
+    }
+}
+
+/// <summary>A pool that has workers, or work.</summary>
+internal sealed record PoolLine(string Name, IReadOnlyList<WorkerGroup> Groups, IReadOnlyList<ToolBacklog> Tools)
+{
+    public long Unserved => Tools.Sum(static tool => tool.Unserved);
+
+    public Look Look =>
+        Unserved > 0 ? Look.Of(RunConcern.Unserved)
+        : Groups.Any(static group => group.Tripped > 0) ? new("Breaker open", "warn", "stop")
+        : Groups.Count > 0 && Groups.All(static group => group.Workers == 0) ? new("No worker", "calm", "plug")
+        : new("Served", "good", "check");
+}

@@ -1,0 +1,43 @@
+using Microsoft.AspNetCore.Http;
+using Swim.V1;
+
+namespace Swim.Node.Web;
+
+/// <summary>One look at a page: who, where and when, and the members that the answering node knows.</summary>
+internal sealed class Visit(Visitor visitor, PageAddress address, PageClock clock, IReadOnlyList<Member> members)
+{
+    private const int ShortIdLength = 8;
+
+    public Visitor Visitor => visitor;
+
+    public PageAddress Address => address;
+
+    public PageClock Clock => clock;
+
+    /// <summary>Without those that have left. None where the node cannot tell.</summary>
+    public IReadOnlyList<Member> Members => members;
+
+    /// <summary>The one in the address, else the first that is granted.</summary>
+    public string Namespace => address["namespace"] is [_, ..] asked ? asked : visitor.Grants.Namespaces is [var one, ..] ? one : "default";
+
+    public static async Task<Visit> BeginAsync(HttpRequest request, Visitor visitor, PageAddress address)
+    {
+        var known = await visitor.Cluster.GetMembersAsync(new GetMembersRequest()).TryAsync().ConfigureAwait(false);
+        var members = known.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
+        // n2 comes before n10.
+        var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
+        return new Visit(visitor, address, PageClock.Of(request, visitor.NowMs()), [.. ordered]);
+    }
+
+    public static string Short(string id) => id[..Math.Min(id.Length, ShortIdLength)];
+
+    public string NameOf(string nodeId) => members.FirstOrDefault(member => member.NodeId == nodeId)?.Name ?? Short(nodeId);
+
+    /// <summary>The line that lists have for one workflow, with its details; null where there is none.</summary>
+    public async Task<WorkflowSummary?> SummaryAsync(string id)
+    {
+        var request = new ListWorkflowsRequest { Namespace = Namespace, IdPrefix = id, Details = true, PageSize = 1 };
+        var list = await visitor.Workflows.ListWorkflowsAsync(request).TryAsync().ConfigureAwait(false);
+        return list.Value?.Workflows.FirstOrDefault();
+    }
+}

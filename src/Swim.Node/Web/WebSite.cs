@@ -1,0 +1,60 @@
+using Microsoft.AspNetCore.Http;
+using Swim.Core.Primitives;
+using Swim.Node.Calls;
+using Swim.Node.Http;
+using Swim.Node.Web.Actions;
+using Swim.Node.Web.Screens;
+
+namespace Swim.Node.Web;
+
+/// <summary>The web page: one path, which shows on GET and acts on POST. Design: docs/internals/web-page.md.</summary>
+/// <param name="visitorOf">Gives null where it has answered the request itself, with a login form.</param>
+internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> visitorOf)
+{
+    private readonly LivePages _live = new();
+
+    /// <summary>Each call that a page makes is judged by itself, so these rules only let people in.</summary>
+    public IReadOnlyList<HttpRoute> Routes =>
+    [
+        new(new(HttpMethods.Get, "/", ""), new("GetPage", Audience.Visitors), http => AssetFiles.TryServe(http) ?? ShowAsync(http)),
+        new(new(HttpMethods.Post, "/", ""), new("UsePage", Audience.Users, Role.Read), ActAsync),
+    ];
+
+    // The rules of --http-namespace hold as they do for the API.
+    private static PageAddress AddressOf(HttpContext http)
+    {
+        var address = PageAddress.Of(http.Request.Query);
+        if (NamespaceRouting.FoundIn(http) is not { } ruled) return address;
+        return address["namespace"] is "" || address["namespace"] == ruled
+            ? address.With("namespace", ruled)
+            : throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The only namespace here is '{ruled}'.");
+    }
+
+    private async Task ShowAsync(HttpContext http)
+    {
+        if (await visitorOf(http).ConfigureAwait(false) is not { } visitor) return;
+        var address = AddressOf(http);
+        if (EventStream.IsAskedFor(http.Request))
+        {
+            await _live.FollowAsync(http, visitor, address.Plain).ConfigureAwait(false);
+            return;
+        }
+
+        var visit = await Visit.BeginAsync(http.Request, visitor, address).ConfigureAwait(false);
+        var screen = await Screen.LoadAsync(visit).ConfigureAwait(false);
+        var dialog = await Questions.AskAsync(visit, screen).ConfigureAwait(false);
+        await new Page(screen, visit) { Dialog = dialog }.WriteAsync(http).ConfigureAwait(false);
+    }
+
+    private async Task ActAsync(HttpContext http)
+    {
+        if (await visitorOf(http).ConfigureAwait(false) is not { } visitor) return;
+        var form = await PostedForm.ReadAsync(http).ConfigureAwait(false);
+        var visit = await Visit.BeginAsync(http.Request, visitor, AddressOf(http)).ConfigureAwait(false);
+        var (next, page) = visit.Address["view"] == "submit"
+            ? await SubmitScreen.ActAsync(visit, form).ConfigureAwait(false)
+            : await Deeds.RunAsync(visit, form).ConfigureAwait(false);
+        if (page is not null) await page.WriteAsync(http).ConfigureAwait(false);
+        else (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"{next}");
+    }
+}
