@@ -34,7 +34,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     [Fact]
     public async Task The_first_screen_counts_what_needs_a_person_and_a_click_filters()
     {
-        await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 830 } });
+        await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 811 } });
         await Expect(tab[".tile"]).ToHaveTextAsync(["2 Failed", "1 Rollback failed", "1 Needs approval", "1 Nobody serves it", "0 Stuck"]);
         await tab.SeesAsync("#trends", "3 not ended");
         if (Environment.GetEnvironmentVariable("SWIM_SCREENSHOT") == "1")

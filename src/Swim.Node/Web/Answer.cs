@@ -14,10 +14,10 @@ internal sealed record Answer<T>(T? Value, Problem? Problem)
 /// <summary>Makes answers.</summary>
 internal static class Answer
 {
-    public static Task<Answer<T>> TryAsync<T>(this AsyncUnaryCall<T> call)
-        where T : class => call.ResponseAsync.TryAsync();
+    public static Task<Answer<T>> OfAsync<T>(AsyncUnaryCall<T> call)
+        where T : class => OfAsync(call.ResponseAsync);
 
-    public static async Task<Answer<T>> TryAsync<T>(this Task<T> call)
+    public static async Task<Answer<T>> OfAsync<T>(Task<T> call)
         where T : class
     {
         try

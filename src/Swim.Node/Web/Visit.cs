@@ -22,7 +22,7 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
 
     public static async Task<Visit> BeginAsync(HttpRequest request, Visitor visitor, PageAddress address)
     {
-        var known = await visitor.Cluster.GetMembersAsync(new GetMembersRequest()).TryAsync().ConfigureAwait(false);
+        var known = await Answer.OfAsync(visitor.Cluster.GetMembersAsync(new GetMembersRequest())).ConfigureAwait(false);
         var members = known.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
         // n2 comes before n10.
         var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
@@ -37,7 +37,7 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     public async Task<WorkflowSummary?> SummaryAsync(string id)
     {
         var request = new ListWorkflowsRequest { Namespace = Namespace, IdPrefix = id, Details = true, PageSize = 1 };
-        var list = await visitor.Workflows.ListWorkflowsAsync(request).TryAsync().ConfigureAwait(false);
+        var list = await Answer.OfAsync(visitor.Workflows.ListWorkflowsAsync(request)).ConfigureAwait(false);
         return list.Value?.Workflows.FirstOrDefault();
     }
 }

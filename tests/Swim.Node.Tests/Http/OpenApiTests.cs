@@ -15,6 +15,7 @@ public sealed partial class OpenApiTests(LiveNode node) : IClassFixture<LiveNode
         var described = Operations(await node.GetAsync("/openapi.json")).Select(static operation => $"{operation.Method.ToUpperInvariant()} {operation.Path}");
         var served = node.Host.Endpoints.OfType<RouteEndpoint>()
             .Where(static endpoint => endpoint.DisplayName?.StartsWith("gRPC", StringComparison.Ordinal) != true)
+            .Where(static endpoint => endpoint.RoutePattern.RawText != "/") // The web page is no part of the API.
             .SelectMany(static endpoint => endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods
                 .Where(static method => method != "HEAD").Select(method => $"{method} {endpoint.RoutePattern.RawText}"));
         Assert.Equal(served.Order(StringComparer.Ordinal), described.Order(StringComparer.Ordinal));

@@ -16,7 +16,7 @@ public sealed class RefusalTests(LiveNode node) : IClassFixture<LiveNode>
 
     public static TheoryData<string, string, int, string, string> Gets => new()
     {
-        { "GET", "/", 404, "NOT_FOUND", "/openapi.json" },
+        { "GET", "/index.html", 404, "NOT_FOUND", "/openapi.json" },
         { "GET", "/v1/nothing", 404, "NOT_FOUND", "/openapi.json" },
         { "GET", "/v1/workflows/x/y", 404, "NOT_FOUND", "/openapi.json" },
         { "GET", "/v1/workflows/%2e%2e%2f%2e%2e%2fetc%2fpasswd", 400, "INVALID_ARGUMENT", "workflow_id" },

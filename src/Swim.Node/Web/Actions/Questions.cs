@@ -32,7 +32,7 @@ internal static class Questions
             _ => null,
         };
         if (asking is null) return null;
-        var answer = await asking.TryAsync().ConfigureAwait(false);
+        var answer = await Answer.OfAsync(asking).ConfigureAwait(false);
         return answer.Value ?? new Dialog(action, []) { Notes = [answer.Why] };
     }
 

@@ -54,7 +54,7 @@ internal static class RunGraph
     private static async Task<GraphBox> WithChildAsync(Visit visit, GraphBox box, string id)
     {
         var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, PageSize = FirstTasks };
-        var first = await visit.Visitor.Workflows.GetWorkflowAsync(request).TryAsync().ConfigureAwait(false);
+        var first = await Answer.OfAsync(visit.Visitor.Workflows.GetWorkflowAsync(request)).ConfigureAwait(false);
         if (first.Value is not { } child || await visit.SummaryAsync(id).ConfigureAwait(false) is not { Tasks: > 0 } counts) return box;
         var stems = child.Tasks.Select(static task => TaskGroups.StemOf(task.Id)).Distinct().ToList();
         var isLoop = child.Tasks.Count > 0 && stems[0] != child.Tasks[0].Id && (stems.Count < FirstTasks || counts.Tasks <= FirstTasks);

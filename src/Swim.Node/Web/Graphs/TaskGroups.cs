@@ -16,10 +16,10 @@ internal static class TaskGroups
 
     public static IReadOnlyList<TaskGroup> Of(IReadOnlyList<V1.Task> tasks)
     {
-        var steps = new Steps([.. tasks.Select(static task => new TaskGroup(task.Id, [], task.DependsOn))]);
+        var steps = StepsOf(tasks);
         var folded = Fold(tasks, at => (steps[at], StemOf(tasks[at].Id))) ?? Fold(tasks, at => (steps[at], tasks[at].Tool));
         if (folded is not null) return folded;
-        var stepsInBand = (Enumerable.Range(0, tasks.Count).Max(at => steps[at]) / BandsMax) + 1;
+        var stepsInBand = (steps.Max() / BandsMax) + 1;
         var bands = tasks.Index().GroupBy(task => steps[task.Index] / stepsInBand, static task => task.Item)
             .OrderBy(static band => band.Key).Select(static band => band.ToList()).ToList();
         return [.. bands.Select((band, at) => new TaskGroup(band[0].Id, band, at == 0 ? [] : [bands[at - 1][0].Id]))];
@@ -43,16 +43,25 @@ internal static class TaskGroups
         _ => 6,
     };
 
+    // The largest workflows are loops, and most of those have no arrows.
+    private static int[] StepsOf(IReadOnlyList<V1.Task> tasks)
+    {
+        if (tasks.All(static task => task.DependsOn.Count == 0)) return new int[tasks.Count];
+        var steps = new Steps([.. tasks.Select(static task => new TaskGroup(task.Id, [], task.DependsOn))]);
+        return [.. tasks.Select((_, at) => steps[at])];
+    }
+
     // Null where too much is left.
     private static List<TaskGroup>? Fold(IReadOnlyList<V1.Task> tasks, Func<int, (int Step, string Name)> keyOf)
     {
+        if (Enumerable.Range(0, tasks.Count).Select(keyOf).Distinct().Skip(BoxesMax).Any()) return null;
         var same = Enumerable.Range(0, tasks.Count).ToLookup(keyOf, at => tasks[at]);
-        if (same.Count > BoxesMax) return null;
-        var boxOf = new Dictionary<string, string>(tasks.Count, StringComparer.Ordinal);
+        var awaited = tasks.SelectMany(static task => task.DependsOn).ToHashSet(StringComparer.Ordinal);
+        var boxOf = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var group in same)
         {
             var first = group.First().Id;
-            foreach (var task in group) boxOf[task.Id] = first;
+            foreach (var task in group.Where(task => awaited.Contains(task.Id))) boxOf[task.Id] = first;
         }
 
         var groups = same.Select(group => new TaskGroup(group.First().Id, [.. group], [.. ArrowsTo(group).Distinct()])).ToList();

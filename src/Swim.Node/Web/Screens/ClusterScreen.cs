@@ -11,9 +11,9 @@ internal sealed record ClusterScreen(
     public static async Task<ClusterScreen> ReadAsync(Visit visit)
     {
         var (visitor, space) = (visit.Visitor, visit.Namespace);
-        var merges = visitor.Workflows.ListMergesAsync(new() { Namespace = space, PageToken = visit.Address["after"] }).TryAsync();
-        var ring = visitor.Cluster.GetRingAsync(new()).TryAsync();
-        var gathered = await visitor.Cluster.GetReportsAsync(new() { Namespace = space }).TryAsync().ConfigureAwait(false);
+        var merges = Answer.OfAsync(visitor.Workflows.ListMergesAsync(new() { Namespace = space, PageToken = visit.Address["after"] }));
+        var ring = Answer.OfAsync(visitor.Cluster.GetRingAsync(new()));
+        var gathered = await Answer.OfAsync(visitor.Cluster.GetReportsAsync(new() { Namespace = space })).ConfigureAwait(false);
         var reports = (gathered.Value?.Reports ?? []).DistinctBy(static one => one.NodeId).ToDictionary(static one => one.NodeId);
         var picture = new ReachPicture(visit.Members, reports);
         return new ClusterScreen(reports, picture, await ring.ConfigureAwait(false), await merges.ConfigureAwait(false));

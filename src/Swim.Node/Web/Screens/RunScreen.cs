@@ -30,13 +30,13 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, string S
         if (address["tab"] == "input")
         {
             var input = api.GetInputAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
-            return screen with { Input = await input.TryAsync().ConfigureAwait(false) };
+            return screen with { Input = await Answer.OfAsync(input).ConfigureAwait(false) };
         }
 
         if (address["tab"] != "history") return await screen.WithTasksAsync(visit).ConfigureAwait(false);
         var history = api.GetHistoryAsync(
             new() { Namespace = space, WorkflowId = run.WorkflowId, PageSize = HistoryPageSize, PageToken = address["after"] });
-        return screen with { History = await history.TryAsync().ConfigureAwait(false) };
+        return screen with { History = await Answer.OfAsync(history).ConfigureAwait(false) };
     }
 
     // The two were read at different moments, maybe from different owners. Details of another state would contradict the run.

@@ -86,7 +86,7 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private static async Task<string?> IdOfAsync(Visit visit, string text)
     {
         var api = visit.Visitor.Workflows;
-        var keyed = await api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text }).TryAsync().ConfigureAwait(false);
+        var keyed = await Answer.OfAsync(api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text })).ConfigureAwait(false);
         if (keyed.Value is { } found) return found.WorkflowId;
         var mayBeId = text.Length is >= IdDigitsMin and <= IdDigits && text.All(char.IsAsciiHexDigit);
         return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;

@@ -63,15 +63,15 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         var (api, id, path) = (visit.Visitor.Workflows, run.WorkflowId, "");
         for (var depth = 0; depth < DepthMax; depth++)
         {
-            var told = await api.ExplainWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = id })
-                .TryAsync().ConfigureAwait(false);
+            var told = await Answer.OfAsync(api.ExplainWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = id }))
+                .ConfigureAwait(false);
             var first = told.Value?.Tasks.Where(static one => Telling.Contains(one.Reason))
                 .MinBy(static one => Array.IndexOf(Telling, one.Reason));
             if (first is null || (first.Reason == WaitReason.Slot && run.Tasks.Any(static task => task.State == TaskState.Running)))
                 return null;
             if (first.Reason != WaitReason.Child) return $"{path}{first.Task}: {TextOf(first)}";
-            var parent = await api.GetWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = id, TaskId = first.Task })
-                .TryAsync().ConfigureAwait(false);
+            var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, TaskId = first.Task };
+            var parent = await Answer.OfAsync(api.GetWorkflowAsync(request)).ConfigureAwait(false);
             if (parent.Value?.Tasks is not [{ ChildId: [_, ..] child }]) return null;
             (id, path) = (child, $"{path}{first.Task}/");
         }

@@ -13,11 +13,11 @@ internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<L
 
     public static async Task<RunsScreen> ReadAsync(Visit visit)
     {
-        var list = await ListAsync(visit).TryAsync().ConfigureAwait(false);
+        var list = await Answer.OfAsync(ListAsync(visit)).ConfigureAwait(false);
         if (list.Problem is { Status: StatusCodes.Status403Forbidden, Error: var refusal })
             throw ApiErrors.Of(StatusCode.PermissionDenied, refusal);
-        var overview = await visit.Visitor.Workflows.GetOverviewAsync(new() { Namespace = visit.Namespace })
-            .TryAsync().ConfigureAwait(false);
+        var overview = await Answer.OfAsync(visit.Visitor.Workflows.GetOverviewAsync(new() { Namespace = visit.Namespace }))
+            .ConfigureAwait(false);
         return new RunsScreen(overview, list, RunSearch.Fields.Any(field => visit.Address[field].Length > 0))
         {
             Status = list.Problem?.Status ?? StatusCodes.Status200OK,

@@ -27,7 +27,7 @@ internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList
         return screen with
         {
             Chosen = await api.GetScheduleAsync(new() { Namespace = space, Name = name }).ConfigureAwait(false),
-            RunsOfChosen = await visit.Visitor.Workflows.ListWorkflowsAsync(runs).TryAsync().ConfigureAwait(false),
+            RunsOfChosen = await Answer.OfAsync(visit.Visitor.Workflows.ListWorkflowsAsync(runs)).ConfigureAwait(false),
         };
     }
 }

@@ -40,7 +40,7 @@ internal sealed record SubmitScreen() : Screen("Submit", "submit")
             InputJson = screen.Input,
             IdempotencyKey = screen.Key.Length > 0 ? screen.Key : KeyOf(form, document + screen.Input),
         };
-        var stored = await visit.Visitor.Workflows.SubmitWorkflowAsync(request).TryAsync().ConfigureAwait(false);
+        var stored = await Answer.OfAsync(visit.Visitor.Workflows.SubmitWorkflowAsync(request)).ConfigureAwait(false);
         return stored.Value is { } run
             ? (visit.Address.Run(run.WorkflowId), null)
             : (null, new Page(screen with { Refusal = stored.Why, Status = stored.Problem!.Status }, visit));
@@ -60,7 +60,7 @@ internal sealed record SubmitScreen() : Screen("Submit", "submit")
     private async Task<SubmitScreen> CheckAsync(Visit visit)
     {
         var request = new ValidateWorkflowRequest { Document = Document, WithPlan = true };
-        var (verdict, problem) = await visit.Visitor.Workflows.ValidateWorkflowAsync(request).TryAsync().ConfigureAwait(false);
+        var (verdict, problem) = await Answer.OfAsync(visit.Visitor.Workflows.ValidateWorkflowAsync(request)).ConfigureAwait(false);
         if (verdict is null) return this with { Refusal = problem!.Error.Message, Status = problem.Status };
         return verdict.Valid
             ? this with { Verdict = verdict, Plan = PlanGraph.Draw(verdict.Plan) }

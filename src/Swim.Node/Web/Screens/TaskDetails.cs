@@ -14,9 +14,9 @@ internal sealed record TaskDetails(string Path, Answer<Workflow> Found, Answer<G
     public static async Task<TaskDetails> ReadAsync(Visit visit, string id, string path)
     {
         var (api, space, attempt) = (visit.Visitor.Workflows, visit.Namespace, visit.Address.Number("attempt"));
-        var found = api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = id, TaskId = path }).TryAsync();
-        var arguments = api.GetInputAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }).TryAsync();
-        var log = api.GetLogsAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }).TryAsync();
+        var found = Answer.OfAsync(api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = id, TaskId = path }));
+        var arguments = Answer.OfAsync(api.GetInputAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }));
+        var log = Answer.OfAsync(api.GetLogsAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }));
         return new TaskDetails(
             path, await found.ConfigureAwait(false), await arguments.ConfigureAwait(false), await log.ConfigureAwait(false));
     }

@@ -16,12 +16,14 @@ internal sealed class Timeline
     public Timeline(Visit visit, Workflow run, IReadOnlyList<V1.Task> tasks)
     {
         (_visit, _run) = (visit, run);
-        _byId = run.Tasks.DistinctBy(static task => task.Id).ToDictionary(static task => task.Id, StringComparer.Ordinal);
         (Count, From) = (tasks.Count, Math.Min(visit.Address.Number("from"), Math.Max(0, tasks.Count - 1)));
         EndMs = Math.Max(run.CreatedUnixMs + 1, run.FinishedUnixMs > 0 ? run.FinishedUnixMs : visit.Clock.NowMs);
         // Where they fill several pages, those that need a look come first.
         IEnumerable<V1.Task> ordered = tasks.Count > PageSize ? tasks.OrderBy(TaskGroups.RankOf) : tasks;
-        Rows = [.. ordered.Skip(From).Take(PageSize).Select(task => (task, SpansOf(task)))];
+        var shown = ordered.Skip(From).Take(PageSize).ToList();
+        var awaited = shown.SelectMany(static task => task.DependsOn).ToHashSet(StringComparer.Ordinal);
+        _byId = run.Tasks.Where(task => awaited.Contains(task.Id)).ToDictionary(static task => task.Id, StringComparer.Ordinal);
+        Rows = [.. shown.Select(task => (task, PartsOf(task)))];
     }
 
     public int Count { get; }
@@ -30,13 +32,13 @@ internal sealed class Timeline
 
     public long EndMs { get; }
 
-    public IReadOnlyList<(V1.Task Task, IReadOnlyList<BarPart> Spans)> Rows { get; }
+    public IReadOnlyList<(V1.Task Task, IReadOnlyList<BarPart> Parts)> Rows { get; }
 
-    private List<BarPart> SpansOf(V1.Task task)
+    private List<BarPart> PartsOf(V1.Task task)
     {
         var before = task.DependsOn.Select(id => _byId.GetValueOrDefault(id)).OfType<V1.Task>().ToList();
         if (task.Attempt == 0 && task.Attempts.Count == 0 && !IsReady(task, before)) return [];
-        var (spans, at) = (new List<BarPart>(), before.Select(static one => one.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
+        var (parts, at) = (new List<BarPart>(), before.Select(static one => one.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
         var hasOwnTimes = task.StartedUnixMs > 0 && task.State is not (TaskState.Pending or TaskState.RetryWait);
         // Of an attempt that another has followed, only the end is stored.
         foreach (var past in task.Attempts.Where(one => !hasOwnTimes || !IsCurrent(one, task)).OrderBy(static one => one.FinishedUnixMs))
@@ -45,18 +47,18 @@ internal sealed class Timeline
         if (!hasOwnTimes || task.Tool == ControlTools.Wait)
         {
             Add("waiting", end, "Waiting");
-            return spans;
+            return parts;
         }
 
         Add("waiting", task.StartedUnixMs, "Waiting");
         Add(Look.Of(task).Tone, end, task.Executor.Length == 0 ? "Running" : $"Attempt {task.Attempt} on {_visit.NameOf(task.Executor)}");
-        return spans;
+        return parts;
 
         void Add(string kind, long until, string what)
         {
             var (from, to) = (at, Math.Max(at, until));
             var title = $"{what}: {_visit.Clock.Exact(from)} to {_visit.Clock.Exact(to)}";
-            if (to > from || kind != "waiting") spans.Add(new BarPart(kind, PercentOf(from), PercentOf(to), title));
+            if (to > from || kind != "waiting") parts.Add(new BarPart(kind, PercentOf(from), PercentOf(to), title));
             at = to;
         }
     }

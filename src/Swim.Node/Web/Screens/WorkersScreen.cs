@@ -10,9 +10,9 @@ internal sealed record WorkersScreen(
     public static async Task<WorkersScreen> ReadAsync(Visit visit)
     {
         var (visitor, space) = (visit.Visitor, visit.Namespace);
-        var overview = await visitor.Workflows.GetOverviewAsync(new() { Namespace = space }).TryAsync().ConfigureAwait(false);
-        var reports = await visitor.Cluster.GetReportsAsync(new() { Namespace = space }).TryAsync().ConfigureAwait(false);
-        var limited = await visitor.Namespaces.ListNamespacesAsync(new()).TryAsync().ConfigureAwait(false);
+        var overview = await Answer.OfAsync(visitor.Workflows.GetOverviewAsync(new() { Namespace = space })).ConfigureAwait(false);
+        var reports = await Answer.OfAsync(visitor.Cluster.GetReportsAsync(new() { Namespace = space })).ConfigureAwait(false);
+        var limited = await Answer.OfAsync(visitor.Namespaces.ListNamespacesAsync(new())).ConfigureAwait(false);
         var groups = (await visitor.Workers.ListWorkersAsync(new()).ConfigureAwait(false)).Groups.ToLookup(static group => group.Pool);
         var tools = (overview.Value?.Tools ?? []).ToLookup(static tool => tool.Tool.Split(':')[0]);
         var pools = groups.Select(static pool => pool.Key).Union(tools.Select(static pool => pool.Key))
