@@ -45,7 +45,7 @@ internal sealed class ConcernFinder(ReplicaCall call, PoolDirectory pools)
         var concerns = Of(cells, run);
         var waits = _tree.SelectMany(static work => work.Waits)
             .OrderByDescending(static wait => AwaitedEvent.IsApproval(wait.Name)).Take(RunDetails.WaitsMax);
-        return new RunDetails(concerns, run.Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos);
+        return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos);
     }
 
     private void Add(WorkflowCells? cells)

@@ -15,14 +15,14 @@ internal sealed class OverviewTally(long nowMs)
     private readonly long _lastSlot = nowMs / SlotMs;
     private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _opened = new int[SlotCount];
     private readonly int[] _concerned = new int[ConcernCount];
-    private readonly Dictionary<(string Tool, string Code), (int Count, RunSummary Latest)> _failures = [];
+    private readonly Dictionary<(string Tool, string Code), (int Count, RunFailure Latest, long EndedMs)> _failures = [];
     private readonly Dictionary<string, (int Waiting, int Unserved)> _tools = [];
     private readonly HashSet<string> _namespaces = [];
 
-    public void Add(long createdMs, RunSummary run, Concerns concerns)
+    public void Add(long createdMs, RunSummary run, RunFailure? failure, Concerns concerns)
     {
         for (var bit = 0; bit < ConcernCount; bit++) _concerned[bit] += ((int)concerns >> bit) & 1;
-        if (run.Failure is { } failure) AddFailure((failure.Tool, failure.Code), run);
+        if (failure is not null) AddFailure(failure, run.FinishedMs);
         var (begin, end) = (Math.Max(0, SlotOf(createdMs)), SlotOf(Math.Max(createdMs, run.FinishedMs)));
         if (!run.Outcome.IsTerminal()) _opened[begin]++;
         if (!run.Outcome.IsTerminal() || end < 0) return;
@@ -47,17 +47,20 @@ internal sealed class OverviewTally(long nowMs)
     {
         var (slots, open) = (new SlotTally[SlotCount], 0);
         for (var at = 0; at < SlotCount; at++) slots[at] = new SlotTally(_succeeded[at], _failed[at], open += _opened[at]);
-        var failures = _failures.Values.Select(static one => new FailureTally(one.Count, one.Latest.Failure!, one.Latest.FinishedMs))
+        var failures = _failures.Values.Select(static one => new FailureTally(one.Count, one.Latest, one.EndedMs))
             .OrderByDescending(static one => one.Count).Take(ListedMax);
         var tools = _tools.Select(static one => new ToolTally(one.Key, one.Value.Waiting, one.Value.Unserved))
             .OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax);
         return new OverviewPart(firstBucket, _lastSlot, slots, _concerned, [.. failures], [.. tools], [.. _namespaces]);
     }
 
-    private void AddFailure((string, string) key, RunSummary run)
+    private void AddFailure(RunFailure failure, long endedMs)
     {
+        var key = (failure.Tool, failure.Code);
         if (!_failures.TryGetValue(key, out var group) && _failures.Count >= DistinctMax) return;
-        _failures[key] = (group.Count + 1, group.Latest?.FinishedMs >= run.FinishedMs ? group.Latest : run);
+        _failures[key] = group.Count > 0 && group.EndedMs >= endedMs
+            ? group with { Count = group.Count + 1 }
+            : (group.Count + 1, failure, endedMs);
     }
 
     // Negative before the first. Another node's clock may be ahead.

@@ -26,8 +26,8 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, PoolDirectory p
         foreach (var (place, run) in runs.After(ListPlace.Start))
         {
             if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) continue;
-            if (summary.Namespace == @namespace) tally.Add(place.Created.PhysicalMs, summary, finder.Of(run.Cells, summary));
-            else tally.AddNamespace(summary.Namespace);
+            if (summary.Namespace != @namespace) tally.AddNamespace(summary.Namespace);
+            else tally.Add(place.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary));
         }
 
         var part = tally.ToPart(served.Members.First());

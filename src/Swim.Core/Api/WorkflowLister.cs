@@ -41,8 +41,8 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
 
     private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
         run.Name.Contains(focus.NamePart, StringComparison.OrdinalIgnoreCase)
-        && (focus.FailedTool.Length == 0 || run.Failure?.Tool == focus.FailedTool)
-        && (focus.FailedCode.Length == 0 || run.Failure?.Code == focus.FailedCode)
+        && (focus.FailedTool.Length == 0 || DerivedRun.Of(cells).Failure?.Tool == focus.FailedTool)
+        && (focus.FailedCode.Length == 0 || DerivedRun.Of(cells).Failure?.Code == focus.FailedCode)
         && (focus.Concerns == Concerns.None || (finder.Of(cells, run) & focus.Concerns) == focus.Concerns);
 
     private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>

@@ -52,6 +52,14 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     /// <summary>What lists show of it. Null until a definition that can be read arrived.</summary>
     public RunSummary? Summary => _summary ??= State is { } state ? RunSummary.Of(cells, state) : null;
 
+    /// <summary>The failure that came first, inside the child where a child has failed. Null unless it has ended with one.</summary>
+    public RunFailure? Failure => Summary?.Failure switch
+    {
+        { Child: { } id } own when cells.Home?.Find(id) is { } child && Of(child).Failure is { } inner =>
+            inner with { Task = $"{own.Shown.Task}/{inner.Task}" },
+        var own => own?.Shown,
+    };
+
     /// <summary>What it waits for. Null unless it is open.</summary>
     public OpenWork? Work
     {
@@ -91,8 +99,6 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         }
     }
 
-    private DerivedRun? Parent => cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent ? Of(parent) : null;
-
     private MergeReport? Report
     {
         get
@@ -127,9 +133,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         CountEffects();
         (_summary, _work, _isReviewed) = (null, null, false);
         // The parent shows how far its child is.
-        Parent?._state?.Shown?.Forget(cells.Lineage!.Task);
-        // Its summary may name a failure in this child, whose cells have come later.
-        for (var above = Parent; above?._summary?.Failure is not null; above = above.Parent) above._summary = null;
+        if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
         table?.Note(this);
         if (key.Kind == CellKind.Definition) table?.Place(this, cells.Created);

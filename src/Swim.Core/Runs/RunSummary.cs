@@ -33,7 +33,7 @@ internal sealed record RunSummary(
     public RunFacts? Facts { get; private init; }
 
     /// <summary>Null unless it has failed, as a whole or in part, through a task.</summary>
-    public RunFailure? Failure { get; private init; }
+    public OwnFailure? Failure { get; private init; }
 
     public bool HasUndos { get; private init; }
 
@@ -46,15 +46,12 @@ internal sealed record RunSummary(
             : null;
     }
 
-    private static RunFailure? FailureOf(WorkflowCells cells, RunState run)
+    private static OwnFailure? FailureOf(WorkflowCells cells, RunState run)
     {
         if ((run.FirstFailed() ?? run.FirstFailedHandler()) is not { } index) return null;
         var (task, failure) = (run.Definition.Tasks[index], cells.StatusOf(index)!.Detail.Failure);
-        // Not by ChildOf, which would read the definition of a child that rests.
-        var child = failure.Code == FlowCodes.ChildFailed && cells.ChildIdOf(index) is { } id ? cells.Home?.Find(id) : null;
-        return child is not null && DerivedRun.Of(child).Summary?.Failure is { } inner
-            ? inner with { Task = $"{task.Id}/{inner.Task}" }
-            : new RunFailure(task.Id, task.Tool, failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax));
+        var shown = new RunFailure(task.Id, task.Tool, failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax));
+        return new OwnFailure(shown, failure.Code == FlowCodes.ChildFailed ? cells.ChildIdOf(index) : null);
     }
 
     private static long LastEndMs(WorkflowCells cells, RunState run)
@@ -68,3 +65,9 @@ internal sealed record RunSummary(
         return last == 0 ? cells.Created.PhysicalMs : last;
     }
 }
+
+/// <summary>
+/// The first failure among a run's own tasks, and the child that has caused it. The child is not looked into for a summary: at a start,
+/// that would wake all children at once.
+/// </summary>
+internal sealed record OwnFailure(RunFailure Shown, WorkflowId? Child);
