@@ -45,6 +45,23 @@ public sealed class ApplicationTests(Chromium chromium)
     }
 
     [Fact]
+    public async Task A_task_that_waits_for_its_next_attempt_is_served_by_the_handlers_of_the_application()
+    {
+        _mayFail.SetResult();
+        await using var app = await StartAsync();
+        const string Patient = "arguments: { file: a }, retry: { max_attempts: 2, backoff_ms: 1h, max_backoff_ms: 1h }";
+        var run = await app.Client.StartAsync(TestApp.One("shop:import", Patient));
+        await using var tab = await chromium.OpenAsync(app.Web.Urls.Single() + Outside);
+
+        await tab.GoAsync($"?run={run.Id}");
+        await tab.SeesAsync("#sentence", "Attempt 1 failed (InvalidDataException)");
+        await tab.SeesAsync("#title", "Running");
+        await tab.Link("Workers").ClickAsync();
+        await tab.SeesAsync("#pool-shop", "1 × shop:import");
+        await tab.SeesAsync("#pool-shop", "Served");
+    }
+
+    [Fact]
     public async Task Markup_in_a_name_label_argument_error_or_log_stays_text()
     {
         _mayFail.SetResult();

@@ -1,6 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Pools;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -9,7 +9,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>Finds the <see cref="Concerns"/> of workflows, for the length of one call. Any owner finds the same.</summary>
-internal sealed class ConcernFinder(ReplicaCall call, PoolDirectory pools)
+internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
 {
     private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
 
@@ -77,6 +77,6 @@ internal sealed class ConcernFinder(ReplicaCall call, PoolDirectory pools)
     }
 
     private bool IsServed(TaskNeed need) => need.IsForWorker
-        ? pools.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
+        ? offers.Directory.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
         : call.Placement.Executors.Any(node => call.Placement.MayRun(node, need));
 }

@@ -1,5 +1,5 @@
 using Swim.Core.Contract;
-using Swim.Core.Pools;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -10,7 +10,7 @@ namespace Swim.Core.Api;
 /// Makes this owner's part of an overview. That takes a look at each workflow, so a part is kept for a time that grows with their
 /// number: however many pages are open, they take a small, fixed share of the loop.
 /// </summary>
-internal sealed class Overviews(ReplicaCall call, RunTable runs, PoolDirectory pools)
+internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
 {
     private const int KeptMax = 16;
     private static readonly TimeSpan LifePerWorkflow = TimeSpan.FromMicroseconds(20), LifePerTask = TimeSpan.FromMicroseconds(5);
@@ -22,7 +22,7 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, PoolDirectory p
         _kept.RemoveAll(one => one.UntilTicks <= call.Now.Ticks);
         if (_kept.Find(one => one.Namespace == @namespace && one.Buckets.Bytes.SequenceEqual(served.Bytes)).Part is { } kept) return kept;
         var tally = new OverviewTally(call.Now.WallMs);
-        var finder = new ConcernFinder(call, pools) { OnWaiting = tally.AddWaiting };
+        var finder = new ConcernFinder(call, offers) { OnWaiting = tally.AddWaiting };
         foreach (var (place, run) in runs.After(ListPlace.Start))
         {
             if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) continue;

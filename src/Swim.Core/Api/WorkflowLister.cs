@@ -1,6 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Pools;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
@@ -11,12 +11,12 @@ using Swim.Core.Runs.Sagas;
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, PoolDirectory pools)
+internal sealed class WorkflowLister(ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, Offers offers)
 {
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
     public Listed List(ListCommand list, BucketSet served, BucketSet missing)
     {
-        var (page, finder) = (new List<WorkflowSummary>(), new ConcernFinder(call, pools));
+        var (page, finder) = (new List<WorkflowSummary>(), new ConcernFinder(call, offers));
         foreach (var (place, run) in CandidatesOf(list))
         {
             if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;

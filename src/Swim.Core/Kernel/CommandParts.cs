@@ -39,9 +39,9 @@ internal sealed class CommandParts
             Duties = parts.Duties,
             Plans = parts.Due,
         };
-        var pools = parts.Planner.Waiting.Offers.Directory;
-        _lister = new WorkflowLister(call, store, replicator.Acks, parts.Runs, pools);
-        _overviews = new Overviews(call, parts.Runs, pools);
+        var offers = parts.Planner.Waiting.Offers;
+        _lister = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers);
+        _overviews = new Overviews(call, parts.Runs, offers);
         _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
         _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, Serve);
     }
