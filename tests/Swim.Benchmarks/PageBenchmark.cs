@@ -8,11 +8,10 @@ namespace Swim.Benchmarks;
 /// <summary>How long the web page of one node takes for many runs and for a large one, and what open pages cost it under load.</summary>
 internal sealed class PageBenchmark(SwimClient client, HttpClient http)
 {
-    private const int Runs = 100_000, Tasks = 10_000, FailingOneIn = 100, InFlight = 64, Looks = 5, Rounds = 2;
+    private const int Runs = 100_000, Tasks = 10_000, FailingOneIn = 100, InFlight = 64, Looks = 5, Rounds = 3;
     private const int PromisedMs = 1_000;
 
-    // The longest rest of a page.
-    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(8);
 
     public async Task<IReadOnlyList<Measure>> RunAsync()
     {
