@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # A benchmark on one node, then on three that replicate:
+#   scripts/bench.sh peers [PART...]                             an application against 0.3.1 and other engines, as ratios; parts: one, three,
+#                                                               fresh, hangfire, bullmq, restate, temporal
 #   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
 #                                                               as built-in tools, as handlers in the nodes, and in a worker process
 #   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client
@@ -24,7 +26,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|page|adapt|state|gossip|ring|membership'
+readonly NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|page|adapt|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -50,6 +52,13 @@ if [[ $NAME == membership ]]; then
   serf="$(find_serf)"
   if [[ -z $serf ]]; then echo "no serf to compare with: neither installed nor to be had from Debian" >&2; fi
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll membership "$COMMIT" "$WORK" "$ROOT/src/Swim.Cli/bin/Release/net10.0/swim.dll" ${serf:+"$serf"}
+  exit
+fi
+if [[ $NAME == peers ]]; then
+  today="$(tests/peers/build.sh)"
+  older="$(tests/peers/build.sh 76652d5)"
+  dotnet build-server shutdown >/dev/null
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$older" tests/peers/serve.sh "${@:2}"
   exit
 fi
 if [[ $NAME == adapt ]]; then

@@ -39,15 +39,7 @@ internal static class CallFailure
     /// <summary>What <paramref name="failure"/> is to the caller; <paramref name="server"/> names the server or servers that were asked.</summary>
     public static SwimException Describe(RpcException failure, string server, string? advice = null)
     {
-        if (ErrorOf(failure) is { } error)
-        {
-            var after = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
-            return new SwimException(failure.StatusCode, error.Code, error.Message, error.Retryable, after, failure)
-            {
-                Holder = error.HasHolder ? error.Holder : null,
-            };
-        }
-
+        if (ErrorOf(failure) is { } error) return Describe(failure.StatusCode, error, failure);
         if (CausesOf(failure).OfType<HandshakeException>().FirstOrDefault() is { } handshake)
         {
             var message = $"The token was not sent to {server}: {handshake.Message}.";
@@ -61,6 +53,16 @@ internal static class CallFailure
             ? new SwimException(
                 StatusCode.Unavailable, Unreachable, $"No node answers at {server} ({CauseOf(failure)}). {advice}", true, inner: failure)
             : new SwimException(failure.StatusCode, NameOf(failure.StatusCode), $"{server}: {failure.Status.Detail}", failure.StatusCode == StatusCode.Unavailable, inner: failure);
+    }
+
+    /// <summary>What a node has said.</summary>
+    public static SwimException Describe(StatusCode status, Error error, Exception? inner = null)
+    {
+        var after = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
+        return new SwimException(status, error.Code, error.Message, error.Retryable, after, inner)
+        {
+            Holder = error.HasHolder ? error.Holder : null,
+        };
     }
 
     /// <summary>The name that gRPC or a proto gives a value in writing: <c>INVALID_ARGUMENT</c> for InvalidArgument.</summary>

@@ -22,6 +22,26 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>The trace in which it was made, where it is sent later.</summary>
     public TraceHeaders Trace { get; init; }
 
+    /// <summary>True where its client has drawn the key: then the workflow is new, whichever try was the first to arrive.</summary>
+    public bool HasDrawnKey { get; private init; }
+
+    /// <summary>With a key and a request of its own: every try must say the same, whatever the caller does with the request meanwhile.</summary>
+    public Submission Sealed(Surroundings surroundings)
+    {
+        ArgumentNullException.ThrowIfNull(Request, "request");
+        var (request, isDrawn) = (Request.Clone(), Request.IdempotencyKey.Length == 0);
+        if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace);
+        return this with { Request = request, HasDrawnKey = HasDrawnKey || isDrawn };
+    }
+
+    /// <summary>The handle for a node's answer.</summary>
+    public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) => new(client, submitted.WorkflowId, Request.Namespace)
+    {
+        IsExisting = submitted.Existing && !HasDrawnKey,
+        Acked = submitted.Acked,
+        Warnings = [.. submitted.Warnings],
+    };
+
     /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>
     public static string? FaultInKey(string? key) => key is null
         || (Encoding.UTF8.GetByteCount(key) is > 0 and <= KeyBytesMax && !key.Any(char.IsControl))

@@ -20,6 +20,9 @@ internal sealed class SubmissionSpan : IDisposable
         _headers = _span is null && parent != default ? earlier : TraceHeaders.Current;
     }
 
+    /// <summary>The trace that its workflow continues.</summary>
+    public TraceHeaders Headers => _headers;
+
     /// <summary>The options of one try, with the trace.</summary>
     public CallOptions AddTo(CallOptions call)
     {

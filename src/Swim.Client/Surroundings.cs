@@ -10,6 +10,8 @@ namespace Swim.Client;
 /// <param name="Nodes">The nodes in the same process; null for none.</param>
 internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNodes? Nodes)
 {
+    private const int DrawsMax = 16;
+
     public static Surroundings None { get; } = new(null, null);
 
     /// <summary>The clock by which the cluster counts delays.</summary>
@@ -20,6 +22,14 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
 
     /// <summary>A key that nothing else has.</summary>
     public string NewKey() => NewGuid().ToString("N");
+
+    /// <summary>The same for a workflow. The key decides who plans it.</summary>
+    public string NewKeyIn(string @namespace)
+    {
+        var key = NewKey();
+        for (var draws = 1; draws < DrawsMax && Nodes?.Favours(@namespace, key) == false; draws++) key = NewKey();
+        return key;
+    }
 
     public Guid NewGuid() => Nodes?.NewGuid() ?? Guid.NewGuid();
 }
@@ -39,4 +49,7 @@ internal interface ILocalNodes
     CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed);
 
     Guid NewGuid();
+
+    /// <summary>False where a workflow would be served with less work under another key.</summary>
+    bool Favours(string @namespace, string key);
 }

@@ -13,6 +13,9 @@ namespace Swim.Client;
 /// </summary>
 public sealed partial class SwimClient : IDisposable
 {
+    // Short, since until the answer the client does not know that the workflow is stored, and has only the patience of a submission.
+    private const int FirstWaitMs = 500;
+
     private readonly Caller _caller;
     private readonly Follower _follower;
 
@@ -66,14 +69,8 @@ public sealed partial class SwimClient : IDisposable
 
     internal async Task<WorkflowHandle> StartAsync(Submission submission, CancellationToken cancel)
     {
-        var @namespace = submission.Request?.Namespace ?? "";
-        var submitted = await SendAsync(submission, cancel).ConfigureAwait(false);
-        return new WorkflowHandle(this, submitted.WorkflowId, @namespace)
-        {
-            IsExisting = submitted.Existing,
-            Acked = submitted.Acked,
-            Warnings = [.. submitted.Warnings],
-        };
+        submission = submission.Sealed(Surroundings);
+        return submission.HandleOf(this, await SendAsync(submission, cancel).ConfigureAwait(false));
     }
 
     /// <summary>Gives a workflow that was submitted before, here or elsewhere, to hold on to. Asks no server: one that does not exist is refused later.</summary>
@@ -89,25 +86,24 @@ public sealed partial class SwimClient : IDisposable
     /// answer was lost is not stored twice when it is sent again; <c>existing</c> is then false, whichever try was the first to arrive.
     /// </summary>
     /// <exception cref="SwimException">As <c>SubmitWorkflow</c> in workflows.proto says, or no server answered.</exception>
-    public Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
-        SendAsync(new Submission(request), cancel);
+    public async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
+        await SendAsync(new Submission(request).Sealed(Surroundings), cancel).ConfigureAwait(false);
+
+    /// <summary>An empty batch, to store many jobs or workflows with few calls.</summary>
+    public SwimBatch NewBatch() => new(this);
 
     private async Task<SubmitWorkflowResponse> SendAsync(Submission submission, CancellationToken cancel)
     {
         var request = submission.Request;
-        ArgumentNullException.ThrowIfNull(request);
-        // Its own copy: every try must say the same, whatever the caller does with the request meanwhile.
-        request = request.Clone();
-        var hasKey = request.IdempotencyKey.Length > 0;
-        if (!hasKey) request.IdempotencyKey = Surroundings.NewKey();
+        var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, WaitMax.TotalMilliseconds));
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {
             var submitted = await _caller.CallAsync(
-                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), TimeSpan.Zero, cancel)
+                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel)
                 .ConfigureAwait(false);
             span.Succeeded(submitted.WorkflowId);
-            submitted.Existing &= hasKey;
+            submitted.Existing &= !submission.HasDrawnKey;
             return submitted;
         }
         catch (SwimException failure)
@@ -150,10 +146,16 @@ public sealed partial class SwimClient : IDisposable
     public IAsyncEnumerable<Workflow> WatchAsync(string workflowId, string @namespace = "", CancellationToken cancel = default) =>
         _follower.WatchAsync(workflowId, @namespace, cancel);
 
-    /// <summary>Submits and waits for the end: <see cref="SubmitAsync"/>, then <see cref="WaitAsync"/>.</summary>
+    /// <summary>Submits and waits for the end: <see cref="SubmitAsync"/>, then <see cref="WaitAsync"/>. One call does for a short workflow.</summary>
     /// <exception cref="SwimException">As for both.</exception>
-    public async Task<Workflow> RunAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
-        await (await StartAsync(request, cancel).ConfigureAwait(false)).EndAsync(cancel).ConfigureAwait(false);
+    public async Task<Workflow> RunAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
+    {
+        var submission = new Submission(request).Sealed(Surroundings);
+        // On the clock of a test a wait lasts until there is news.
+        if (Surroundings.Time == TimeProvider.System) submission.Request.WaitMs = FirstWaitMs;
+        var submitted = await SendAsync(submission, cancel).ConfigureAwait(false);
+        return submitted.Ended ?? await WaitAsync(submitted.WorkflowId, submission.Request.Namespace, cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Asks for the end of a workflow; answers, with the state it had, once the wish is stored. A finished one stays as it is.</summary>
     /// <exception cref="SwimException">As <c>CancelWorkflow</c> in workflows.proto says, or no server answered.</exception>

@@ -18,8 +18,6 @@ namespace Swim.EntityFrameworkCore;
 internal sealed class OutboxRelay<TContext> : Chore
     where TContext : DbContext
 {
-    private const int AtOnceMax = 16;
-
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(5);
 
@@ -79,13 +77,28 @@ internal sealed class OutboxRelay<TContext> : Chore
 
     private static DateTimeOffset SinceOf(OldestRow row) => DateTimeOffset.UnixEpoch.AddMilliseconds(row.CreatedUnixMs);
 
-    private static Submission SubmissionOf(SwimOutboxRow row) => new(V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request))
+    // Null where its request cannot be read.
+    private static Submission? SubmissionOf(SwimOutboxRow row)
     {
-        Name = row.Name,
-        Aliases = row.Aliases.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-        HasBusinessKey = row.HasBusinessKey,
-        Trace = new TraceHeaders(row.TraceParent, row.TraceState),
-    };
+        try
+        {
+            return new Submission(V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request))
+            {
+                Name = row.Name,
+                Aliases = row.Aliases.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+                HasBusinessKey = row.HasBusinessKey,
+                Trace = new TraceHeaders(row.TraceParent, row.TraceState),
+            };
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+
+    private static string? WhyKept(BatchResult result) => !result.IsStored ? $"{result.Error.Code}: {result.Error.Message}"
+        : result.Workflow.Acked >= AckLevel.K ? null
+        : $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.";
 
     private TimeSpan AgeOf(OldestRow? row) => row is null ? TimeSpan.Zero : _client.Surroundings.Time.GetUtcNow() - SinceOf(row);
 
@@ -113,16 +126,7 @@ internal sealed class OutboxRelay<TContext> : Chore
     private async Task RelayBatchAsync(OutboxTable table, CancellationToken cancel)
     {
         var rows = await table.ClaimAsync(cancel).ConfigureAwait(false);
-        var errors = new string?[rows.Count];
-        // On the clock of a test, a seed has to repeat the order.
-        var limit = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = _client.Surroundings.Time == TimeProvider.System ? AtOnceMax : 1,
-            CancellationToken = cancel,
-        };
-        await Parallel.ForAsync(
-            0, rows.Count, limit, async (at, stop) => errors[at] = await SubmitAsync(rows[at], stop).ConfigureAwait(false))
-            .ConfigureAwait(false);
+        var errors = await SubmitAsync(rows, cancel).ConfigureAwait(false);
         await table.DeleteAsync([.. rows.Where((_, at) => errors[at] is null).Select(static row => row.Id)], cancel).ConfigureAwait(false);
         foreach (var (row, error) in rows.Zip(errors).Where(static one => one.Second is not null))
         {
@@ -131,21 +135,13 @@ internal sealed class OutboxRelay<TContext> : Chore
         }
     }
 
-    // Gives why the row has to stay.
-    private async Task<string?> SubmitAsync(SwimOutboxRow row, CancellationToken cancel)
+    // Gives for each row why it has to stay.
+    private async Task<string?[]> SubmitAsync(List<SwimOutboxRow> rows, CancellationToken cancel)
     {
-        try
-        {
-            var run = await SubmissionOf(row).StartAsync(_client, cancel).ConfigureAwait(false);
-            return run.Acked >= AckLevel.K ? null : $"Workflow {run.Id} is not on two disks of the cluster yet.";
-        }
-        catch (SwimException refusal)
-        {
-            return $"{refusal.Code}: {refusal.Message}";
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return "Its request is damaged.";
-        }
+        var submissions = rows.ConvertAll(SubmissionOf);
+        var batch = _client.NewBatch();
+        foreach (var submission in submissions.OfType<Submission>()) batch.Add(submission);
+        var results = new Queue<BatchResult>(await batch.SubmitAsync(cancel).ConfigureAwait(false));
+        return [.. submissions.Select(submission => submission is null ? "Its request is damaged." : WhyKept(results.Dequeue()))];
     }
 }

@@ -42,6 +42,9 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>Answers for a tool on the node with that index; null leaves it to the built-in tools.</summary>
     public Func<int, string, JsonObject, ToolOutcome?> Tools { get; set; } = static (_, _, _) => null;
 
+    /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
+    public bool HasLongTurns { get; set; }
+
     /// <summary>What the nodes reported.</summary>
     public NoticeCounts Notices { get; } = new();
 

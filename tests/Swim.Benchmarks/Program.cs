@@ -1,5 +1,6 @@
 using System.Globalization;
 using Swim.Benchmarks;
+using Swim.Benchmarks.Peers;
 using Swim.Client;
 
 // swim-bench NAME ONE THREE DIRECTORY COMMIT SECONDS: a node that is alone and one of three; scripts/bench.sh starts them and calls this.
@@ -32,6 +33,20 @@ if (args is ["adapt", var source, var seedCount, .. var chosen] && int.TryParse(
     var gains = experiments.SelectMany(part => AdaptBenchmark.Worst(part.Run, seeds)).ToList();
     Report.Write(Console.Out, "adapt", source, gains);
     return gains.Count > 0 && gains.All(measure => measure.IsReached) ? 0 : 1;
+}
+
+if (args is ["peers", var ofToday, var scratch, var newLoad, var oldLoad, var peerScript, .. var named])
+{
+    if (named.Except(PeersBenchmark.Parts).FirstOrDefault() is { } odd)
+    {
+        await Console.Error.WriteLineAsync($"There is no part {odd}: {string.Join(", ", PeersBenchmark.Parts)}.");
+        return 2;
+    }
+
+    var peers = new PeersBenchmark(scratch, newLoad, oldLoad, peerScript);
+    var ratios = await peers.RunAsync(named.Length > 0 ? named : PeersBenchmark.Parts);
+    Report.Write(Console.Out, "peers", ofToday, ratios, peers.NotRun);
+    return peers.NotRun.Count == 0 && ratios.All(measure => measure.IsReached) ? 0 : 1;
 }
 
 if (args is ["gossip", var compiled])

@@ -8,16 +8,20 @@ namespace Swim.Benchmarks;
 /// <summary>Prints measures: a table for people, then one line of JSON for programs.</summary>
 public static class Report
 {
-    /// <summary>Writes both; the JSON is the last line.</summary>
-    public static void Write(TextWriter writer, string bench, string commit, IReadOnlyList<Measure> measures)
+    /// <summary>Writes both; the JSON is the last line. <paramref name="notRun"/>: what this machine lacks the means for.</summary>
+    public static void Write(
+        TextWriter writer, string bench, string commit, IReadOnlyList<Measure> measures, IReadOnlyList<string>? notRun = null)
     {
         foreach (var measure in measures)
         {
             var bounds = $"{Bound("target", measure.Target)}{Bound("limit", measure.Limit)}{(measure.IsReached ? "" : "  TARGET MISSED")}";
-            writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{measure.Id,-24} {measure.Value,12:0.###} {measure.Unit,-6}{bounds}"));
+            writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{measure.Id,-32} {measure.Value,12:0.###} {measure.Unit,-6}{bounds}"));
         }
 
-        writer.WriteLine(Json(bench, commit, measures).ToJsonString(new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }));
+        var json = Json(bench, commit, measures);
+        foreach (var lack in notRun ?? []) writer.WriteLine($"NOT RUN: {lack}");
+        if (notRun is not null) json["not_run"] = new JsonArray([.. notRun.Select(static JsonNode (lack) => lack)]);
+        writer.WriteLine(json.ToJsonString(new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }));
     }
 
     private static JsonObject Json(string bench, string commit, IReadOnlyList<Measure> measures) => new()

@@ -19,7 +19,9 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     private readonly Lock _lock = new();
     private readonly Queue<AttemptLog> _log = new();
-    private readonly Dictionary<WorkerMessage.KindOneofCase, (WorkerMessage Message, bool IsSent)> _latest = [];
+
+    // One of each kind, the end last.
+    private readonly List<(WorkerMessage Message, bool IsSent)> _latest = new(1);
     private readonly long _begun = Stopwatch.GetTimestamp();
     private WorkerMessage? _end;
     private TimeSpan _quietUntil;
@@ -63,7 +65,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     /// <summary>The attempt has ended. Nothing that it says afterwards counts.</summary>
     public void End(WorkerMessage end)
     {
-        lock (_lock) _latest[end.KindCase] = (_end = end, false);
+        lock (_lock) Put(_end = end);
         wake(this);
     }
 
@@ -79,11 +81,15 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     {
         lock (_lock)
         {
-            var unsent = _latest.Values.Where(static entry => !entry.IsSent).Select(static entry => entry.Message);
-            List<WorkerMessage> messages = [.. TakeLog(), .. unsent.OrderBy(message => ReferenceEquals(message, _end))];
+            List<WorkerMessage> messages = _log.Count > 0 || _dropped > 0 ? [.. TakeLog()] : new(_latest.Count);
+            foreach (var (message, isSent) in _latest)
+            {
+                if (!isSent) messages.Add(message);
+            }
+
             MarkAll(isSent: true);
             (_isAwake, _quietUntil) = (false, Elapsed + Pause);
-            messages.ForEach(Complete);
+            foreach (var message in messages) Complete(message);
             return messages;
         }
     }
@@ -104,7 +110,15 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     private void MarkAll(bool isSent)
     {
-        foreach (var (kind, entry) in _latest.ToList()) _latest[kind] = (entry.Message, isSent);
+        for (var at = 0; at < _latest.Count; at++) _latest[at] = (_latest[at].Message, isSent);
+    }
+
+    private void Put(WorkerMessage message)
+    {
+        var at = 0;
+        while (at < _latest.Count && _latest[at].Message.KindCase != message.KindCase) at++;
+        if (at == _latest.Count) _latest.Add((message, false));
+        else _latest[at] = (message, false);
     }
 
     private void Keep(WorkerMessage message)
@@ -112,7 +126,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
         lock (_lock)
         {
             if (_end is not null) return;
-            _latest[message.KindCase] = (message, false);
+            Put(message);
             WakeSoon();
         }
     }

@@ -15,6 +15,10 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
         ? method.ReturnType.GetMethod("AsTask")
         : null;
 
+    private readonly bool _isTask = IsOf(method.ReturnType, typeof(Task), typeof(Task<>));
+    private readonly Type? _awaited = method.ReturnType.GenericTypeArguments.FirstOrDefault();
+    private PropertyInfo? _result;
+
     public SwimTaskAttribute Settings => task;
 
     public string Origin => origin;
@@ -27,10 +31,9 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     /// <summary>The output of its task; null for nothing.</summary>
     public Type? Output => typeof(ITaskResult).IsAssignableFrom(Returned) ? Returned.GenericTypeArguments[0] : Returned;
 
-    private Type? Returned => IsAwaited ? method.ReturnType.GenericTypeArguments.FirstOrDefault()
-        : method.ReturnType == typeof(void) ? null : method.ReturnType;
+    private Type? Returned => IsAwaited ? _awaited : method.ReturnType == typeof(void) ? null : method.ReturnType;
 
-    private bool IsAwaited => _asTask is not null || IsOf(method.ReturnType, typeof(Task), typeof(Task<>));
+    private bool IsAwaited => _asTask is not null || _isTask;
 
     /// <summary>A lambda as a handler. The names and defaults of its parameters are those of the method behind the delegate.</summary>
     public static Handler Of(SwimTaskAttribute task, Delegate lambda)
@@ -51,7 +54,9 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
         var returned = Invoke(inputs, context);
         var running = (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
         await running.ConfigureAwait(false);
-        return Output is null ? null : running.GetType().GetProperty(nameof(Task<>.Result))!.GetValue(running);
+        if (_awaited is null) return null;
+        _result ??= (_asTask ?? method).ReturnType.GetProperty(nameof(Task<>.Result))!;
+        return _result.GetValue(running);
     }
 
     private static Task<object?> OnOwnThreadAsync(Func<object?> call) =>

@@ -20,15 +20,15 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     private static readonly Refused Unreachable = new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE",
         "No node that stores this workflow answered in time. 'swim members' shows which nodes are down; if none is, try again later.");
 
-    private readonly SortedDictionary<long, Relay> _relays = [];
+    private readonly Dictionary<long, Relay> _relays = [];
     private long _requests;
 
     /// <summary>Where the command needs a language level that the cluster does not use yet, that is raised first.</summary>
-    public void Ask(BucketCommand command, Action<Reply> answer)
+    public void Ask(BucketCommand command, Action<Reply> answer, bool isOfApi = false)
     {
         var level = NeededLevel.Of(command, command.LeastLevel);
         if (WhyNot(command, level) is { } refusal) answer(refusal);
-        else if (level <= store.System.Level.Value) Begin(command, answer);
+        else if (level <= store.System.Level.Value) Begin(command, answer, isOfApi);
         else Begin(new RaiseLevelCommand(level), reply => AfterRaise(reply, command, answer));
     }
 
@@ -57,7 +57,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        foreach (var relay in _relays.Values.ToList())
+        foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
         {
             if (call.Now.Since(relay.BegunTicks) >= call.Settings.CommandTimeout + relay.Command.OwnTime) Finish(relay, Unreachable);
             else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay)) AskNext(relay);
@@ -80,12 +80,12 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
         else answer(reply);
     }
 
-    private void Begin(BucketCommand command, Action<Reply> answer)
+    private void Begin(BucketCommand command, Action<Reply> answer, bool isOfApi = false)
     {
         // This node has the tasks that an owner may then leave out.
         if (command is GetCommand { Seen: not null, Page: null } get) command = get with { TakesChanges = true };
         var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
-        AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks) { Owners = OwnersOf(command) });
+        AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks) { Owners = OwnersOf(command), IsOfApi = isOfApi });
     }
 
     private void Finish(Relay relay, Reply reply)
@@ -118,7 +118,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
         relay.IsRefused = false;
         relay.Asked = relay.Owners[relay.Next++];
         relay.AskedTicks = call.Now.Ticks;
-        call.Send(relay.Asked.Value, new Forward(relay.Request, relay.Command));
+        call.Send(relay.Asked.Value, new Forward(relay.Request, relay.Command), relay.IsOfApi);
     }
 
     // While its disk is full others act for this node, and it is the last that is asked.

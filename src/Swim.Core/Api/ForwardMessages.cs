@@ -8,9 +8,14 @@ public sealed record Forward(long Request, Command Command) : PeerMessage
     /// <summary>Requests are numbered from here: owners up to release 0.3 leave past attempts out of their answers to lower ones.</summary>
     public const long FirstThatReadsAttempts = 1L << 62;
 
+    internal override bool JoinsTurn => true;
+
     /// <summary>Each life of a node has its own numbers: an answer to its last life may still come, and must match no request.</summary>
     internal static long NumberOf(ulong epoch, long count) => FirstThatReadsAttempts + ((long)(ushort)epoch << 44) + count;
 }
 
 /// <summary>The owner's answer to <see cref="Forward"/>.</summary>
-public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage;
+public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
+{
+    internal override bool JoinsTurn => true;
+}

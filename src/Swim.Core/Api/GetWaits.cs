@@ -11,7 +11,7 @@ namespace Swim.Core.Api;
 internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAcks acks, WorkflowFinder finder)
 {
     private readonly WaitsByWorkflow<Wait> _waits = new();
-    private readonly SortedDictionary<WorkflowId, long> _endedAt = [];
+    private readonly Dictionary<WorkflowId, long> _endedAt = [];
     private readonly FollowerLooks _looks = new(call, store);
 
     /// <summary>Workflows that somebody waits for.</summary>
@@ -59,10 +59,16 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
     private void AnswerDue(WorkflowCells cells, RunState run, List<Wait> waits)
     {
+        // Most wait only for the end.
+        if (run.Outcome.IsTerminal() || waits.Exists(static wait => wait.Get.Known != 0) || AreSomeLate(waits)) Answer(cells, run, waits);
+    }
+
+    private void Answer(WorkflowCells cells, RunState run, List<Wait> waits)
+    {
         using var holding = cells.TakeInHand();
         var (level, hasEnded) = (acks.LevelOf(cells), run.Outcome.IsTerminal());
         // An end that is not durable enough is told to nobody yet.
-        if (hasEnded ? !IsDurableEnough(cells, level) : !_looks.TryLook(cells.Id, run, waits.Exists(IsLate))) return;
+        if (hasEnded ? !IsDurableEnough(cells, level) : !_looks.TryLook(cells.Id, run, AreSomeLate(waits))) return;
         var isFollowed = waits.Exists(static wait => wait.Get.Known != 0);
         WorkflowView? view = null;
         ulong? fingerprint = null;
@@ -79,6 +85,16 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
             wait.Asker.Answer(call, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
             return true;
         }
+    }
+
+    private bool AreSomeLate(List<Wait> waits)
+    {
+        foreach (var wait in waits)
+        {
+            if (IsLate(wait)) return true;
+        }
+
+        return false;
     }
 
     private bool IsLate(Wait wait) => call.Now.Ticks >= wait.Deadline;

@@ -8,6 +8,9 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
 {
     public required NodeId[] Owners { get; set; }
 
+    /// <summary>False where a part of this core asks.</summary>
+    public bool IsOfApi { get; init; }
+
     /// <summary>The index of the owner to ask next.</summary>
     public int Next { get; set; }
 
@@ -24,7 +27,7 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     public bool IsRefused { get; set; }
 
     /// <summary>The owners that do not know what it is about.</summary>
-    public SortedSet<NodeId> Strangers { get; } = [];
+    public SortedSet<NodeId> Strangers => field ??= [];
 
     /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
     public Reply Complete(Reply reply)

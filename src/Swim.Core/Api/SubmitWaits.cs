@@ -43,8 +43,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     /// <summary>Answers at once where its writes have spread already, else later. Gives null: there is no reply left to send.</summary>
     public Reply? Add(SubmitWait wait)
     {
-        _waits.Add(wait.Id, wait);
-        Review(wait.Id);
+        if (!TryAnswer(wait)) _waits.Add(wait.Id, wait);
         return null;
     }
 

@@ -9,7 +9,7 @@ namespace Swim.Core.Api;
 internal sealed class WaitsByWorkflow<T>
 {
     private readonly Dictionary<WorkflowId, List<T>> _waits = [];
-    private readonly SortedSet<WorkflowId> _ordered = [];
+    private readonly Dictionary<int, HashSet<WorkflowId>> _byBucket = [];
 
     /// <summary>How many workflows are waited for.</summary>
     public int Count => _waits.Count;
@@ -18,21 +18,35 @@ internal sealed class WaitsByWorkflow<T>
     public List<T>? Of(WorkflowId workflow) => _waits.GetValueOrDefault(workflow);
 
     /// <summary>The workflows that are waited for, ascending; a copy.</summary>
-    public List<WorkflowId> All() => [.. _ordered];
+    public List<WorkflowId> All() => Ascending(_waits.Keys);
 
     /// <summary>Those of one bucket.</summary>
-    public List<WorkflowId> InBucket(int bucket) => [.. _ordered.InBucket(bucket)];
+    public List<WorkflowId> InBucket(int bucket) => _byBucket.TryGetValue(bucket, out var workflows) ? Ascending(workflows) : [];
 
     public void Add(WorkflowId workflow, T wait)
     {
-        if (_ordered.Add(workflow)) _waits[workflow] = [];
-        _waits[workflow].Add(wait);
+        if (_waits.TryGetValue(workflow, out var waits))
+        {
+            waits.Add(wait);
+            return;
+        }
+
+        _waits[workflow] = [wait];
+        var bucket = Buckets.BucketOf(workflow.Place);
+        if (!_byBucket.TryGetValue(bucket, out var workflows)) _byBucket[bucket] = workflows = [];
+        workflows.Add(workflow);
     }
 
     /// <summary>Nobody waits for it any more.</summary>
     public void Remove(WorkflowId workflow)
     {
-        _waits.Remove(workflow);
-        _ordered.Remove(workflow);
+        if (_waits.Remove(workflow)) _byBucket[Buckets.BucketOf(workflow.Place)].Remove(workflow);
+    }
+
+    private static List<WorkflowId> Ascending(IEnumerable<WorkflowId> workflows)
+    {
+        var sorted = workflows.ToList();
+        sorted.Sort();
+        return sorted;
     }
 }

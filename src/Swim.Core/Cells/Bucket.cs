@@ -90,14 +90,19 @@ public sealed class Bucket
     }
 
     /// <summary>The cells of a workflow, or null.</summary>
-    public WorkflowCells? Find(WorkflowId workflow) => _workflows.GetValueOrDefault(workflow);
+    public WorkflowCells? Find(WorkflowId workflow) =>
+        !_byPlace.TryGetValue(workflow.Place, out var one) ? null : one.Id == workflow ? one : _workflows.GetValueOrDefault(workflow);
 
     /// <summary>Merges one cell; true when it inflated this replica.</summary>
-    public bool Merge(Cell cell)
+    public bool Merge(Cell cell) => Merge(cell, isOwn: false);
+
+    /// <summary>The same. Who has written a cell itself will soon read the workflow again.</summary>
+    internal bool Merge(Cell cell, bool isOwn)
     {
         if (cell.Key.Kind == CellKind.Tombstone) return Bury(cell);
         if (Forgotten.Find(cell.Key.Workflow) is not null) return false;
-        var workflow = _workflows.GetValueOrDefault(cell.Key.Workflow) ?? Open(cell.Key.Workflow);
+        var workflow = Find(cell.Key.Workflow) ?? Open(cell.Key.Workflow);
+        if (isOwn) workflow.KeepDecoded();
         using var holding = workflow.TakeInHand();
         if (workflow.ChangeBy(cell) is not var (spot, old, removed)) return false;
         if (removed is not null) CappedCount++;

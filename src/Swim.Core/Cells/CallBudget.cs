@@ -1,8 +1,8 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What one call of the core has stored and computed. All that it stores is one record of the log, which has a largest size. So planning
-/// stops when the budget is spent, and goes on in the next call.
+/// What one turn of the core has stored and computed. All that it stores may be one record of the log, which has a largest size. So planning
+/// stops when the budget is spent, and goes on in the next turn.
 /// </summary>
 internal sealed class CallBudget
 {
@@ -17,6 +17,9 @@ internal sealed class CallBudget
     private long _spent;
 
     public bool IsSpent => _spent >= BytesMax;
+
+    /// <summary>True once a turn is to take no further input.</summary>
+    public bool IsSpentOnInputs => _spent >= BytesMax / 4;
 
     public void Spend(long bytes) => _spent += bytes;
 

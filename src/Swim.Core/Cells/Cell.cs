@@ -14,7 +14,7 @@ public sealed class Cell
 {
     private const ulong WideSeed = 0x9E3779B97F4A7C15;
     private readonly byte[] _payload;
-    private TaskStatus? _status;
+    private object? _decoded;
     private ulong _valueHash;
 
     /// <summary>
@@ -76,11 +76,14 @@ public sealed class Cell
     {
         get
         {
-            if (_status is not null) return _status;
+            if (_decoded is TaskStatus known) return known;
             var reader = new MessagePackReader(Payload);
-            return _status = TaskStatusCodec.Read(ref reader, Timestamp, Node);
+            return (TaskStatus)(_decoded = TaskStatusCodec.Read(ref reader, Timestamp, Node));
         }
     }
+
+    /// <summary>What the payload of another kind says; decoded once.</summary>
+    internal T Decoded<T>(Func<Cell, T> decode) where T : class => _decoded as T ?? (T)(_decoded = decode(this));
 
     /// <summary>The total order of values under one key; the greater one wins a merge.</summary>
     public int CompareTo(Cell other) => LwwRegister.Compare(this, other);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
@@ -5,7 +6,8 @@ namespace Swim.Core.Cells;
 /// <summary>
 /// The cells of one workflow in the order of kind and subkey: sorted runs of at most <see cref="RunCellsMax"/>, one run for nearly every
 /// workflow. Finding takes the steps of two binary searches; putting one in moves at most one run, and once in some hundred cells
-/// the list of runs. The cells themselves stand in the pages of their bucket: whoever asks for one is given a <see cref="Cell"/> of its own.
+/// the list of runs. The cells themselves stand in the pages of their bucket: whoever asks for one is given a new
+/// <see cref="Cell"/>, unless the list is among the <see cref="DecodedCells"/>.
 /// </summary>
 internal sealed class CellList(WorkflowId workflow, CellPages pages)
 {
@@ -17,8 +19,28 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     private Run[] _runs = [new Run { Rows = [] }];
     private int _runCount = 1;
 
+    // A bit for each kind that was ever put. Some kinds share one.
+    private ulong _kinds;
+
+    // In the order of the one run; null where a cell was not asked for yet.
+    private List<Cell?>? _decoded;
+
     /// <summary>All cells, ascending. It must not change meanwhile.</summary>
     public IEnumerable<Cell> All => From(new CellSpot(0, 0, false));
+
+    /// <summary>False where it has no cell of that kind. Most workflows have few kinds, and are asked for many.</summary>
+    public bool MayHave(CellKind kind) => (_kinds & BitOf(kind)) != 0;
+
+    /// <summary>Keeps each cell that is put or asked for. False where it does so already, or is too long for it.</summary>
+    public bool TryKeepDecoded()
+    {
+        if (_decoded is not null || _runCount > 1) return false;
+        _decoded = new List<Cell?>(_runs[0].Count + (2 * FirstRows));
+        CollectionsMarshal.SetCount(_decoded, _runs[0].Count);
+        return true;
+    }
+
+    public void DropDecoded() => _decoded = null;
 
     /// <summary>Where the cell of that kind and subkey is, or would be; valid until the list changes.</summary>
     public CellSpot Locate(CellKind kind, Subkey subkey)
@@ -50,6 +72,13 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         return spot.Run > 0 ? CellAt(spot.Run - 1, _runs[spot.Run - 1].Count - 1) : null;
     }
 
+    /// <summary>The cell at that place or the next after it; null at the end.</summary>
+    public Cell? Next(CellSpot spot)
+    {
+        if (spot.Index < _runs[spot.Run].Count) return CellAt(spot.Run, spot.Index);
+        return spot.Run + 1 < _runCount ? CellAt(spot.Run + 1, 0) : null;
+    }
+
     /// <summary>The cell there, if any, and all after it, ascending.</summary>
     public IEnumerable<Cell> From(CellSpot spot)
     {
@@ -64,6 +93,9 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     {
         if (spot.IsFound) _pages.Remove(_runs[spot.Run].Rows[spot.Index]);
         var row = _pages.Add(cell);
+        _kinds |= BitOf(cell.Key.Kind);
+        if (spot.IsFound) _decoded?[spot.Index] = cell;
+        else _decoded?.Insert(spot.Index, cell);
         if (spot.IsFound) _runs[spot.Run].Rows[spot.Index] = row;
         else if (_runs[spot.Run].Count < RunCellsMax) _runs[spot.Run].Insert(spot.Index, row);
         else PutIntoFull(spot, row);
@@ -74,6 +106,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     {
         _pages.Remove(_runs[spot.Run].Rows[spot.Index]);
         _runs[spot.Run].Remove(spot.Index);
+        _decoded?.RemoveAt(spot.Index);
         if (_runs[spot.Run].Count > 0 || _runCount == 1) return;
         _runCount--;
         Array.Copy(_runs, spot.Run + 1, _runs, spot.Run, _runCount - spot.Run);
@@ -96,11 +129,16 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _pages = pages;
     }
 
-    private Cell CellAt(int run, int index) => _pages.CellAt(_runs[run].Rows[index], workflow);
+    private static ulong BitOf(CellKind kind) => 1UL << (((int)kind & 31) + ((int)kind >> 7 << 5));
+
+    private Cell CellAt(int run, int index) => _decoded is null ? Decode(run, index) : _decoded[index] ??= Decode(run, index);
+
+    private Cell Decode(int run, int index) => _pages.CellAt(_runs[run].Rows[index], workflow);
 
     // What comes in order fills its runs; what does not halves them.
     private void PutIntoFull(CellSpot spot, int row)
     {
+        DropDecoded();
         var isEnd = spot is { Index: RunCellsMax } && spot.Run == _runCount - 1;
         var half = isEnd ? RunCellsMax : RunCellsMax / 2;
         OpenRun(spot.Run + 1, _runs[spot.Run].CutFrom(half));

@@ -52,6 +52,11 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 /// </summary>
 public static class CellPayloads
 {
+    private const int SpareBytes = 1_024;
+
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? _spare;
+
     /// <summary>Bytes of a definition.</summary>
     public static byte[] Encode(DefinitionValue value) => Write((ref MessagePackWriter writer) =>
     {
@@ -263,10 +268,15 @@ public static class CellPayloads
 
     internal static byte[] Write(WriteBody body)
     {
-        var buffer = new ArrayBufferWriter<byte>(64);
+        // A body may write another payload meanwhile, and then that gets a buffer of its own.
+        var buffer = _spare ?? new ArrayBufferWriter<byte>(SpareBytes);
+        _spare = null;
         var writer = new MessagePackWriter(buffer);
         body(ref writer);
         writer.Flush();
-        return buffer.WrittenSpan.ToArray();
+        var payload = buffer.WrittenSpan.ToArray();
+        buffer.ResetWrittenCount();
+        if (buffer.Capacity == SpareBytes) _spare = buffer;
+        return payload;
     }
 }

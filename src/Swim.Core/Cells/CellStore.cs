@@ -10,14 +10,15 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The buckets of one node and the record that this call appends to the log. Every change of one call, own writes and received
-/// ones, makes one record: the atomic unit on disk. A context advances only in the record that applies the cells.
+/// The buckets of one node and the record that this turn appends to the log. Own writes and received ones go into one record, the
+/// atomic unit on disk, which is cut only between two inputs or plans. A context advances only in the record that applies the cells.
 /// </summary>
 internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = null)
 {
     private const ulong GapSpanMax = 4_096;
     private const int MetaFields = 4;
-    private readonly SortedDictionary<int, Bucket> _buckets = [];
+    private readonly Bucket?[] _byNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
+    private readonly SortedList<int, Bucket> _buckets = [];
     private readonly OpenRecord _record = new();
     private readonly LastOwnWrites _lastOwn = new();
     private bool _writerChanged;
@@ -25,7 +26,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private readonly ChangedWorkflows _changed = new();
 
     // Buckets whose state is not in the newest checkpoint.
-    private SortedSet<int> _unsaved = [];
+    private readonly HashSet<int> _unsaved = [];
     private readonly SortedSet<int> _damaged = [];
     private bool _isAllDamaged;
     private List<(Cell Before, Cell After)> _flips = [];
@@ -47,6 +48,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     /// <summary>Told of each frame before it is merged.</summary>
     internal Action<DeltaFrame>? Merging { get; set; }
+
+    /// <summary>Makes a record of what was written so far, and spreads it.</summary>
+    internal Action? Cut { get; set; }
 
     /// <summary>How often a bucket was opened since the start: with the same number the same ones are held, or fewer.</summary>
     public long OpenedCount { get; private set; }
@@ -78,7 +82,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public void UseWriter(ulong writerId)
     {
         Invariant.Holds(writerId != 0, "a writer ID is not zero");
-        Invariant.Holds(_record.Own.Count == 0, "the writer ID changes between records");
+        if (_record.HasOwn) Cut?.Invoke();
+        Invariant.Holds(!_record.HasOwn, "the writer ID changes between records");
         Become(writerId);
         _lastOwn.Clear();
         _writerChanged = true;
@@ -91,7 +96,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public bool HasGivenAllAway => !_lastOwn.IsEmpty && !WorkflowBuckets.Any(static bucket => bucket.IsInUse);
 
     /// <summary>The bucket, or null while it holds nothing.</summary>
-    public Bucket? Find(int bucket) => _buckets.GetValueOrDefault(bucket);
+    public Bucket? Find(int bucket) => (uint)bucket < _byNumber.Length ? _byNumber[bucket] : null;
 
     /// <summary>What canonical bytes say; null where this version cannot read them.</summary>
     public WorkflowDefinition? Read(ReadOnlyMemory<byte> canonical) => Commons.Definitions.Of(canonical);
@@ -101,9 +106,22 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     /// <summary>
     /// True, once, when another node has seen writes of this node that it knows nothing of: its disk is older than it was, and the numbers of new
-    /// writes may be taken. Waits for the end of the record where this call has written already.
+    /// writes may be taken.
     /// </summary>
-    public bool TakeRollback() => _record.Own.Count == 0 && _rollback.Take();
+    public bool TakeRollback() => !_record.HasOwn && _rollback.Take();
+
+    /// <summary>True while <see cref="TakeChanged"/> has something to give.</summary>
+    public bool HasChanged => !_changed.IsEmpty;
+
+    /// <summary>True where the system bucket has changed in the open record.</summary>
+    public bool HasSystemNews => _record.TellsOf(Swim.Core.Primitives.Buckets.System);
+
+    /// <summary>Between two inputs or plans: a record with more buckets than it can name would, if damaged, cast doubt on all.</summary>
+    public void CutIfWide()
+    {
+        // The next step may write in its own bucket and in the system's.
+        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1 && !InjectedBugs.Is(Mutant.RecordOfAnyWidth)) Cut?.Invoke();
+    }
 
     /// <summary>Adds the workflows changed since the last call, in no order.</summary>
     public void TakeChanged(List<WorkflowId> into) => _changed.Take(into);
@@ -126,8 +144,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// <summary>The buckets changed since the last checkpoint began; from now on they count as saved.</summary>
     public SortedSet<int> TakeUnsaved()
     {
-        var unsaved = _unsaved;
-        _unsaved = [];
+        SortedSet<int> unsaved = [.. _unsaved];
+        _unsaved.Clear();
         return unsaved;
     }
 
@@ -135,21 +153,25 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public void ReturnUnsaved(IEnumerable<int> buckets) => _unsaved.UnionWith(buckets);
 
     /// <summary>Writes a cell of this node's own under a fresh dot.</summary>
-    public Dot Write(NodeId self, HlcTimestamp stamp, CellKey key, byte[] payload) =>
-        Write(self, stamp, dot => new Cell(key, stamp, self, dot, payload), Swim.Core.Primitives.Buckets.BucketOf(key.Workflow.Place));
+    public Dot Write(NodeId self, HlcTimestamp stamp, CellKey key, byte[] payload)
+    {
+        var bucket = Open(Swim.Core.Primitives.Buckets.BucketOf(key.Workflow.Place));
+        return Write(bucket, new Cell(key, stamp, self, NextDot(bucket), payload));
+    }
 
     /// <summary>Writes a cell whose key depends on its dot.</summary>
     public Dot Write(NodeId self, HlcTimestamp stamp, Func<Dot, Cell> make, int number)
     {
-        Invariant.Holds(Writer != 0, "a node writes only once it has a writer ID");
         var bucket = Open(number);
-        var cell = make(NextDot(bucket));
+        return Write(bucket, make(NextDot(bucket)));
+    }
+
+    private Dot Write(Bucket bucket, Cell cell)
+    {
         Invariant.Holds(cell.Payload.Length <= Cell.PayloadBytesMax, "an own cell fits its cap");
         Writing?.Invoke(cell);
-        Apply(bucket, cell);
-        if (!_record.Own.TryGetValue(number, out var own)) _record.Own[number] = own = new OwnWrites();
-        own.Add(cell);
-        _unsaved.Add(number);
+        Apply(bucket, cell, isOwn: true);
+        if (_record.AddOwn(bucket.Number, cell)) _unsaved.Add(bucket.Number);
         return cell.Dot;
     }
 
@@ -162,6 +184,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var bucket = Open(frame.Bucket);
         Writers.Note(frame);
         _rollback.Look(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastOwn.Of(Writer, frame.Bucket)) + 1);
+        // The news of lost writes and the next writer ID must be one record, without writes under the old one.
+        if (_rollback.IsSeen && _record.HasOwn && !InjectedBugs.Is(Mutant.RollbackWaitsForTurn)) Cut?.Invoke();
         Merging?.Invoke(frame);
         var applied = Apply(bucket, frame.Cells);
         var seen = bucket.Context.SeenUpTo(frame.Writer);
@@ -171,7 +195,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var advances = isTakenIn && bucket.Context.AddRange(frame.Writer, from, frame.SeqTo);
         var learns = frame.Context is not null && bucket.Context.Merge(frame.Context);
         if (applied.Count == 0 && !learns && !advances) return false;
-        _record.Received.Add(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
+        _record.AddReceived(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
         _unsaved.Add(frame.Bucket);
         return true;
     }
@@ -180,7 +204,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public void Forget(Forgetting forgetting)
     {
         Apply(forgetting);
-        _record.Forgettings.Add(forgetting);
+        _record.AddForgetting(forgetting);
     }
 
     /// <summary>
@@ -191,7 +215,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     {
         Invariant.Holds(CanDrop(number), "what a call wrote or received it does not drop");
         if (!_buckets.ContainsKey(number)) return;
-        _record.Dropped[number] = Clear(number, 0);
+        _record.AddDrop(number, Clear(number, 0));
         _unsaved.Add(number);
     }
 
@@ -281,11 +305,10 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     }
 
     /// <summary>
-    /// Closes the call: appends its record, if it changed anything, and gives this node's own frames, to be pushed.
+    /// Appends the open record, if it changed anything, and gives this node's own frames, to be pushed.
     /// </summary>
     public IReadOnlyList<DeltaFrame> Commit(Outbox outbox)
     {
-        Budget.Renew();
         if (_record.IsEmpty && !_writerChanged) return [];
         var own = _record.OwnFrames(Writer);
         outbox.Add(_record.Close(Writer, own, clock.Bound));
@@ -299,7 +322,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private void EndRecovery()
     {
         _rollback.Take();
-        _record.Received.Clear();
+        _record.Clear();
         _flips.Clear();
     }
 
@@ -349,6 +372,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var last = InjectedBugs.Is(Mutant.DropForgetsOwnWrites) ? 0 : Math.Max(known, bucket.Context.Highest(Writer));
         CellCount -= bucket.CellCount;
         _buckets.Remove(number);
+        _byNumber[number] = null;
         bucket.Leave();
         // What was found and belongs to nobody is not handed over, and not lost either.
         if (bucket.Forgotten.Aside.Count > 0) Open(number).Forgotten.SetAside(bucket.Forgotten.Aside);
@@ -360,6 +384,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     // After a drop the numbers go on; until the others tell of the writes before, they lie beyond a gap.
     private Dot NextDot(Bucket bucket)
     {
+        Invariant.Holds(Writer != 0, "a node writes only once it has a writer ID");
         if (_lastOwn.Of(Writer, bucket.Number) is var last && last == 0) return bucket.Context.Next(Writer);
         var dot = new Dot(Writer, Math.Max(last, bucket.Context.Highest(Writer)) + 1);
         bucket.Context.Add(dot);
@@ -369,9 +394,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     private Bucket Open(int number)
     {
-        if (_buckets.TryGetValue(number, out var bucket)) return bucket;
+        if (_byNumber[number] is { } bucket) return bucket;
         OpenedCount++;
-        return _buckets[number] = new Bucket(number, Commons)
+        return _byNumber[number] = _buckets[number] = new Bucket(number, Commons)
         {
             Flipped = (before, after) => _flips.Add((before, after)),
             Opened = number == Swim.Core.Primitives.Buckets.System ? null : Opened,
@@ -393,10 +418,10 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         return applied;
     }
 
-    private bool Apply(Bucket bucket, Cell cell)
+    private bool Apply(Bucket bucket, Cell cell, bool isOwn = false)
     {
         var before = bucket.CellCount;
-        if (!bucket.Merge(cell)) return false;
+        if (!bucket.Merge(cell, isOwn)) return false;
         Budget.Spend(cell.Payload.Length + CallBudget.OfItem);
         CellCount += bucket.CellCount - before;
         if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changed.Add(cell.Key.Workflow);

@@ -11,6 +11,8 @@ internal sealed class ChangedWorkflows
     // While there are any, the one put there last.
     private WorkflowId _last;
 
+    public bool IsEmpty => _changed.Count == 0;
+
     /// <summary>A cell of it changed.</summary>
     public void Add(WorkflowId workflow)
     {

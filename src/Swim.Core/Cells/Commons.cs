@@ -14,6 +14,8 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
 
     public ParsedValues Parsed { get; } = new(new MemoryShares(memoryBytes).OfBuffer);
 
+    public DecodedCells Decoded { get; } = new();
+
     /// <summary>Pays for what is computed from the cells.</summary>
     public CallBudget Budget { get; } = new();
 

@@ -9,12 +9,14 @@ internal readonly struct GSet(CellList cells, CellKind kind)
     public bool Contains(Subkey element) => cells.Locate(kind, element).IsFound;
 
     /// <summary>The elements from <paramref name="first"/> on, ascending.</summary>
-    public IEnumerable<Cell> From(Subkey first)
+    public IEnumerable<Cell> From(Subkey first) => cells.MayHave(kind) ? Walk(first) : [];
+
+    /// <summary>What an add changes. Of two adds of one element the later stays, so that replicas have the same bytes.</summary>
+    public CellChange? Merge(Cell element) => new LwwRegister(cells, kind, element.Key.Subkey).Merge(element);
+
+    private IEnumerable<Cell> Walk(Subkey first)
     {
         var own = kind;
         return cells.From(cells.Locate(kind, first)).TakeWhile(cell => cell.Key.Kind == own);
     }
-
-    /// <summary>What an add changes. Of two adds of one element the later stays, so that replicas have the same bytes.</summary>
-    public CellChange? Merge(Cell element) => new LwwRegister(cells, kind, element.Key.Subkey).Merge(element);
 }

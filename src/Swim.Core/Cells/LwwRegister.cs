@@ -9,7 +9,7 @@ namespace Swim.Core.Cells;
 internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subkey)
 {
     /// <summary>The winning write; null until there is one.</summary>
-    public Cell? Value => cells.At(cells.Locate(kind, subkey));
+    public Cell? Value => cells.MayHave(kind) ? cells.At(cells.Locate(kind, subkey)) : null;
 
     /// <summary>What a write changes; null where it loses or is known.</summary>
     public CellChange? Merge(Cell write)

@@ -6,7 +6,7 @@ using Swim.Core.Contract;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What the call under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings, [bucket, last own write, ...],
+/// What the turn under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings, [bucket, last own write, ...],
 /// bound of stamps]</c>. What was forgotten comes after the frames, the buckets that were dropped before them.
 /// </summary>
 internal sealed class OpenRecord
@@ -17,40 +17,86 @@ internal sealed class OpenRecord
     private const int Fields = 5;
     private const int BufferBytes = 4 * 1024;
     private const int BufferBytesMax = 1024 * 1024;
-    private readonly List<int> _touched = [];
+    private readonly HashSet<int> _buckets = [];
+    private readonly Dictionary<int, OwnWrites> _own = [];
+    private readonly List<DeltaFrame> _received = [];
+    private readonly List<Forgetting> _forgettings = [];
+    private readonly SortedDictionary<int, ulong> _dropped = [];
+    private readonly List<int> _sorted = [];
     private ArrayBufferWriter<byte> _buffer = new(BufferBytes);
 
-    /// <summary>This node's own writes, by bucket.</summary>
-    public SortedDictionary<int, OwnWrites> Own { get; } = [];
-
-    /// <summary>Frames of others, as far as they were news.</summary>
-    public List<DeltaFrame> Received { get; } = [];
-
-    /// <summary>What was forgotten.</summary>
-    public List<Forgetting> Forgettings { get; } = [];
-
-    /// <summary>The buckets that were dropped, each with the last own write in it.</summary>
-    public SortedDictionary<int, ulong> Dropped { get; } = [];
-
     /// <summary>True while nothing changed.</summary>
-    public bool IsEmpty => Own.Count == 0 && Received.Count == 0 && Forgettings.Count == 0 && Dropped.Count == 0;
+    public bool IsEmpty => _buckets.Count == 0;
 
-    /// <summary>True when something of the bucket was written, received or forgotten.</summary>
-    public bool TellsOf(int bucket) =>
-        Own.ContainsKey(bucket) || Received.Exists(frame => frame.Bucket == bucket) || Forgettings.Exists(forgetting => forgetting.Bucket == bucket);
+    /// <summary>True once this node has written.</summary>
+    public bool HasOwn => _own.Count > 0;
+
+    /// <summary>Of how many buckets it tells.</summary>
+    public int BucketCount => _buckets.Count;
+
+    /// <summary>True when something of the bucket was written, received, forgotten or dropped.</summary>
+    public bool TellsOf(int bucket) => _buckets.Contains(bucket);
+
+    /// <summary>Takes a write of this node; true for the first in its bucket.</summary>
+    public bool AddOwn(int bucket, Cell cell)
+    {
+        var isFirst = !_own.TryGetValue(bucket, out var writes);
+        if (isFirst) _buckets.Add(bucket);
+        (writes ?? (_own[bucket] = new OwnWrites())).Add(cell);
+        return isFirst;
+    }
+
+    /// <summary>Takes a frame of another node, as far as it was news.</summary>
+    public void AddReceived(DeltaFrame frame)
+    {
+        _buckets.Add(frame.Bucket);
+        _received.Add(frame);
+    }
+
+    public void AddForgetting(Forgetting forgetting)
+    {
+        _buckets.Add(forgetting.Bucket);
+        _forgettings.Add(forgetting);
+    }
+
+    public void AddDrop(int bucket, ulong lastOwnWrite)
+    {
+        _buckets.Add(bucket);
+        _dropped[bucket] = lastOwnWrite;
+    }
 
     /// <summary>This node's own writes as frames, ascending by bucket.</summary>
-    public IReadOnlyList<DeltaFrame> OwnFrames(ulong writerId) => Own.Count == 0 ? [] : [.. Own.SelectMany(entry => entry.Value.Frames(entry.Key, writerId))];
+    public IReadOnlyList<DeltaFrame> OwnFrames(ulong writerId)
+    {
+        if (_own.Count == 0) return [];
+        var frames = new List<DeltaFrame>(_own.Count);
+        foreach (var bucket in Ascending(_own.Keys)) _own[bucket].AddFrames(bucket, writerId, frames);
+        return frames;
+    }
 
     /// <summary>What is to be appended; <paramref name="own"/> are the <see cref="OwnFrames"/>.</summary>
     public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
-        var record = new Persist(Encode(writerId, own, bound), Touched());
-        Received.Clear();
-        Forgettings.Clear();
-        if (Own.Count > 0) Own.Clear();
-        if (Dropped.Count > 0) Dropped.Clear();
+        var record = new Persist(Encode(writerId, own, bound), TouchedBuckets.Of(Ascending(_buckets)));
+        Clear();
         return record;
+    }
+
+    public void Clear()
+    {
+        _buckets.Clear();
+        _own.Clear();
+        _received.Clear();
+        _forgettings.Clear();
+        _dropped.Clear();
+    }
+
+    private List<int> Ascending(IEnumerable<int> buckets)
+    {
+        _sorted.Clear();
+        _sorted.AddRange(buckets);
+        _sorted.Sort();
+        return _sorted;
     }
 
     // With each input: nothing is made here but the record, where nothing is there for it.
@@ -61,10 +107,10 @@ internal sealed class OpenRecord
         var writer = new MessagePackWriter(_buffer);
         writer.WriteArrayHeader(Fields);
         writer.Write(writerId);
-        writer.WriteArrayHeader(own.Count + Received.Count);
+        writer.WriteArrayHeader(own.Count + _received.Count);
         foreach (var frame in own) DeltaFrameCodec.Write(ref writer, frame);
-        foreach (var frame in Received) DeltaFrameCodec.Write(ref writer, frame);
-        ForgettingCodec.Write(ref writer, Forgettings);
+        foreach (var frame in _received) DeltaFrameCodec.Write(ref writer, frame);
+        ForgettingCodec.Write(ref writer, _forgettings);
         WriteDropped(ref writer);
         writer.Write(bound.Value);
         writer.Flush();
@@ -73,18 +119,8 @@ internal sealed class OpenRecord
 
     private void WriteDropped(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(Dropped.Count * 2);
-        if (Dropped.Count == 0) return;
-        foreach (var (bucket, seq) in Dropped) { writer.Write(bucket); writer.Write(seq); }
-    }
-
-    private TouchedBuckets Touched()
-    {
-        _touched.Clear();
-        foreach (var frame in Received) _touched.Add(frame.Bucket);
-        foreach (var forgetting in Forgettings) _touched.Add(forgetting.Bucket);
-        if (Own.Count > 0) _touched.AddRange(Own.Keys);
-        if (Dropped.Count > 0) _touched.AddRange(Dropped.Keys);
-        return TouchedBuckets.Of(_touched);
+        writer.WriteArrayHeader(_dropped.Count * 2);
+        if (_dropped.Count == 0) return;
+        foreach (var (bucket, seq) in _dropped) { writer.Write(bucket); writer.Write(seq); }
     }
 }

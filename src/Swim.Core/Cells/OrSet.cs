@@ -30,7 +30,7 @@ internal readonly struct OrSet(CellList cells, int task)
     }
 
     // Nearly all tasks have one result.
-    private bool IsFirst(CellSpot spot) => !IsElement(cells.Before(spot)) && !IsElement(cells.From(spot).FirstOrDefault());
+    private bool IsFirst(CellSpot spot) => !IsElement(cells.Before(spot)) && !IsElement(cells.Next(spot));
 
     private bool IsElement(Cell? cell) => cell is { Key.Kind: CellKind.Result } && cell.Key.Subkey.A == (ulong)task;
 }

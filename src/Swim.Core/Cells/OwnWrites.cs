@@ -2,13 +2,16 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>What one call of the core wrote in one bucket: of each cell the last write.</summary>
+/// <summary>What this node wrote in one bucket for one record: of each cell the last write.</summary>
 internal sealed class OwnWrites
 {
     /// <summary>Cells of a frame: 512 KiB, or one cell more.</summary>
     public const int FrameBytesMax = DeltaFrame.CellsBytesMax;
 
-    private readonly SortedDictionary<CellKey, Cell> _cells = [];
+    private static readonly Comparison<Cell> ByKeyThenWrite =
+        static (one, other) => one.Key.CompareTo(other.Key) is not 0 and var order ? order : one.Dot.Seq.CompareTo(other.Dot.Seq);
+
+    private readonly List<Cell> _cells = [];
     private ulong _from;
     private ulong _to;
     private long _bytes;
@@ -19,17 +22,30 @@ internal sealed class OwnWrites
         if (_from == 0) _from = cell.Dot.Seq;
         _to = cell.Dot.Seq;
         _bytes += DeltaFrame.BytesOf(cell);
-        _cells[cell.Key] = cell;
+        if (IsLogged(cell)) _cells.Add(cell);
     }
 
     /// <summary>
-    /// The writes as frames, mostly one. Of several each tells of the writes since the one before: none is seen before its cell, or one
-    /// that overwrote it, is in the same frame or known to be missing.
+    /// Adds the writes as frames, mostly one. Of several each tells of the writes since the one before: none is seen before its cell, or
+    /// one that overwrote it, is in the same frame or known to be missing.
     /// </summary>
-    public IEnumerable<DeltaFrame> Frames(int bucket, ulong writerId)
+    public void AddFrames(int bucket, ulong writerId, List<DeltaFrame> frames)
     {
-        var logged = _cells.Values.Where(IsLogged);
-        return _bytes <= FrameBytesMax ? [new DeltaFrame(bucket, writerId, _from, _to, [.. logged], null)] : Split(bucket, writerId, logged.OrderBy(static cell => cell.Dot.Seq));
+        KeepLastOfEach();
+        if (_bytes <= FrameBytesMax) frames.Add(new DeltaFrame(bucket, writerId, _from, _to, _cells, null));
+        else frames.AddRange(Split(bucket, writerId, _cells.OrderBy(static cell => cell.Dot.Seq)));
+    }
+
+    private void KeepLastOfEach()
+    {
+        _cells.Sort(ByKeyThenWrite);
+        var kept = 0;
+        for (var at = 0; at < _cells.Count; at++)
+        {
+            if (at + 1 == _cells.Count || _cells[at + 1].Key != _cells[at].Key) _cells[kept++] = _cells[at];
+        }
+
+        _cells.RemoveRange(kept, _cells.Count - kept);
     }
 
     private IEnumerable<DeltaFrame> Split(int bucket, ulong writerId, IEnumerable<Cell> cells)

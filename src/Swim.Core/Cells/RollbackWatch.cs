@@ -10,6 +10,8 @@ internal sealed class RollbackWatch
     /// <summary>A frame came; <paramref name="next"/> is the number of the next write of <paramref name="writerId"/> in its bucket, as far as this node knows.</summary>
     public void Look(DeltaFrame frame, ulong writerId, ulong next) => _isSeen |= frame.Names(writerId, next);
 
+    public bool IsSeen => _isSeen;
+
     /// <summary>True once after such a frame.</summary>
     public bool Take()
     {

@@ -94,11 +94,7 @@ public static class RunPayloads
     });
 
     /// <summary>Reads a result cell that was checked.</summary>
-    public static ResultValue Result(Cell cell)
-    {
-        var reader = new MessagePackReader(cell.Payload);
-        return ReadResult(ref reader);
-    }
+    public static ResultValue Result(Cell cell) => cell.Decoded(static one => CellPayloads.Read(one, ReadResult));
 
     /// <summary>Reads an inputs cell that was checked.</summary>
     public static InputsValue Inputs(Cell cell)

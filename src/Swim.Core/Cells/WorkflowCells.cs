@@ -87,6 +87,12 @@ public sealed partial class WorkflowCells
         (_definition, _read) = (null, default);
     }
 
+    /// <summary>It is about to be read often.</summary>
+    internal void KeepDecoded() => _commons.Decoded.Keep(_cells);
+
+    /// <summary>False where it has no cell of that kind.</summary>
+    internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
+
     /// <summary>The memory that its whole tree takes.</summary>
     internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + _commons.Memory.OfChildren(RootId);
 
@@ -130,6 +136,7 @@ public sealed partial class WorkflowCells
         {
             if (InjectedBugs.Is(Mutant.KeyByArrival)) return Rivals.Where(rival => rival.Version > Version).MaxBy(static rival => rival.Version)?.Id;
             if (Entered is { Cause: StopCause.Superseded, By: var by } && by != default) return by;
+            if (_nextAtPlace is null) return null;
             var holder = Rivals.Select(static rival => rival.Id).Append(Id).Min();
             return holder == Id ? null : holder;
         }
@@ -164,7 +171,8 @@ public sealed partial class WorkflowCells
         StatusOf(task) is { State: TaskState.Succeeded } status ? new OrSet(_cells, task).Find(status.Detail.Result) : null;
 
     /// <summary>The bytes of a blob of this workflow; null while a part is missing.</summary>
-    internal ReadOnlyMemory<byte>? BytesOf(Blob blob) => blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
+    internal ReadOnlyMemory<byte>? BytesOf(Blob blob) =>
+        blob.ChunkCount == 0 ? blob.Inline : blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
 
     // Enough to tell the level by.
     private ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
@@ -172,7 +180,7 @@ public sealed partial class WorkflowCells
     // What the document was compiled to; null until it arrived, and where there is none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? CellPayloads.Plan(cell) : null;
 
-    private bool IsWhole(Blob blob) => blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
+    private bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
 
     /// <summary>All cells of a kind, ascending by subkey.</summary>
     public IEnumerable<Cell> OfKind(CellKind kind) => new GSet(_cells, kind).From(default);
@@ -181,8 +189,7 @@ public sealed partial class WorkflowCells
     public IEnumerable<Cell> ResultsOf(int task) => new OrSet(_cells, task).Elements;
 
     /// <summary>All cells of a kind whose subkey begins with the task, of all its generations, ascending.</summary>
-    public IEnumerable<Cell> OfTask(CellKind kind, int task) =>
-        new GSet(_cells, kind).From(new Subkey((ulong)task)).TakeWhile(cell => cell.Key.Subkey.A == (ulong)task);
+    public IEnumerable<Cell> OfTask(CellKind kind, int task) => MayHave(kind) ? From(kind, new Subkey((ulong)task)) : [];
 
     /// <summary>Bytes of all cells of kind <see cref="CellKind.OutputTail"/>.</summary>
     internal int TailBytes { get; private set; }
@@ -197,7 +204,7 @@ public sealed partial class WorkflowCells
             .Select(static cell => ((int)(uint)cell.Key.Subkey.B, new NodeId(cell.Key.Subkey.C), CellPayloads.AttemptEnd(cell)));
 
     /// <summary>True when that attempt is known to have ended without a result.</summary>
-    public bool HasEnded(int task, int generation, int attempt) =>
+    public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
         EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
     /// <summary>The cell of that kind and subkey, or null.</summary>
@@ -211,11 +218,19 @@ public sealed partial class WorkflowCells
     {
         var sinceMs = StatusOf(task.Index) switch
         {
-            null => task.DependsOn.Aggregate(Created.PhysicalMs, (latestMs, dependency) => Math.Max(latestMs, StatusOf(dependency)?.Timestamp.PhysicalMs ?? 0)),
+            null => ReadySinceMs(task),
             { State: TaskState.RetryWait } waiting => waiting.Detail.RetryAtUnixMs,
             _ => now.WallMs,
         };
         return TimeSpan.FromMilliseconds(Math.Max(0, now.WallMs - sinceMs));
+    }
+
+    private long ReadySinceMs(TaskDefinition task)
+    {
+        var latestMs = Created.PhysicalMs;
+        for (var at = 0; at < task.DependsOn.Count; at++)
+            latestMs = Math.Max(latestMs, StatusOf(task.DependsOn[at])?.Timestamp.PhysicalMs ?? 0);
+        return latestMs;
     }
 
     /// <summary>What merging a cell would change, by the replicated type that its kind belongs to; null for nothing.</summary>

@@ -55,7 +55,11 @@ public abstract record SystemCommand : BucketCommand
 public abstract record Reply;
 
 /// <summary>A command's answer, for the caller that gave it <paramref name="CommandId"/>.</summary>
-public sealed record Answer(long CommandId, Reply Reply) : Output;
+public sealed record Answer(long CommandId, Reply Reply) : Output
+{
+    /// <summary>The command, where this node has served it within the turn: the reply may tell of what no disk has yet.</summary>
+    internal Command? ServedHere { get; init; }
+}
 
 /// <summary>How far a write had spread when it was answered; each level includes the ones before it.</summary>
 public enum AckLevel : byte

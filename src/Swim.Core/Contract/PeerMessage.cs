@@ -10,6 +10,12 @@ public abstract record PeerMessage
 
     /// <summary>Which core of the receiver takes it.</summary>
     public virtual bool IsForScheduler => false;
+
+    /// <summary>
+    /// True for the few kinds that each workflow causes: they may share a turn of the state core. Any other kind has a turn to itself,
+    /// and so may forget, drop or compare cells.
+    /// </summary>
+    internal virtual bool JoinsTurn => false;
 }
 
 /// <summary>The streams between two nodes.</summary>

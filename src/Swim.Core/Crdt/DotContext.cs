@@ -28,7 +28,7 @@ public sealed class DotContext
     /// <summary>Highest number of a write: no writer comes near, and sums of two do not overflow.</summary>
     public const ulong SeqMax = ulong.MaxValue / 2;
 
-    private readonly SortedDictionary<ulong, ulong> _vector = [];
+    private readonly SortedList<ulong, ulong> _vector = [];
     private readonly SortedSet<Dot> _cloud = [];
 
     /// <summary>For each writer the number up to which all its writes were seen; ascending by writer.</summary>
@@ -50,12 +50,13 @@ public sealed class DotContext
     public bool IsEmpty => _vector.Count == 0 && _cloud.Count == 0;
 
     /// <summary>The number up to which all writes of <paramref name="writerId"/> were seen; 0 when none.</summary>
-    public ulong SeenUpTo(ulong writerId) => _vector.GetValueOrDefault(writerId);
+    public ulong SeenUpTo(ulong writerId) => _vector.TryGetValue(writerId, out var seen) ? seen : 0;
 
     /// <summary>The highest write of <paramref name="writerId"/> seen, gaps or not; 0 when none.</summary>
     public ulong Highest(ulong writerId)
     {
         var highest = SeenUpTo(writerId);
+        if (_cloud.Count == 0) return highest;
         foreach (var dot in _cloud.GetViewBetween(new Dot(writerId, 0), new Dot(writerId, ulong.MaxValue)))
             highest = Math.Max(highest, dot.Seq);
         return highest;
@@ -115,7 +116,7 @@ public sealed class DotContext
         var isInflated = true;
         if (from <= seen + 1) _vector[writerId] = to;
         else isInflated = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(writerId, from, to);
-        Compact(writerId);
+        if (_cloud.Count > 0) Compact(writerId);
         return isInflated;
     }
 

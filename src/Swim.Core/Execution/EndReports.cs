@@ -15,7 +15,7 @@ internal sealed class EndReports
     private static readonly TimeSpan ResendFirst = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ResendMax = TimeSpan.FromSeconds(5);
 
-    private readonly SortedDictionary<AttemptId, Ended> _ended = [];
+    private readonly Dictionary<AttemptId, Ended> _ended = [];
     private readonly HashSet<AttemptId> _ofWorkers = [];
     private readonly HashSet<AttemptId> _done = [];
     private readonly Queue<AttemptId> _doneOrder = new();

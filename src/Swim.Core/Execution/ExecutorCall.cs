@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Ownership;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -10,6 +11,9 @@ namespace Swim.Core.Execution;
 /// <summary>One input of the scheduling core: when it came, who is there, and where outputs go.</summary>
 internal readonly record struct ExecutorCall(Now Now, Placement Placement, Outbox Outbox)
 {
+    /// <summary>The groups whose slots are granted at the end of the turn; null where that is done at once.</summary>
+    public List<SlotGroup>? Ungranted { get; init; }
+
     /// <summary>Sends a message; nothing where there is nobody to send it to.</summary>
     public void Send(NodeId to, PeerMessage message)
     {

@@ -37,6 +37,8 @@ public sealed class SchedulerCore
     private readonly SlotLedger _ledger;
     private readonly WorkerTable _workers;
     private readonly LeaseLedger _leases = new();
+    private readonly List<SlotGroup> _ungranted = [];
+    private bool _isUngranted;
     private Placement? _placement;
     private long _heartbeatDue;
     private long _leaseTimerTicks = long.MaxValue;
@@ -67,6 +69,22 @@ public sealed class SchedulerCore
 
     /// <summary>Free slots that are granted to planners.</summary>
     public long Granted => _ledger.Outstanding;
+
+    /// <summary>True where free slots are granted only by <see cref="EndTurn"/>, once for all inputs before it.</summary>
+    internal bool SavesGrants { get; set; }
+
+    /// <summary>True while <see cref="EndTurn"/> may have something to say.</summary>
+    internal bool OwesGrants => _isUngranted || _ungranted.Count > 0;
+
+    /// <summary>Grants the slots that the inputs since the last call have freed or asked for.</summary>
+    internal void EndTurn(Outbox outbox)
+    {
+        var call = new ExecutorCall(default, _placement!, outbox);
+        foreach (var group in _ungranted) group.Grant(call);
+        _ungranted.Clear();
+        if (_isUngranted) call.Grant(_ledger.Grant(_running.Count));
+        _isUngranted = false;
+    }
 
     /// <summary>Begins.</summary>
     public void Start(Now now, Outbox outbox) => outbox.SetTimer(new NodeTimer(TickTimer, 0, 0), now.After(TickPeriod));
@@ -164,7 +182,7 @@ public sealed class SchedulerCore
         TellGrants(outbox);
     }
 
-    private ExecutorCall CallOf(Now now, Outbox outbox) => new(now, _placement!, outbox);
+    private ExecutorCall CallOf(Now now, Outbox outbox) => new(now, _placement!, outbox) { Ungranted = SavesGrants ? _ungranted : null };
 
     private void OnDispatch(ExecutorCall call, NodeId from, Dispatch dispatch)
     {
@@ -259,6 +277,7 @@ public sealed class SchedulerCore
 
     private void TellGrants(Outbox outbox)
     {
-        if (_placement is not null) CallOf(default, outbox).Grant(_ledger.Grant(_running.Count));
+        _isUngranted = _placement is not null;
+        if (!SavesGrants) EndTurn(outbox);
     }
 }

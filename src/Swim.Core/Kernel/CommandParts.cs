@@ -16,6 +16,7 @@ internal sealed class CommandParts
     private readonly WorkflowLister _lister;
     private readonly Overviews _overviews;
     private readonly ListHandler _lists;
+    private bool _isServingOwn;
 
     public CommandParts(ReplicaParts parts)
     {
@@ -70,7 +71,25 @@ internal sealed class CommandParts
     public void OnCommand(long commandId, Command command)
     {
         if (command is PageCommand page) _lists.OnCommand(commandId, page);
-        else _relay.Ask((BucketCommand)command, reply => _call.Outbox.Add(new Answer(commandId, reply)));
+        else _relay.Ask((BucketCommand)command, Answer, isOfApi: true);
+
+        void Answer(Reply reply) => _call.Outbox.Add(new Answer(commandId, reply) { ServedHere = _isServingOwn ? command : null });
+    }
+
+    /// <summary>Serves what this node's API has asked of this node, and takes the replies. False where there was nothing.</summary>
+    public bool ServeOwn()
+    {
+        if (_call.Own.Count == 0) return false;
+        _isServingOwn = true;
+        while (_call.Own.TryDequeue(out var message))
+        {
+            if (message is ForwardAnswer answer) _relay.OnAnswer(_call.Self, answer);
+            else if (message is Forward { Command: BucketCommand command, Request: var request })
+                _server.OnForward(new Origin(_call.Self, request) { IsOwn = true }, command);
+        }
+
+        _isServingOwn = false;
+        return true;
     }
 
     /// <summary>Takes a message about commands, and passes over any other.</summary>

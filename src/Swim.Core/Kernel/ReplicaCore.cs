@@ -9,7 +9,7 @@ namespace Swim.Core.Kernel;
 
 /// <summary>
 /// The state core of a node: the cells of its buckets, their spread and repair, and the planning of their workflows. Synchronous
-/// and deterministic; every call ends with at most one record for the log. Its outputs are held until that record is durable.
+/// and deterministic; a turn of inputs ends with a record for the log. Its outputs are held until that record is durable.
 /// </summary>
 public sealed class ReplicaCore : ReplicaView
 {
@@ -65,6 +65,18 @@ public sealed class ReplicaCore : ReplicaView
 
     /// <summary>Someone outside asks something; answered exactly once.</summary>
     public void OnCommand(Now now, long commandId, Command command, Outbox outbox) => _inputs.OnCommand(now, commandId, command, outbox);
+
+    /// <summary>True while inputs were taken in whose record is not made yet. Their outputs must stay in the outbox until it is.</summary>
+    internal bool HasOpenTurn => _inputs.HasOpenTurn;
+
+    /// <summary>As <see cref="OnMessage"/>, but planning and the record may wait for <see cref="EndTurn"/>.</summary>
+    internal void JoinTurn(Now now, NodeId from, PeerMessage message, Outbox outbox) => _inputs.JoinTurn(now, from, message, outbox);
+
+    /// <summary>The same for a command.</summary>
+    internal void JoinTurn(Now now, long commandId, Command command, Outbox outbox) => _inputs.JoinTurn(now, commandId, command, outbox);
+
+    /// <summary>Plans what the inputs of the turn have changed, and makes the record.</summary>
+    internal void EndTurn(Now now, Outbox outbox) => _inputs.EndTurn(now, outbox);
 
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);

@@ -10,7 +10,8 @@ using Swim.Core.Schedules;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Takes the state core through one input: gives it to the part that it is for, plans what has changed, and ends with one record.
+/// Takes the state core through a turn: gives each input to the part that it is for, then plans what has changed, and ends with a record.
+/// Design: docs/internals/state.md.
 /// </summary>
 internal sealed class ReplicaInputs(ReplicaParts parts)
 {
@@ -28,6 +29,8 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     private readonly CellStore _store = parts.Store;
     private readonly Replicator _replicator = parts.Replicator;
     private readonly List<WorkflowId> _changed = [];
+
+    public bool HasOpenTurn { get; private set; }
 
     public static void SetTick(Now now, Outbox outbox) => outbox.SetTimer(Tick, now.After(TickPeriod));
 
@@ -51,15 +54,27 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
+        JoinTurn(now, from, message, outbox);
+        if (HasOpenTurn) End();
+    }
+
+    public void OnCommand(Now now, long commandId, Command command, Outbox outbox)
+    {
+        JoinTurn(now, commandId, command, outbox);
+        if (HasOpenTurn) End();
+    }
+
+    public void JoinTurn(Now now, NodeId from, PeerMessage message, Outbox outbox)
+    {
         if (!ListensTo(from)) return;
         Begin(now, outbox);
         _replicator.OnMessage(from, message);
         parts.Commands.OnMessage(from, message);
         if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
-        End();
+        GoOnOrEnd();
     }
 
-    public void OnCommand(Now now, long commandId, Command command, Outbox outbox)
+    public void JoinTurn(Now now, long commandId, Command command, Outbox outbox)
     {
         if (_call.Placement is null)
         {
@@ -69,6 +84,12 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
         Begin(now, outbox);
         parts.Commands.OnCommand(commandId, command);
+        GoOnOrEnd();
+    }
+
+    public void EndTurn(Now now, Outbox outbox)
+    {
+        Begin(now, outbox);
         End();
     }
 
@@ -80,7 +101,9 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         Begin(now, outbox);
         if (timer == Tick) Tend();
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
-        End();
+        // Replay applies the cells of a record before what it forgets. So nothing may be written after a tick in its record.
+        if (InjectedBugs.Is(Mutant.ForgettingWithinTurn)) GoOnOrEnd();
+        else End();
     }
 
     /// <summary>False before this node takes part, and for a node that was removed and has not begun anew.</summary>
@@ -90,18 +113,30 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         var away = _call.Placement is null ? TimeSpan.Zero : now.Since(_call.Now.Ticks);
         _call.Begin(now, outbox);
-        _store.Budget.Renew();
+        if (!HasOpenTurn) _store.Budget.Renew();
         if (away >= PauseMin) _replicator.AskAfterPause(away);
     }
 
     public void End()
     {
         _replicator.Settle();
-        Plan();
+        do Plan();
+        while (parts.Commands.ServeOwn() && _store.HasChanged);
         parts.Displaced.Settle();
         _replicator.Commit();
+        _store.Budget.Renew();
+        HasOpenTurn = false;
         TellOfSystem(_call.Outbox);
         parts.Planner.Waiting.Tell();
+    }
+
+    private void GoOnOrEnd()
+    {
+        HasOpenTurn = true;
+        parts.Commands.ServeOwn();
+        // The next input must see a new level or a removal, and planning needs what is left of the budget.
+        if (_store.HasSystemNews || (_store.Budget.IsSpentOnInputs && !InjectedBugs.Is(Mutant.TurnWithoutBudget))) End();
+        else _store.CutIfWide();
     }
 
     private void Plan()
@@ -111,7 +146,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         foreach (var id in _changed)
         {
             if (ScheduleClock.Has(id)) parts.Commands.Schedules.Note(id);
-            else parts.Due.Add(id);
+            else parts.Due.AddChanged(id);
         }
 
         parts.Due.Plan();
@@ -132,6 +167,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (_replicator.Readiness.IsReady) parts.Replaced.Tend();
         parts.Runs.Tend(_call.Now);
         _store.Commons.Parsed.Tend(_call.Now);
+        _store.Commons.Decoded.Clear();
         _replicator.TendData(parts.Duties.IsComplete);
     }
 

@@ -1,3 +1,4 @@
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
 using Swim.Core.Execution.Workers;
@@ -25,13 +26,20 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
 {
     private Placement? _told;
 
-    private readonly Outbox _outbox = new();
+    private readonly Outbox _ofReplica = new();
+    private readonly Outbox _ofScheduler = new();
     private readonly HeldOutputs _held = new();
     private readonly Queue<Output> _out = new();
     private readonly Queue<PeerMessage> _toSelf = new();
-    private readonly Dictionary<int, long> _touched = [];
+    private readonly long[] _touched = new long[Buckets.CountOfAll];
     private long _allTouched;
     private long _appended;
+
+    /// <summary>
+    /// True where the host gives several inputs and then calls <see cref="EndTurn"/>, so that they share one round of planning, one record
+    /// and one push to each peer. Default false: each input is a turn.
+    /// </summary>
+    public bool HasLongTurns { get; init; }
 
     /// <summary>The position of the last record given to the log.</summary>
     public long Appended => _appended;
@@ -43,7 +51,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// True when this node leaves and has nothing left: no state that is not with its owners, no task, no end that nobody has committed, and
     /// its disk knows it.
     /// </summary>
-    public bool HasLeftNothing => replica.IsHandedOver && scheduler.IsIdle && Appended == Durable;
+    public bool HasLeftNothing => replica.IsHandedOver && scheduler.IsIdle && !replica.HasOpenTurn && Appended == Durable;
 
     /// <summary>Takes in what is found in the log; before <see cref="Start"/>.</summary>
     public LogReceiver Receiver => new(Recover)
@@ -63,9 +71,13 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
 
     /// <summary>
     /// The next piece of a checkpoint, to be given to the log in turn with the records; to be asked for when one is due and whenever the one
-    /// before was written.
+    /// before was written. The turn must have ended, and its record must be with the log.
     /// </summary>
-    public CheckpointPiece NextPiece() => replica.NextPiece(_appended);
+    public CheckpointPiece NextPiece()
+    {
+        Invariant.Holds(!replica.HasOpenTurn || InjectedBugs.Is(Mutant.CheckpointWithinTurn), "a checkpoint has no cell that the log lacks");
+        return replica.NextPiece(_appended);
+    }
 
     /// <summary>The last piece was the last of its round, one way or the other.</summary>
     public void OnCheckpointEnded(bool isCompleted) => replica.EndCheckpoint(isCompleted);
@@ -73,23 +85,26 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// <summary>Begins; the log was recovered.</summary>
     public void Start(Now now)
     {
-        replica.Start(now, _outbox);
+        scheduler.SavesGrants = true;
+        replica.Start(now, _ofReplica);
         AfterReplica(now);
-        scheduler.Start(now, _outbox);
+        scheduler.Start(now, _ofScheduler);
         AfterScheduler(now);
     }
 
     /// <summary>The members changed.</summary>
     public void OnMembers(Now now, MembersSnapshot members)
     {
+        CloseReplica(now);
         Place(now, replica.Keeper.OnMembers(now, members));
     }
 
     private void Place(Now now, Placement placement)
     {
+        CloseReplica(now);
         Tell(now, placement);
         if (replica.StandsStill) replica.SeePlacement(placement);
-        else replica.OnPlacement(now, placement, _outbox);
+        else replica.OnPlacement(now, placement, _ofReplica);
         AfterReplica(now);
     }
 
@@ -97,39 +112,39 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     public void OnMessage(Now now, NodeId from, PeerMessage message)
     {
         Deliver(now, from, message);
-        DeliverToSelf(now);
+        AfterInput(now);
     }
 
     /// <summary>Someone outside asks something; exactly one <see cref="Answer"/> with this id follows.</summary>
     public void OnCommand(Now now, long id, Command command)
     {
-        if (replica.StandsStill) replica.AnswerRead(now, id, command, _outbox);
-        else replica.OnCommand(now, id, command, _outbox);
+        if (replica.StandsStill) replica.AnswerRead(now, id, command, _ofReplica);
+        else replica.JoinTurn(now, id, command, _ofReplica);
         AfterReplica(now);
     }
 
     /// <summary>Begins no task from now on, or begins tasks again; to be announced by the membership as well.</summary>
     public void Drain(Now now, bool isDraining)
     {
-        scheduler.Drain(isDraining, _outbox);
+        scheduler.Drain(isDraining, _ofScheduler);
         AfterScheduler(now);
     }
 
     /// <summary>An attempt started here ended.</summary>
     public void OnTaskFinished(Now now, AttemptId attempt, AttemptOutcome outcome)
     {
-        scheduler.OnTaskFinished(now, attempt, outcome, _outbox);
+        scheduler.OnTaskFinished(now, attempt, outcome, _ofScheduler);
         AfterScheduler(now);
     }
 
     /// <summary>The program of an attempt started here has written to that stream.</summary>
     public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text) =>
-        scheduler.OnTaskOutput(now, attempt, stream, text, _outbox);
+        scheduler.OnTaskOutput(now, attempt, stream, text, _ofScheduler);
 
     /// <summary>A worker said something on the connection with that number. It is answered by <see cref="WorkerOutput"/>s.</summary>
     public void OnWorker(Now now, long connection, WorkerInput input)
     {
-        scheduler.OnWorker(Shared(now), connection, input, _outbox);
+        scheduler.OnWorker(Shared(now), connection, input, _ofScheduler);
         AfterScheduler(now);
     }
 
@@ -141,13 +156,14 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     {
         if (timer.Kind >= SchedulerCore.TimersFrom)
         {
-            scheduler.OnTimer(Shared(now), timer, _outbox);
+            scheduler.OnTimer(Shared(now), timer, _ofScheduler);
             AfterScheduler(now);
         }
         else
         {
-            if (replica.StandsStill) replica.KeepTimer(now, timer, _outbox);
-            else replica.OnTimer(now, timer, _outbox);
+            CloseReplica(now);
+            if (replica.StandsStill) replica.KeepTimer(now, timer, _ofReplica);
+            else replica.OnTimer(now, timer, _ofReplica);
             AfterReplica(now);
             if (replica.Keeper.OnTick(now) is { } placement) Place(now, placement);
         }
@@ -159,30 +175,53 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// </summary>
     public void OnDiskFull(Now now, bool isFull)
     {
-        if (isFull)
-        {
-            // Others may have run those tasks by the time that these could leave. Where that is not so the planner asks again, with the same token.
-            _held.Withdraw(static output => output is SendToPeer { Message: Dispatch });
-            // What an answer tells was durable where it was made.
-            foreach (var answer in _held.Withdraw(static output => output is Answer)) Give(answer);
-            replica.StandStill(now, IsDurable, _outbox);
-        }
-        else replica.GoOn(now, _outbox);
-
+        if (isFull) StandStill(now);
+        else replica.GoOn(now, _ofReplica);
         AfterReplica(now);
     }
-
-    private bool IsDurable(int bucket) => _touched.GetValueOrDefault(bucket) <= Durable && _allTouched <= Durable;
 
     /// <summary>The log is durable up to <paramref name="position"/>.</summary>
     public void OnPersisted(Now now, long position)
     {
         _held.OnPersisted(position);
-        AfterReplica(now);
+        Release();
+        AfterInput(now);
+    }
+
+    /// <summary>Does what the inputs since the last call have left: grants slots, plans, and makes a record of what they wrote.</summary>
+    public void EndTurn(Now now)
+    {
+        do
+        {
+            DeliverToSelf(now);
+            scheduler.EndTurn(_ofScheduler);
+            CollectOfScheduler();
+            DeliverToSelf(now);
+            CloseReplica(now);
+        }
+        while (_toSelf.Count > 0 || scheduler.OwesGrants);
     }
 
     /// <summary>Takes the next thing to carry out; false when there is none until the next input.</summary>
     public bool TryTake(out Output? output) => _out.TryDequeue(out output);
+
+    private void StandStill(Now now)
+    {
+        if (!InjectedBugs.Is(Mutant.FullDiskWithinTurn)) CloseReplica(now);
+        // Others may have run those tasks by the time that these could leave. Where that is not so the planner asks again, with the same token.
+        _held.Withdraw(static output => output is SendToPeer { Message: Dispatch });
+        var answers = _held.Withdraw(static output => output is Answer);
+        replica.StandStill(now, IsDurable, _ofReplica);
+        foreach (var answer in answers.Cast<Answer>())
+        {
+            // What another node has told was durable there.
+            if (answer.ServedHere is not { } command || InjectedBugs.Is(Mutant.OwnAnswerLeavesFullDisk)) Give(answer);
+            else if (command.IsRead) replica.AnswerRead(now, answer.CommandId, command, _ofReplica);
+            else Give(new Answer(answer.CommandId, DiskFull.CannotSay));
+        }
+    }
+
+    private bool IsDurable(int bucket) => _touched[bucket] <= Durable && _allTouched <= Durable;
 
     private void Recover(long position, ReadOnlyMemory<byte> record)
     {
@@ -194,42 +233,53 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     {
         if (message.IsForScheduler)
         {
-            scheduler.OnMessage(Shared(now), from, message, _outbox);
-            Collect(held: false);
+            scheduler.OnMessage(Shared(now), from, message, _ofScheduler);
+            CollectOfScheduler();
+            return;
         }
-        else
-        {
-            if (replica.StandsStill) replica.TakeRead(now, from, message, _outbox);
-            else replica.OnMessage(now, from, message, _outbox);
-            Collect(held: true);
-            FollowActing(now);
-        }
+
+        if (replica.StandsStill) replica.TakeRead(now, from, message, _ofReplica);
+        else if (message.JoinsTurn) replica.JoinTurn(now, from, message, _ofReplica);
+        else TakeAlone(now, from, message);
+        CollectOfReplica(now);
+    }
+
+    private void TakeAlone(Now now, NodeId from, PeerMessage message)
+    {
+        CloseReplica(now);
+        replica.OnMessage(now, from, message, _ofReplica);
+    }
+
+    private void CloseReplica(Now now)
+    {
+        if (!replica.HasOpenTurn) return;
+        replica.EndTurn(now, _ofReplica);
+        CollectOfReplica(now);
     }
 
     private void AfterReplica(Now now)
     {
-        Collect(held: true);
-        FollowActing(now);
-        DeliverToSelf(now);
+        CollectOfReplica(now);
+        AfterInput(now);
     }
 
-    // Who acts for a bucket changes with the clocks too: whoever runs a task tells the one who acts.
-    private void FollowActing(Now now)
+    private void AfterScheduler(Now now)
     {
-        if (replica.Placement is { } placement && !ReferenceEquals(placement, _told)) Tell(now, placement);
+        CollectOfScheduler();
+        AfterInput(now);
+    }
+
+    private void AfterInput(Now now)
+    {
+        if (HasLongTurns) DeliverToSelf(now);
+        else EndTurn(now);
     }
 
     private void Tell(Now now, Placement placement)
     {
         _told = placement;
-        scheduler.OnPlacement(now, placement, _outbox);
-        Collect(held: false);
-    }
-
-    private void AfterScheduler(Now now)
-    {
-        Collect(held: false);
-        DeliverToSelf(now);
+        scheduler.OnPlacement(now, placement, _ofScheduler);
+        CollectOfScheduler();
     }
 
     private void DeliverToSelf(Now now)
@@ -237,19 +287,32 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         while (_toSelf.TryDequeue(out var message)) Deliver(now, self, message);
     }
 
-    // Appending and setting timers never wait; all else of the persisting core waits for everything that this call appended,
-    // wherever in the call that was. While it stands still it appends nothing, and tells of nothing that is not durable.
-    private void Collect(bool held)
+    private void CollectOfScheduler() => Collect(_ofScheduler, held: false);
+
+    // What an open turn has said waits for the record that ends it. While the core stands still it appends nothing, and tells of nothing
+    // that is not durable.
+    private void CollectOfReplica(Now now)
     {
-        held &= !replica.StandsStill;
-        for (var at = 0; at < _outbox.Items.Count; at++)
+        if (replica is { HasOpenTurn: true, StandsStill: false } && !InjectedBugs.Is(Mutant.OutputsBeforeEndOfTurn)) return;
+        Collect(_ofReplica, held: !replica.StandsStill);
+        // Who acts for a bucket changes with the clocks too: whoever runs a task tells the one who acts.
+        if (replica.Placement is { } placement && !ReferenceEquals(placement, _told)) Tell(now, placement);
+    }
+
+    // Appending and setting timers never wait; all else of the persisting core waits for everything that this turn appended,
+    // wherever in the turn that was.
+    private void Collect(Outbox outbox, bool held)
+    {
+        var outputs = outbox.Items;
+        if (outputs.Count == 0) return;
+        for (var at = 0; at < outputs.Count; at++)
         {
-            var output = _outbox.Items[at];
+            var output = outputs[at];
             if (output is Persist persist) Touch(++_appended, persist.Buckets);
             if (output is Persist or SetTimer or Notice) _out.Enqueue(output);
         }
 
-        var joined = PeerBatch.Join(_outbox.Items);
+        var joined = PeerBatch.Join(outputs);
         for (var at = 0; at < joined.Count; at++)
         {
             var output = joined[at];
@@ -258,7 +321,12 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
             else Give(output);
         }
 
-        _outbox.Clear();
+        outbox.Clear();
+        Release();
+    }
+
+    private void Release()
+    {
         while (_held.TryRelease(out var released)) Give(released!);
     }
 

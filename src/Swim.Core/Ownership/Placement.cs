@@ -14,6 +14,7 @@ public sealed class Placement
 {
     private readonly NodeId[]?[] _acting = new NodeId[]?[Buckets.CountOfAll];
     private readonly MembersSnapshot _members;
+    private readonly Dictionary<NodeId, MemberRecord> _byId;
     private SortedSet<NodeId> _off = [];
     private SortedSet<NodeId> _flapping = [];
 
@@ -22,6 +23,7 @@ public sealed class Placement
         Self = self;
         Map = map;
         _members = members;
+        _byId = new Dictionary<NodeId, MemberRecord>(members.Members);
         LiveMembers = members.Members.Values.Count(member => member.IsOnRing && (member.Id == self || member.IsLive));
     }
 
@@ -72,7 +74,7 @@ public sealed class Placement
     }
 
     /// <summary>True when this node leaves: it owns nothing and hands over what it holds.</summary>
-    public bool IsLeaving => _members.Members.TryGetValue(Self, out var self) && self.Meta.IsLeaving;
+    public bool IsLeaving => _byId.TryGetValue(Self, out var self) && self.Meta.IsLeaving;
 
     /// <summary>The same, but for members whose clocks are off: they hold what they own and act for nothing.</summary>
     public Placement WithOff(IEnumerable<NodeId> off)
@@ -97,7 +99,7 @@ public sealed class Placement
     public bool IsFlapping(NodeId node) => _flapping.Contains(node);
 
     /// <summary>True for a member that is Dead, has left or was never heard of. A node is never down to itself.</summary>
-    public bool IsDown(NodeId node) => node != Self && !(_members.Members.TryGetValue(node, out var member) && member.IsLive);
+    public bool IsDown(NodeId node) => node != Self && !(_byId.TryGetValue(node, out var member) && member.IsLive);
 
     /// <summary>The members known to have left for good.</summary>
     public IEnumerable<NodeId> LeftMembers => _members.Members.Values.Where(member => member.State == MemberState.Left).Select(static member => member.Id);
@@ -106,17 +108,17 @@ public sealed class Placement
     public bool HasLeft(NodeId node) => _members.StateOf(node) == MemberState.Left;
 
     /// <summary>What people call the member; its id where it has no name or is a stranger.</summary>
-    public string NameOf(NodeId node) => _members.Members.TryGetValue(node, out var member) && member.Meta.Name.Length > 0 ? member.Meta.Name : node.ToString();
+    public string NameOf(NodeId node) => _byId.TryGetValue(node, out var member) && member.Meta.Name.Length > 0 ? member.Meta.Name : node.ToString();
 
     /// <summary>True for a member that is down in the life with that boot counter and said so itself: it was stopped, it did not die.</summary>
     public bool WasStopped(NodeId node, ulong epoch) =>
-        node != Self && _members.Members.TryGetValue(node, out var member) && !member.IsLive && member.Epoch == epoch && member.Meta.IsDraining;
+        node != Self && _byId.TryGetValue(node, out var member) && !member.IsLive && member.Epoch == epoch && member.Meta.IsDraining;
 
     /// <summary>What is known of a member; null for a stranger.</summary>
-    public MemberRecord? Find(NodeId node) => _members.Members.GetValueOrDefault(node);
+    public MemberRecord? Find(NodeId node) => _byId.GetValueOrDefault(node);
 
     /// <summary>The boot counter last heard of; 0 for a stranger.</summary>
-    public ulong EpochOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Epoch : 0;
+    public ulong EpochOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Epoch : 0;
 
     /// <summary>Who acts for the bucket now; the first of them plans.</summary>
     public NodeId[] ActingOwners(int bucket) => _acting[bucket] ??= FindActing(bucket);
@@ -152,16 +154,24 @@ public sealed class Placement
     public bool Plans(int bucket) => ActingOwners(bucket) is [var first, ..] && first == Self;
 
     /// <summary>Who plans a workflow of the bucket and of that language level: the first acting owner that can read it, or none.</summary>
-    public NodeId PlannerOf(int bucket, int level) => Array.Find(ActingOwners(bucket), owner => level == 0 || LevelOf(owner) >= level);
+    public NodeId PlannerOf(int bucket, int level)
+    {
+        foreach (var owner in ActingOwners(bucket))
+        {
+            if (level == 0 || LevelOf(owner) >= level) return owner;
+        }
+
+        return NodeId.None;
+    }
 
     /// <summary>
     /// The member with the lowest language level, down or not: what needs more is not taken. Null while nobody is known.
     /// </summary>
-    public MemberRecord? Lowest =>
+    public MemberRecord? Lowest => field ??=
         _members.Members.Values.Where(static member => member.State != MemberState.Left).MinBy(static member => member.Meta.Level);
 
     /// <summary>The language level that the member understands; 0 for a stranger.</summary>
-    public int LevelOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Meta.Level : 0;
+    public int LevelOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Level : 0;
 
     /// <summary>True when the member meets the need, and does not flap unless all who meet it do.</summary>
     public bool MayRun(NodeId node, TaskNeed need)
@@ -187,10 +197,10 @@ public sealed class Placement
     public IEnumerable<NodeId> Executors => _members.Members.Keys.Where(CanRun);
 
     /// <summary>The member's share relative to the others; 1 for a stranger.</summary>
-    public int WeightOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.AsRingMember.EffectiveWeight : 1;
+    public int WeightOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.AsRingMember.EffectiveWeight : 1;
 
     /// <summary>How many tasks the member says to run at once; 0 for a stranger.</summary>
-    public int SlotsOf(NodeId node) => _members.Members.TryGetValue(node, out var member) ? member.Meta.Slots : 0;
+    public int SlotsOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Slots : 0;
 
     /// <summary>True when the member <see cref="TakesTasks"/> and has slots of its own.</summary>
     public bool CanRun(NodeId node) => TakesTasks(node) && SlotsOf(node) > 0;

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
@@ -16,7 +17,7 @@ namespace Swim.Core.Planning;
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
 internal sealed class AttemptCommits(
     ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves,
-    NoteCommits notes, ControlFlow flow)
+    NoteCommits notes, ControlFlow flow, ToolTimes times)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -59,6 +60,7 @@ internal sealed class AttemptCommits(
         if (claims.Find(attempt) is { } claim)
         {
             claim.Learners?.Invoke(AttemptHealths.Of(ended.Outcome));
+            if (ended.IsFromWorker) times.Note(definition.Tasks[attempt.Task].Tool, ended.Outcome.FinishedUnixMs - ended.Outcome.StartedUnixMs);
             Spans.OfAttempt(call, cells, executor, ended);
         }
 

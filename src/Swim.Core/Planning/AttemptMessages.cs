@@ -70,6 +70,8 @@ public sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptI
 /// <summary>An attempt ended. Sent again until an owner has committed it.</summary>
 public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : PeerMessage
 {
+    internal override bool JoinsTurn => true;
+
     /// <summary>The log and checkpoint that no owner has stored yet; null for none.</summary>
     public AttemptNotes? Notes { get; init; }
 

@@ -36,6 +36,8 @@ public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int D
 /// <param name="Recall">True: others wait, give back what is not needed now.</param>
 public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long Granted, bool Recall) : PeerMessage
 {
+    internal override bool JoinsTurn => true;
+
     /// <summary>The group of workers whose slots are meant; 0 for those of the executor itself.</summary>
     public long Group { get; init; }
 

@@ -11,6 +11,12 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
 
     public void Add(WorkflowId workflow) => _due.Add(workflow);
 
+    /// <summary>A cell of it has changed. Most are of workflows that others plan.</summary>
+    public void AddChanged(WorkflowId workflow)
+    {
+        if (duties.Plans(workflow)) _due.Add(workflow);
+    }
+
     public void Add(IEnumerable<WorkflowId> workflows) => _due.UnionWith(workflows);
 
     public void AddBucket(int bucket) => Add(runs.Of(bucket));
@@ -24,6 +30,7 @@ internal sealed class DuePlans(CellStore store, Planner planner, Duties duties, 
         {
             var next = _due.Min;
             _due.Remove(next);
+            store.CutIfWide();
             PlanNow(next);
             RestIfTight();
         }

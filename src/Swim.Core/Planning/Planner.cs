@@ -53,7 +53,7 @@ internal sealed class Planner
         _grants = new ClaimGrants(call, writes, Waiting, Claims, Majority, _ends);
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
-        Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow);
+        Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times);
     }
 
     /// <summary>Where ready tasks wait.</summary>
@@ -194,6 +194,7 @@ internal sealed class Planner
             var due = Waiting.TakeDue();
             var turn = due is null ? Waiting.TakeTurn() : null;
             if ((due ?? turn?.Task) is not { } next) return;
+            _store.CutIfWide();
             if (plans(next.Workflow) && _store.Find(next.Workflow) is { Run: { } run } cells) Visit(cells, run, next, turn);
         }
 

@@ -32,8 +32,17 @@ public sealed class PoolDirectory
             .Select(entry => entry.Key)));
 
     /// <summary>True when, in that life of the node, only handlers in its own process meet the need.</summary>
-    internal bool IsInProcess(NodeId node, ulong epoch, TaskNeed need) =>
-        Catalogs.TryGetValue(node, out var catalog) && catalog.Epoch == epoch
-        && catalog.Groups.Any(group => group.IsInProcess && group.Meets(need))
-        && !catalog.Groups.Any(group => !group.IsInProcess && group.Meets(need));
+    internal bool IsInProcess(NodeId node, ulong epoch, TaskNeed need)
+    {
+        if (!Catalogs.TryGetValue(node, out var catalog) || catalog.Epoch != epoch) return false;
+        var isMet = false;
+        for (var at = 0; at < catalog.Groups.Count; at++)
+        {
+            if (!catalog.Groups[at].Meets(need)) continue;
+            if (!catalog.Groups[at].IsInProcess) return false;
+            isMet = true;
+        }
+
+        return isMet;
+    }
 }

@@ -422,6 +422,30 @@ internal enum Mutant : byte
 
     /// <summary>An element that is stopped as not needed keeps its effects.</summary>
     HalfDoneElementStays,
+
+    /// <summary>What an input says leaves before the record of its turn is made.</summary>
+    OutputsBeforeEndOfTurn,
+
+    /// <summary>A piece of a checkpoint is made while a turn is open.</summary>
+    CheckpointWithinTurn,
+
+    /// <summary>A full disk does not end the turn.</summary>
+    FullDiskWithinTurn,
+
+    /// <summary>An answer that this node has made itself leaves when its disk becomes full.</summary>
+    OwnAnswerLeavesFullDisk,
+
+    /// <summary>A turn goes on after something was forgotten in it.</summary>
+    ForgettingWithinTurn,
+
+    /// <summary>A node that learns of writes that it has lost goes on under its writer ID, if the turn has written already.</summary>
+    RollbackWaitsForTurn,
+
+    /// <summary>A turn takes inputs however much they have written.</summary>
+    TurnWithoutBudget,
+
+    /// <summary>A record tells of any number of buckets.</summary>
+    RecordOfAnyWidth,
 }
 
 /// <summary>

@@ -26,6 +26,8 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
     private const int DotBytes = 18;
     private const int HeadBytes = 64;
 
+    internal override bool JoinsTurn => Messages.All(static message => message.JoinsTurn);
+
     /// <summary>True for what may stand in a batch: what is of one bucket, and of which many are sent at once.</summary>
     public static bool IsPart(PeerMessage message) => message is RepairAsk or RepairCells or PushAck;
 

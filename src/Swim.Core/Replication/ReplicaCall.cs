@@ -23,6 +23,9 @@ internal sealed class ReplicaCall(ReplicaSettings settings, Prng prng)
     /// <summary>Null until the node takes part; nothing is handled before.</summary>
     public Placement Placement { get; private set; } = null!;
 
+    /// <summary>What this node says to itself within the turn.</summary>
+    public Queue<PeerMessage> Own { get; } = [];
+
     /// <summary>While it is, nothing may be written.</summary>
     public bool IsDiskFull { get; private set; }
 
@@ -42,10 +45,23 @@ internal sealed class ReplicaCall(ReplicaSettings settings, Prng prng)
     public bool PlansSomeOf(int bucket, int level) => level == 0 ? Placement.Plans(bucket) : Placement.Acts(bucket);
 
     /// <summary>True where this node plans the workflow: it is the first acting owner that can read it.</summary>
-    public bool Plans(WorkflowCells workflow) => Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
+    public bool Plans(WorkflowCells workflow) => MayPlan(workflow.Bucket) && Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
+
+    // Saves reading the definition, where an owner before this node can read whatever this node can.
+    private bool MayPlan(int bucket) => Placement.PlannerOf(bucket, Placement.LevelOf(Self)) == Self;
 
     /// <summary>True for a bucket whose writes spread by gossip.</summary>
     public bool Gossips(int bucket) => bucket == Buckets.System || settings.Replicas > ReplicaSettings.PushedOwnersMax;
 
     public void Send(NodeId to, PeerMessage message) => Outbox.Add(new SendToPeer(to, message));
+
+    /// <summary>
+    /// A message about a command. If that <paramref name="isOfApi"/> and this node serves it, it does not wait for the disk: whatever it
+    /// leads to stands later in the same log.
+    /// </summary>
+    public void Send(NodeId to, PeerMessage message, bool isOfApi)
+    {
+        if (isOfApi && to == Self && !IsDiskFull) Own.Enqueue(message);
+        else Send(to, message);
+    }
 }

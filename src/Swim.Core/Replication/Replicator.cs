@@ -45,6 +45,7 @@ internal sealed class Replicator
         _gossip = new GossipHandler(call, store, Intake, Repairer);
         _rounds = new RepairRounds(call, Repairer);
         _answers = new RepairAnswers(call, store);
+        store.Cut = Commit;
     }
 
     public RingViews Views { get; }
@@ -146,7 +147,7 @@ internal sealed class Replicator
         EndInitialSync();
     }
 
-    /// <summary>Makes one record of all that the call wrote, and spreads it.</summary>
+    /// <summary>Makes one record of all that was written since the last, and spreads it.</summary>
     public void Commit()
     {
         var gossip = Acks.Push(_store.Commit(_call.Outbox));
@@ -309,6 +310,7 @@ internal sealed class Replicator
         for (var at = 0; at < push.Frames.Count; at++)
         {
             var frame = push.Frames[at];
+            _store.CutIfWide();
             if (!Intake.TryMerge(from, frame)) continue;
             _call.Send(from, new PushAck(frame.Bucket, frame.Writer, _store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
         }

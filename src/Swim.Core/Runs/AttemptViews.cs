@@ -15,7 +15,7 @@ internal static class AttemptViews
     public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, int task, ref int left)
     {
         var status = cells.StatusOf(task);
-        if (status is null || left <= 0) return [];
+        if (status is null || left <= 0 || !(cells.MayHave(CellKind.AttemptEnd) || cells.MayHave(CellKind.OutputTail))) return [];
         var views = new List<AttemptView>();
         foreach (var key in Keys(cells, task))
         {

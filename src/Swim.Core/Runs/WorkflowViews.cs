@@ -28,7 +28,8 @@ internal static class WorkflowViews
     {
         var left = ViewRoom.Full;
         var tasks = new List<TaskView>(Math.Min(count, run.Definition.Tasks.Count));
-        foreach (var task in run.Definition.Tasks.Skip(from).Take(count)) tasks.Add(TaskOf(cells, run, task, ref left));
+        for (var at = from; at < run.Definition.Tasks.Count && tasks.Count < count; at++)
+            tasks.Add(TaskOf(cells, run, run.Definition.Tasks[at], ref left));
         return Of(cells, run, durable, tasks);
     }
 
@@ -108,7 +109,7 @@ internal static class WorkflowViews
         var attempts = AttemptViews.Of(cells, task.Index, ref room);
         left.Attempts = room;
         return new TaskView(
-            task.Id, task.Tool, [.. task.DependsOn.Select(dependency => run.Definition.Tasks[dependency].Id)], state, status?.Attempt ?? 0,
+            task.Id, task.Tool, NamesOf(run.Definition, task.DependsOn), state, status?.Attempt ?? 0,
             detail.Executor, isShown ? cells.ResultOf(task.Index) ?? default : default, length, failure, StartedOf(status, detail),
             ended ? status!.Timestamp.PhysicalMs : 0)
         {
@@ -118,8 +119,18 @@ internal static class WorkflowViews
             Progress = state != TaskState.Running ? null
                 : status!.IsControl ? FlowWords.ProgressOf(cells, task, status!)
                 : ProgressOf(run, task.Index, detail.Token),
-            StaleInputs = [.. StaleInputs.OfTask(cells, run, task).Take(MergeReport.NamedMax).Select(input => run.Definition.Tasks[input.Task].Id)],
+            StaleInputs = task.RecordsInputs ? StaleInputsOf(cells, run, task) : [],
         };
+    }
+
+    private static string[] StaleInputsOf(WorkflowCells cells, RunState run, TaskDefinition task) =>
+        NamesOf(run.Definition, [.. StaleInputs.OfTask(cells, run, task).Take(MergeReport.NamedMax).Select(static input => input.Task)]);
+
+    private static string[] NamesOf(WorkflowDefinition definition, IReadOnlyList<int> tasks)
+    {
+        var names = tasks.Count == 0 ? [] : new string[tasks.Count];
+        for (var at = 0; at < names.Length; at++) names[at] = definition.Tasks[tasks[at]].Id;
+        return names;
     }
 
     private static TaskProgress? ProgressOf(RunState run, int task, ulong token) =>

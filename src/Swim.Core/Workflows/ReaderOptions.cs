@@ -57,4 +57,8 @@ public sealed record ReaderOptions
 /// <summary>The input of one run.</summary>
 /// <param name="IsGiven">False where the submission came without one.</param>
 /// <param name="Value">The value; null may also be a JSON null that was given.</param>
-public sealed record RunInput(bool IsGiven, JsonNode? Value);
+public sealed record RunInput(bool IsGiven, JsonNode? Value)
+{
+    /// <summary>Keeps what a reading asks of it; null for nobody.</summary>
+    public Reading.InputQuestions? Questions { get; init; }
+}

@@ -15,6 +15,9 @@ internal sealed record ApiService(ServiceDescriptor Descriptor, Func<IApiNode, o
 /// <summary>One row of <see cref="ApiMethods"/>: a method of a service, who may call it, and its route if HTTP has it too.</summary>
 internal sealed class ApiMethod(ApiService service, string name, Role role, HttpOperation? http = null)
 {
+    private MethodInfo? _method;
+    private PropertyInfo? _result;
+
     public MethodDescriptor Descriptor { get; } = service.Descriptor.FindMethodByName(name);
 
     public Audience Audience { get; init; } = Audience.Users;
@@ -39,7 +42,8 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     {
         var call = Invoke(node, [request, context]);
         await call.ConfigureAwait(false);
-        return (IMessage)call.GetType().GetProperty(nameof(Task<>.Result))!.GetValue(call)!;
+        _result ??= _method!.ReturnType.GetProperty(nameof(Task<>.Result))!;
+        return (IMessage)_result.GetValue(call)!;
     }
 
     /// <summary>The same for a method that streams its answer.</summary>
@@ -49,6 +53,7 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     private Task Invoke(IApiNode node, object[] arguments)
     {
         var target = service.Create(node);
-        return (Task)target.GetType().GetMethod(name)!.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
+        _method ??= target.GetType().GetMethod(name)!;
+        return (Task)_method.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
     }
 }

@@ -41,6 +41,7 @@ internal static class ApiMethods
                 (200, "A workflow with this key already exists; nothing new was stored."),
             ],
         }) { Answer = HttpAnswers.SubmitAsync },
+        new(Workflows, nameof(WorkflowsService.SubmitWorkflows), Role.Submit),
         new(Workflows, nameof(WorkflowsService.ListWorkflows), Role.Read,
             Get("/v1/workflows", "Lists the workflows of a namespace, newest first, in pages.", ListRefusals)),
         new(Workflows, nameof(WorkflowsService.GetWorkflow), Role.Read,
@@ -149,10 +150,11 @@ internal static class ApiMethods
         new(Peer, nameof(PeerService.Ping), Role.None) { Audience = Audience.Nodes },
     ];
 
-    private static readonly Dictionary<string, ApiMethod> ByFullName = All.ToDictionary(static method => method.Descriptor.FullName);
+    private static readonly Dictionary<string, ApiMethod> ByPath =
+        All.ToDictionary(static method => $"/{method.Descriptor.Service.FullName}/{method.Descriptor.Name}");
 
     /// <summary>The row of a method of gRPC; null for one that is not in the protos.</summary>
-    public static ApiMethod? Find(IMethod method) => ByFullName.GetValueOrDefault($"{method.ServiceName}.{method.Name}");
+    public static ApiMethod? Find(IMethod method) => ByPath.GetValueOrDefault(method.FullName);
 
     /// <summary>The role that a method needs, by its name.</summary>
     public static Role RoleOf(string name) => All.First(method => method.Rule.Name == name).Rule.Role;

@@ -11,6 +11,7 @@ using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 using Swim.Client.Security;
+using Swim.Core.Primitives;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Hosting;
@@ -79,6 +80,10 @@ internal sealed class EmbeddedNode(
     }
 
     public Guid NewGuid() => Guid.NewGuid();
+
+    // A workflow that is planned where it was submitted saves the messages to its planner and back.
+    public bool Favours(string @namespace, string key) => Running?.Parts is not { State.MapWhileIdle: { } map } parts
+        || map.HomeOwners(Buckets.BucketOf(WorkflowId.PlaceOf(@namespace.Length == 0 ? "default" : @namespace, key)))[0] == parts.Self;
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {

@@ -30,7 +30,6 @@ internal static class ProtoMapping
             State = (WorkflowState)view.State,
             OutputJson = Text(view.Output),
             Layers = view.Layers,
-            Labels = { RunLabels.ToMap(view.Facts?.Labels ?? []) },
             Paused = view.Facts?.IsPaused == true,
             OutputError = view.Facts?.OutputError ?? "",
             Rollback = RollbackMapping.ToProto(view.Facts?.Rollback),
@@ -41,6 +40,7 @@ internal static class ProtoMapping
             SupersededBy = view.SupersededBy?.ToString() ?? "",
             Merges = MergeMapping.ToProto(view.Merges),
         };
+        if (view.Facts?.Labels is { Count: > 0 } labels) workflow.Labels.Add(RunLabels.ToMap(labels));
         for (var at = 0; at < view.Tasks.Count; at++)
             workflow.Tasks.Add(
                 at < seen?.Tasks.Count && ReferenceEquals(view.Tasks[at], seen.Tasks[at]) ? told!.Tasks[at] : ToProto(view.Tasks[at]));
@@ -119,9 +119,9 @@ internal static class ProtoMapping
         if (view.Child is { } child) task.ChildId = child.ToString();
         if (view.Progress is var (millionths, message))
             task.Progress = new V1.TaskProgress { Fraction = (double)millionths / Core.Contract.TaskProgress.Whole, Message = message };
-        task.DependsOn.AddRange(view.DependsOn);
-        task.StaleInputs.AddRange(view.StaleInputs);
-        task.Attempts.AddRange(view.Attempts.Select(ToProto));
+        if (view.DependsOn.Count > 0) task.DependsOn.AddRange(view.DependsOn);
+        if (view.StaleInputs.Count > 0) task.StaleInputs.AddRange(view.StaleInputs);
+        if (view.Attempts.Count > 0) task.Attempts.AddRange(view.Attempts.Select(ToProto));
         return task;
     }
 

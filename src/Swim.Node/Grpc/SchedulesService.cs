@@ -20,7 +20,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     {
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
-        var (read, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
+        var (document, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
+        var read = document.Definition;
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
             throw ApiErrors.Invalid(
                 $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");

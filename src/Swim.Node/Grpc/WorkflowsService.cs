@@ -2,12 +2,13 @@ using System.Diagnostics;
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
+using Swim.Node.Api;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
+using Swim.Node.Http;
 using Swim.Node.Observability;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
@@ -30,6 +31,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
+        CheckWait(request.WaitMs);
         var (read, definition, inputBytes) = await _compiler.CompileAsync(request, context).ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
@@ -37,10 +39,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
             By = ApiCall.Of(context)?.ActOn(id),
-            LeastLevel = read.MembersLevel,
-            Trace = read.Level > 0 || read.Tasks.Any(static task => ToolTrace.Concerns(task.Tool)) || NodeSpans.AreWanted
-                ? TraceOf(context.RequestHeaders)
-                : "",
+            LeastLevel = read.Definition.MembersLevel,
+            Trace = read.UsesTrace || NodeSpans.AreWanted ? TraceOf(context) : "",
         };
         var reply = await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false);
         return new SubmitWorkflowResponse
@@ -49,12 +49,16 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Acked = ProtoMapping.ToProto(reply.Acked),
             Existing = reply.Existing,
             Warnings = { reply.Existing ? [] : _compiler.Warnings(read, inputBytes) },
+            Ended = request.WaitMs > 0 ? await EndOfAsync(@namespace, reply.Id, request.WaitMs, context).ConfigureAwait(false) : null,
         };
     }
 
+    public override Task<SubmitWorkflowsResponse> SubmitWorkflows(SubmitWorkflowsRequest request, ServerCallContext context) =>
+        new BatchSubmission(node, context).SubmitAsync(request);
+
     public override async Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context)
     {
-        if (request.WaitMs is < 0 or > WaitMsMax) throw ApiErrors.Invalid($"wait_ms {request.WaitMs} is out of range: give 0 to {WaitMsMax}.");
+        CheckWait(request.WaitMs);
         if (request.PageSize < 0) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 or more, or 0 for all tasks in one answer.");
         // Who reads on has waited already.
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
@@ -247,6 +251,29 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         return HistoryMapping.ToProto(await _core.AskAsync<HistoryShown>(command, context).ConfigureAwait(false));
     }
 
+    private static void CheckWait(int waitMs)
+    {
+        if (waitMs is < 0 or > WaitMsMax) throw ApiErrors.Invalid($"wait_ms {waitMs} is out of range: give 0 to {WaitMsMax}.");
+    }
+
+    // Asked only now, or it might overtake a submission that waits for a language level. Whatever happens, the workflow is stored.
+    private async Task<Workflow?> EndOfAsync(string @namespace, WorkflowId id, int waitMs, ServerCallContext context)
+    {
+        var wait = TimeSpan.FromMilliseconds(waitMs);
+        var command = new GetCommand(@namespace, id, wait) { Page = TaskPages.RangeOf(int.MaxValue, "") };
+        try
+        {
+            var shown = await _core.AskAsync<Shown>(command, context, wait).ConfigureAwait(false);
+            if (!shown.View.State.IsTerminal()) return null;
+            var page = TaskPages.PageOf(ProtoMapping.ToProto(shown.View), int.MaxValue, "", shown.Page);
+            return page.NextPageToken.Length == 0 ? page : null;
+        }
+        catch (RpcException)
+        {
+            return null;
+        }
+    }
+
     private async Task<OperationResponse> SetPauseAsync(PauseWorkflowRequest request, bool isPaused, ServerCallContext context)
     {
         var command = new PauseCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), isPaused);
@@ -272,10 +299,11 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     }
 
     // As W3C Trace Context says: a parent that is malformed is none, and a state that is too long is dropped.
-    private static string TraceOf(Metadata headers)
+    private static string TraceOf(ServerCallContext context)
     {
-        if (headers.GetValue("traceparent") is not { } parent || !ActivityContext.TryParse(parent, null, out _)) return "";
-        var whole = $"{parent} {headers.GetValue("tracestate")}";
+        var (parent, state) = HttpCall.TraceOf(context);
+        if (!ActivityContext.TryParse(parent, null, out _)) return "";
+        var whole = $"{parent} {state}";
         return Encoding.UTF8.GetByteCount(whole) <= SubmitCommand.TraceBytesMax ? whole : parent;
     }
 }

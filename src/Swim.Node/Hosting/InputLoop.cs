@@ -10,7 +10,11 @@ namespace Swim.Node.Hosting;
 /// </summary>
 internal sealed class InputLoop : IDisposable
 {
-    private const long TurnMsMax = 500;
+    private const long InputsMsMax = 500;
+
+    // Of one turn: a flood of inputs must not keep timers and planning out.
+    private const int TurnInputsMax = 64;
+    private const long TurnMsMax = 5;
 
     // An input that takes longer is not waited for at the end: it may never return.
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
@@ -51,6 +55,9 @@ internal sealed class InputLoop : IDisposable
     /// <summary>Called when an input throws, while its stack still stands.</summary>
     public Action? OnThrowing { get; set; }
 
+    /// <summary>Called after a turn: some inputs that waited already, taken one after another.</summary>
+    public Action<Now>? OnTurnEnded { get; init; }
+
     public void Start() => _thread.Start();
 
     /// <summary>Queues an input; false when the queue is full or the loop has stopped, and then nothing happens.</summary>
@@ -80,7 +87,7 @@ internal sealed class InputLoop : IDisposable
         {
             if (_isStopping || _inputs.Count >= capacity) return false;
             _inputs.Enqueue(input);
-            Monitor.Pulse(_gate);
+            if (_inputs.Count == 1) Monitor.Pulse(_gate);
             return true;
         }
     }
@@ -127,16 +134,40 @@ internal sealed class InputLoop : IDisposable
     private bool RunInputs(long timersBegan)
     {
         var now = HostClock.Now.Ticks;
-        var until = now + Math.Min(now - timersBegan, TurnMsMax * Now.TicksPerMs);
+        var until = now + Math.Min(now - timersBegan, InputsMsMax * Now.TicksPerMs);
         do
         {
             if (!TryTake(out var input)) return false;
-            Step();
-            input?.Invoke(HostClock.Now);
-            Step();
+            if (input is not null) RunTurn(input);
         }
         while (HostClock.Now.Ticks < until && Waiting > 0);
         return true;
+    }
+
+    private void RunTurn(Action<Now> first)
+    {
+        var now = HostClock.Now;
+        var until = now.Ticks + (TurnMsMax * Now.TicksPerMs);
+        var left = OnTurnEnded is null ? 1 : TurnInputsMax;
+        for (var input = first; input is not null; input = --left > 0 && now.Ticks < until ? TakeWaiting() : null)
+        {
+            Run(input, now);
+            now = HostClock.Now;
+        }
+
+        if (OnTurnEnded is { } end && !_isAbandoned) Run(end, now);
+    }
+
+    private void Run(Action<Now> input, Now now)
+    {
+        Step();
+        input(now);
+        Step();
+    }
+
+    private Action<Now>? TakeWaiting()
+    {
+        lock (_gate) return !_isStopping && _inputs.TryDequeue(out var input) ? input : null;
     }
 
     // False when the loop ends; a null input when a timer is due first.

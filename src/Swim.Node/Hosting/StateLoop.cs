@@ -10,6 +10,7 @@ using Swim.Core.Ownership;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Ring;
 using Swim.Core.Storage;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
@@ -26,6 +27,8 @@ namespace Swim.Node.Hosting;
 internal sealed class StateLoop : IDisposable
 {
     private const int InputsMax = 65_536;
+    private const int IdleInputsMax = 256;
+    private const int IdleBacklogMax = 256;
 
     // Timers are due several times within it.
     private static readonly TimeSpan TimerGapMax = TimeSpan.FromMilliseconds(300);
@@ -55,18 +58,20 @@ internal sealed class StateLoop : IDisposable
     private volatile bool _isDiskFull;
     private volatile bool _waitsForDisk;
     private volatile Refused? _refusal;
+    private volatile BucketMap? _mapWhileIdle;
     private long _framesBytes;
     private bool _isToldFull;
     private long? _timerTicks;
 
     public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
-        (_kernel, _counters, _metrics, _log) = (new StateKernel(self, replica, scheduler), counters, metrics, log);
+        _kernel = new StateKernel(self, replica, scheduler) { HasLongTurns = true };
+        (_counters, _metrics, _log) = (counters, metrics, log);
         (_replica, _scheduler) = (replica, scheduler);
         _isDebugged = options.IsDebugged;
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
-        _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal);
+        _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal) { OnTurnEnded = EndTurn };
         _tools = new ToolRunner(
             options.AllowShell, new HttpAccess(options.HttpAllow),
             (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
@@ -109,6 +114,11 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Among how many live members this node plans; 0 while it waits for an exchange of state.</summary>
     public int PlansAmong => _plansAmong;
 
+    /// <summary>
+    /// The ring, while new workflows are best planned here: every member stores all of them anyway, and this one has time. Else null.
+    /// </summary>
+    public BucketMap? MapWhileIdle => _mapWhileIdle;
+
     /// <summary>The workers that are connected here.</summary>
     public WorkerConnections Connections { get; }
 
@@ -134,7 +144,7 @@ internal sealed class StateLoop : IDisposable
     public void OnFullChanged(bool isFull)
     {
         _isDiskFull = isFull;
-        // CarryOutputs sees it, after whatever input is next.
+        // EndTurn sees it, after whatever turn is next.
         Post(static _ => { });
     }
 
@@ -212,12 +222,12 @@ internal sealed class StateLoop : IDisposable
     public void OnPersisted(long position) => Post(now => _kernel.OnPersisted(now, position));
 
     /// <summary>It is time for a checkpoint.</summary>
-    public void OnCheckpointDue() => Post(_ => GivePiece());
+    public void OnCheckpointDue() => Post(GivePiece);
 
     /// <summary>A piece of a checkpoint was dealt with.</summary>
-    public void OnPieceWritten(CheckpointStep step) => Post(_ =>
+    public void OnPieceWritten(CheckpointStep step) => Post(now =>
     {
-        if (step == CheckpointStep.Written) GivePiece();
+        if (step == CheckpointStep.Written) GivePiece(now);
         else _kernel.OnCheckpointEnded(step == CheckpointStep.Completed);
     });
 
@@ -245,7 +255,6 @@ internal sealed class StateLoop : IDisposable
         {
             Interlocked.Add(ref _framesBytes, -bytes);
             _kernel.OnMessage(now, from, message);
-            CarryOutputs();
         });
         if (!isTaken) Interlocked.Add(ref _framesBytes, -bytes);
         return isTaken;
@@ -312,9 +321,7 @@ internal sealed class StateLoop : IDisposable
     // Nothing is begun for callers that gave up while their command waited.
     private void Serve(Now now, long id, Command command)
     {
-        if (!_commands.ContainsKey(id)) return;
-        _kernel.OnCommand(now, id, command);
-        CarryOutputs();
+        if (_commands.ContainsKey(id)) _kernel.OnCommand(now, id, command);
     }
 
     private void Tell(Command command, Reply reply)
@@ -323,30 +330,32 @@ internal sealed class StateLoop : IDisposable
         if (command is CancelCommand cancel && reply is CancelAccepted accepted) _log.Work.CancelAsked(cancel.Id, accepted.State);
     }
 
-    private void Post(Action<Now> input) => _loop.Post(now =>
-    {
-        input(now);
-        CarryOutputs();
-    });
+    private void Post(Action<Now> input) => _loop.Post(input);
 
     private void OnTimer(Now now, NodeTimer timer)
     {
         if (now.Since(_timerTicks ?? now.Ticks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
         _timerTicks = now.Ticks;
         _kernel.OnTimer(now, timer);
-        CarryOutputs();
+        EndTurn(now);
     }
 
-    // All that came before it has been handed to the writer: outputs never wait in the kernel.
-    private void GivePiece() => _disk!.Write(_kernel.NextPiece());
+    // All that came before it is handed to the writer first.
+    private void GivePiece(Now now)
+    {
+        EndTurn(now);
+        _disk!.Write(_kernel.NextPiece());
+    }
 
     private StateSnapshot Look() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with { Flapping = _flapping.Count };
 
-    private void CarryOutputs()
+    private void EndTurn(Now now)
     {
         if (_loop.IsAbandoned) return;
         // Not in its turn among the inputs: those before it would go on filling the writer's queue, and the loop would wait for that.
-        if (_isToldFull != _isDiskFull) _kernel.OnDiskFull(HostClock.Now, _isToldFull = !_isToldFull);
+        if (_isToldFull != _isDiskFull) _kernel.OnDiskFull(now, _isToldFull = !_isToldFull);
+        _kernel.EndTurn(now);
+        if (_loop.IsAbandoned) return;
         // Before anybody is told of a change of it.
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         while (_kernel.TryTake(out var output)) Carry(output!);
@@ -357,6 +366,8 @@ internal sealed class StateLoop : IDisposable
         if (_replica.RingFingerprint != _ring) _metrics.Membership.RingChanged();
         _ring = _replica.RingFingerprint;
         _plansAmong = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;
+        var isIdle = _plansAmong > 1 && _replica.BacklogCount < IdleBacklogMax && !_scheduler.IsDraining && _loop.Waiting < IdleInputsMax;
+        _mapWhileIdle = isIdle && _replica.Placement!.Map is var map && map.Replicas == map.Members.Length ? map : null;
     }
 
     private void Append(Persist persist)

@@ -8,6 +8,9 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
 {
     public HttpContext Http => context;
 
+    /// <summary>True where messages are to name the settings of an application, and not the options of <c>swim node</c>.</summary>
+    public bool NamesSettings { get; init; }
+
     protected override string MethodCore => context.Request.Path;
 
     protected override string HostCore => context.Request.Host.Value ?? "";
@@ -16,19 +19,24 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
 
     protected override DateTime DeadlineCore => DateTime.MaxValue;
 
-    protected override Metadata RequestHeadersCore =>
-        new() { { "traceparent", context.Request.Headers.TraceParent.ToString() },
-            { "tracestate", context.Request.Headers.TraceState.ToString() } };
+    protected override Metadata RequestHeadersCore => Metadata.Empty;
 
     protected override CancellationToken CancellationTokenCore => cancellation;
 
-    protected override Metadata ResponseTrailersCore { get; } = [];
+    protected override Metadata ResponseTrailersCore => field ??= [];
 
     protected override Status StatusCore { get; set; }
 
     protected override WriteOptions? WriteOptionsCore { get; set; }
 
-    protected override AuthContext AuthContextCore { get; } = new(null, []);
+    protected override AuthContext AuthContextCore => field ??= new(null, []);
+
+    /// <summary>The headers of W3C Trace Context, of any kind of call; empty where one is missing.</summary>
+    public static (string Parent, string State) TraceOf(ServerCallContext context)
+    {
+        var headers = (context is HttpCall call ? call.Http : context.GetHttpContext()).Request.Headers;
+        return (headers.TraceParent.ToString(), headers.TraceState.ToString());
+    }
 
     protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
 

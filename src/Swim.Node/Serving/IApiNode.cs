@@ -45,6 +45,14 @@ internal interface IApiNode
 
     ReadingRoom Reading { get; }
 
+    ReadDocuments Documents { get; }
+
+    /// <summary>Members and workers as they are now.</summary>
+    ClusterSight Sight { get; }
+
+    /// <summary>True on a virtual clock, where a seed has to repeat the order of calls.</summary>
+    bool IsSimulated { get; }
+
     /// <summary>Null without TLS.</summary>
     Gate? Gate { get; }
 

@@ -63,6 +63,12 @@ internal sealed record NodeParts(
 
     public DeclarationBook Declarations { get; } = new();
 
+    public ReadDocuments Documents { get; } = new();
+
+    public ClusterSight Sight => new(Membership.Members, State.Pools);
+
+    public bool IsSimulated => false;
+
     public bool HasJoined => Membership.IsReady;
 
     public long NowMs => HostClock.Now.WallMs;

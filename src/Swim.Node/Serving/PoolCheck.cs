@@ -46,6 +46,12 @@ internal sealed class PoolCheck(IApiNode node)
             .Select(static missing => $"{missing} A task will wait.")
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
+    /// <summary>True where reading the document asks other nodes, so that the next reading may find otherwise.</summary>
+    public bool Doubts(WorkflowDefinition definition) => Doubted(definition).Any();
+
+    private IEnumerable<TaskNeed> Doubted(WorkflowDefinition definition) => NeedsOf(definition).DistinctBy(static need => need.Tool)
+        .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)));
+
     private bool IsOwn(TaskNeed need) => node.OwnTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
 
     // True where a worker has the tool, had it a moment ago, or is about to connect from this process.
@@ -57,9 +63,7 @@ internal sealed class PoolCheck(IApiNode node)
     /// </summary>
     private async Task<Dictionary<string, Wording>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
     {
-        var doubted = NeedsOf(definition).DistinctBy(static need => need.Tool)
-            .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)))
-            .Take(NamedMax).ToList();
+        var doubted = Doubted(definition).Take(NamedMax).ToList();
         if (doubted.Count == 0) return [];
         var asked = node.Members.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
         var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);

@@ -44,9 +44,9 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
     }
 
     // The planner asks for the submitter's grants. Those alone would let a worker do whatever any submitter may.
-    private WorkflowDefinition Admit(WorkflowDefinition definition)
+    private ReadDocument Admit(ReadDocument read)
     {
-        if (worker is null || GuardedTools.LackedByWorker(worker.Grants, definition).FirstOrDefault() is not { } grant) return definition;
+        if (worker is null || GuardedTools.LackedByWorker(worker.Grants, read.Definition).FirstOrDefault() is not { } grant) return read;
         var denial = worker.Lacks($"the grant {grant} for the worker");
         node.Gate!.NoteRefusal(worker, denial);
         throw denial.ToException();

@@ -2,6 +2,7 @@ using System.Text;
 using Grpc.Core;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Reading;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Security.Access;
@@ -10,20 +11,27 @@ using Swim.V1;
 namespace Swim.Node.Serving;
 
 /// <summary>A workflow as a client or a handler wrote it.</summary>
-internal sealed record WorkflowSource(string Document, string Format, IReadOnlyDictionary<string, string>? Included, string InputJson);
+internal sealed record WorkflowSource(string Document, string Format, IReadOnlyDictionary<string, string>? Included, string InputJson)
+{
+    /// <summary>Characters of all its documents and their paths.</summary>
+    public int Length { get; } = Document.Length + (Included is { Count: > 0 } ? Included.Sum(static one => one.Key.Length + one.Value.Length) : 0);
+}
 
 /// <summary>A workflow as it was read, and its definition and input in the form that is stored.</summary>
-internal sealed record CompiledWorkflow(WorkflowDefinition Read, byte[] Definition, byte[] Input);
+internal sealed record CompiledWorkflow(ReadDocument Read, byte[] Definition, byte[] Input);
 
 /// <summary>Checks documents by the rules of this cluster, within the node's memory for reading. Throws the API's errors.</summary>
 internal sealed class WorkflowCompiler(IApiNode node)
 {
     private const int ProblemsMax = 100;
 
+    // Characters that are read without waiting for room: no more threads than there are can do so at once.
+    private const int SmallLength = 4_096;
+
     private readonly PoolCheck _pools = new(node);
 
     /// <summary>With the submission's labels and consistency, and only with tools that its caller may use.</summary>
-    public async Task<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var consistency = ReadConsistency(request.Consistency);
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
@@ -32,26 +40,29 @@ internal sealed class WorkflowCompiler(IApiNode node)
             throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString());
         return compiled;
 
-        WorkflowDefinition Admit(WorkflowDefinition read)
+        ReadDocument Admit(ReadDocument read)
         {
-            ApiCall.Of(context)?.RequireTools(GuardedTools.Of(read));
-            if (request.Labels.Count > 0) read = WithLabels(read, request.Labels);
-            return read with { Consistency = consistency ?? read.Consistency };
+            ApiCall.Of(context)?.RequireTools(read.Guarded);
+            if (request.Labels.Count == 0 && consistency is null) return read;
+            var labelled = request.Labels.Count > 0 ? WithLabels(read.Definition, request.Labels) : read.Definition;
+            var changed = labelled with { Consistency = consistency ?? labelled.Consistency };
+            return new ReadDocument(changed) { Warnings = WarningsOf(read) };
         }
     }
 
-    /// <summary><paramref name="admit"/> may refuse or change what was read. The size of the result is the caller's to check.</summary>
-    public async Task<CompiledWorkflow> CompileAsync(
-        WorkflowSource source, Func<WorkflowDefinition, WorkflowDefinition> admit, CancellationToken cancel)
+    /// <summary>
+    /// <paramref name="admit"/> may refuse or change what was read; it is asked each time, whoever has sent the document before. The size
+    /// of the result is the caller's to check.
+    /// </summary>
+    public async ValueTask<CompiledWorkflow> CompileAsync(
+        WorkflowSource source, Func<ReadDocument, ReadDocument> admit, CancellationToken cancel)
     {
-        using var room = await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel)
-            .ConfigureAwait(false);
+        using var room = source.Length + source.InputJson.Length <= SmallLength
+            ? null
+            : await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
         var input = ReadInput(source.InputJson);
-        var options = new ReaderOptions { Input = input };
-        var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
-        if (!reading.TryGet(out var read)) throw Refuse(reading.Errors);
-        read = admit(read);
-        return new CompiledWorkflow(read, CanonicalWorkflow.Write(read), input.IsGiven ? CanonicalJson.Write(input.Value) : []);
+        var read = admit(node.Documents.Find(source, input, node.Sight) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false));
+        return new CompiledWorkflow(read, read.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
     }
 
     /// <summary>The definition, or all that is wrong. The input is not known yet, so paths into it are not looked at.</summary>
@@ -66,8 +77,11 @@ internal sealed class WorkflowCompiler(IApiNode node)
     }
 
     /// <inheritdoc cref="PoolCheck.Warnings"/>
-    public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
-        _pools.Warnings(definition, input);
+    public IEnumerable<string> Warnings(WorkflowDefinition definition) => _pools.Warnings(definition);
+
+    /// <inheritdoc cref="PoolCheck.Warnings"/>
+    public IEnumerable<string> Warnings(ReadDocument read, ReadOnlyMemory<byte> input) =>
+        read.HasWaits && !input.IsEmpty ? _pools.Warnings(read.Definition, input) : WarningsOf(read);
 
     public static RunInput ReadInput(string json, string field = "input_json")
     {
@@ -76,6 +90,19 @@ internal sealed class WorkflowCompiler(IApiNode node)
             ? new RunInput(true, root.ToJsonNode())
             : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
     }
+
+    private async Task<ReadDocument> ReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel)
+    {
+        var sight = node.Sight;
+        var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() } };
+        var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
+        if (!reading.TryGet(out var definition)) throw Refuse(reading.Errors);
+        var read = new ReadDocument(definition);
+        if (!_pools.Doubts(definition)) node.Documents.Keep(source, options.Input, sight, read);
+        return read;
+    }
+
+    private string[] WarningsOf(ReadDocument read) => read.Warnings ??= [.. _pools.Warnings(read.Definition)];
 
     private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, CancellationToken cancel)
     {

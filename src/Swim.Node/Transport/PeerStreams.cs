@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Push;
 using Swim.Node.Observability;
 using Swim.V1;
 
@@ -22,6 +23,7 @@ internal sealed class PeerStreams(
     public const string ClusterHeader = "swim-cluster-id";
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];
+    private (PeerMessage? Message, int Level, byte[] Frame) _lastPush;
 
     /// <inheritdoc cref="PeerStream.QueueBytesMax"/>
     public long QueueBytesMax { get; init; } = PeerStream.UsualQueueBytes;
@@ -45,7 +47,7 @@ internal sealed class PeerStreams(
             return;
         }
 
-        var frame = PeerCodec.Encode(message, member.Meta.Level);
+        var frame = Encode(message, member.Meta.Level);
         if (frame.Length > PeerCodec.FrameBytesMax)
         {
             counters.Add("peer_frames_too_large");
@@ -78,5 +80,14 @@ internal sealed class PeerStreams(
     public async ValueTask DisposeAsync()
     {
         foreach (var stream in _streams.Values) await stream.DisposeAsync().ConfigureAwait(false);
+    }
+
+    // One push goes to several owners in a row.
+    private byte[] Encode(PeerMessage message, int level)
+    {
+        if (ReferenceEquals(_lastPush.Message, message) && _lastPush.Level == level) return _lastPush.Frame;
+        var frame = PeerCodec.Encode(message, level);
+        _lastPush = message is PushCells ? (message, level, frame) : default;
+        return frame;
     }
 }

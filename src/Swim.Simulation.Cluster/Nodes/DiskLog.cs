@@ -47,6 +47,9 @@ internal sealed class DiskLog
     /// <summary>Told when the disk has no room for a record, and when it has again; meanwhile records wait.</summary>
     public required Action<bool> OnFullChanged { get; init; }
 
+    /// <summary>Has the kernel end its turn, and hand in the record.</summary>
+    public required Action EndTurn { get; init; }
+
     /// <summary>How many checkpoints this life completed.</summary>
     public int Checkpoints { get; private set; }
 
@@ -143,8 +146,8 @@ internal sealed class DiskLog
     {
         var step = WriteAll();
         _piece = null;
-        _isSyncing = false;
         GoOn(step);
+        _isSyncing = false;
         if (_waiting.Count > 0 || _piece is not null) BeginSync();
         TellDurable();
     }
@@ -175,6 +178,12 @@ internal sealed class DiskLog
     {
         if (step == CheckpointStep.Completed) Checkpoints++;
         if (step is CheckpointStep.Completed or CheckpointStep.GivenUp) _kernel.OnCheckpointEnded(step == CheckpointStep.Completed);
-        else if (step == CheckpointStep.Written || _log.IsCheckpointDue) _piece = _kernel.NextPiece();
+        else if (step == CheckpointStep.Written || _log.IsCheckpointDue) TakePiece();
+    }
+
+    private void TakePiece()
+    {
+        if (!InjectedBugs.Is(Mutant.CheckpointWithinTurn)) EndTurn();
+        _piece = _kernel.NextPiece();
     }
 }

@@ -29,6 +29,7 @@ internal sealed class StateHost
     private readonly StateKernel _kernel;
     private readonly DiskLog _log;
     private readonly TaskRunner _tasks;
+    private readonly TurnLengths? _turns;
     private readonly SortedDictionary<long, Action<Reply>> _asked = [];
     private readonly List<Action<WorkerOutput>> _workers = [];
     private long _lastAsked;
@@ -43,9 +44,14 @@ internal sealed class StateHost
         _prng = new Prng(StableHash.Of(world.Seed, setup.Id.Value, seed: number + 1_000));
         Replica = KernelFactory.Replica(setup, world, new Prng(_prng.NextUInt64()));
         Scheduler = KernelFactory.Scheduler(setup);
-        _kernel = new StateKernel(setup.Id, Replica, Scheduler);
+        _kernel = new StateKernel(setup.Id, Replica, Scheduler) { HasLongTurns = world.HasLongTurns };
         _tasks = new TaskRunner(setup, life, clock, world, new Prng(_prng.NextUInt64()), OnTaskEnd);
-        _log = new DiskLog(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage) { OnFullChanged = OnFullChanged };
+        _log = new DiskLog(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage)
+        {
+            OnFullChanged = OnFullChanged,
+            EndTurn = EndTurn,
+        };
+        _turns = world.HasLongTurns ? new TurnLengths(new Prng(_prng.NextUInt64())) : null;
         _log.ReadAside(Replica);
     }
 
@@ -77,7 +83,7 @@ internal sealed class StateHost
     public void Start()
     {
         _kernel.Start(_clock.Now);
-        Drain();
+        AfterInput();
     }
 
     /// <summary>The membership core sees other members; the kernel, on its own loop, hears of it a little later.</summary>
@@ -87,7 +93,7 @@ internal sealed class StateHost
         HandOver(() =>
         {
             _kernel.OnMembers(_clock.Now, members);
-            Drain();
+            AfterInput();
         });
     }
 
@@ -113,7 +119,7 @@ internal sealed class StateHost
     {
         if (PeerCodec.TryDecode(frame, out var message)) _kernel.OnMessage(_clock.Now, from, message!);
         else Malformed++;
-        Drain();
+        AfterInput();
     }
 
     /// <summary>A client asks. <paramref name="onReply"/> is called at most once: never where the process ends first.</summary>
@@ -122,7 +128,7 @@ internal sealed class StateHost
         var id = ++_lastAsked;
         _asked[id] = onReply;
         _kernel.OnCommand(_clock.Now, id, command);
-        Drain();
+        AfterInput();
     }
 
     /// <summary>A worker connects. Gives what takes its messages.</summary>
@@ -133,7 +139,7 @@ internal sealed class StateHost
         return input =>
         {
             _kernel.OnWorker(_clock.Now, connection, input);
-            Drain();
+            AfterInput();
         };
     }
 
@@ -141,7 +147,7 @@ internal sealed class StateHost
     public void Stop()
     {
         _kernel.Drain(_clock.Now, true);
-        Drain();
+        AfterInput();
     }
 
     /// <summary>True when the node leaves and has nothing left.</summary>
@@ -157,18 +163,44 @@ internal sealed class StateHost
     private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome)
     {
         _kernel.OnTaskFinished(_clock.Now, attempt, outcome);
-        Drain();
+        AfterInput();
     }
 
     private void OnFullChanged(bool isFull)
     {
         _kernel.OnDiskFull(_clock.Now, isFull);
-        Drain();
+        AfterInput();
     }
 
     private void OnDurable(long position)
     {
         _kernel.OnPersisted(_clock.Now, position);
+        AfterInput();
+    }
+
+    private void AfterInput()
+    {
+        var left = _turns is null ? TimeSpan.Zero : _turns.OnInput();
+        if (left == TimeSpan.Zero)
+        {
+            EndTurn();
+            return;
+        }
+
+        if (left is { } time) EndTurnAfter(time, _turns!.Number);
+        Drain();
+    }
+
+    private void EndTurnAfter(TimeSpan time, long number) => _world.Timeline.After(
+        time, new SimEvent(EventKind.TurnEnd, _setup.Index, _life, default, () =>
+        {
+            if (_turns!.Number == number) EndTurn();
+        }));
+
+    private void EndTurn()
+    {
+        _turns?.End();
+        _kernel.EndTurn(_clock.Now);
         Drain();
     }
 
@@ -191,7 +223,7 @@ internal sealed class StateHost
                 _world.Timeline.At(_clock.ToVirtual(timer.DueTicks), new SimEvent(EventKind.StateTimer, _setup.Index, _life, default, () =>
                 {
                     _kernel.OnTimer(_clock.Now, timer.Timer);
-                    Drain();
+                    AfterInput();
                 }));
                 break;
             case RemovalsChanged changed:

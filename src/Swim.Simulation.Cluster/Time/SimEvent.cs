@@ -44,6 +44,9 @@ public enum EventKind : byte
 
     /// <summary>A worker acts, or a message passes between it and its node.</summary>
     Worker,
+
+    /// <summary>A turn of the state kernel ends.</summary>
+    TurnEnd,
 }
 
 /// <summary>

@@ -24,6 +24,7 @@ public static class ScenarioRunner
         cluster.World.Forgetting = plan.Forgetting;
         cluster.World.Replicas = plan.Replicas;
         cluster.World.WritersFull = plan.WritersFull;
+        cluster.World.HasLongTurns = true;
         cluster.LookEvery = plan.LookEvery;
         var work = plan.Work is null ? null : new Workload(cluster, plan.Work);
         if (work is not null) plan.Clients?.Invoke(work);

@@ -16,18 +16,18 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 {
     public NodeOptions Options => nodes.Options;
 
-    public NodeId Self => Sight.Id;
+    public NodeId Self => Seen.Id;
 
-    public string Name => Sight.Name;
+    public string Name => Seen.Name;
 
     // A call waits for a node that is starting.
     public bool HasJoined => true;
 
     public long NowMs => nodes.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public IEnumerable<MemberRecord> Members => Sight.Members.Members.Values;
+    public IEnumerable<MemberRecord> Members => Seen.Members.Members.Values;
 
-    public PoolDirectory Pools => Sight.Pools;
+    public PoolDirectory Pools => Seen.Pools;
 
     public IReadOnlyList<string> McpPools => [];
 
@@ -39,18 +39,24 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 
     public ReadingRoom Reading => nodes.Driver.Reading;
 
+    public ReadDocuments Documents => field ??= new();
+
+    public ClusterSight Sight => new(Seen.Members, Seen.Pools);
+
+    public bool IsSimulated => true;
+
     public Gate? Gate => null;
 
     public CancellationToken Stopping => nodes.Driver.Stopping;
 
     public bool HasDeadlines => false;
 
-    private NodeSight Sight =>
+    private NodeSight Seen =>
         nodes.Driver.Sights is var all && index is { } own ? all[own] : all.FirstOrDefault(static one => one.IsUp, all[0]);
 
-    public MemberRecord? FindMember(NodeId node) => Sight.Members.Members.GetValueOrDefault(node);
+    public MemberRecord? FindMember(NodeId node) => Seen.Members.Members.GetValueOrDefault(node);
 
-    public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => nodes.Driver.AskAsync(Sight.Index, command, cancel);
+    public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => nodes.Driver.AskAsync(Seen.Index, command, cancel);
 
     public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() =>
         Task.FromResult<IReadOnlyList<WorkerGroup>?>([.. Pools.GroupsOn(node => node == Self)]);

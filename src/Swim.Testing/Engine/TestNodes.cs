@@ -71,6 +71,8 @@ internal sealed class TestNodes : IOwnNode, IHostedService, IDisposable
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed) =>
         new LocalInvoker(new SimulatedApi(this, server.Port - 1), closed);
 
+    public bool Favours(string @namespace, string key) => true;
+
     public Guid NewGuid()
     {
         var (seed, number) = ((ulong)_test.Seed, (ulong)Interlocked.Increment(ref _guids));

@@ -15,6 +15,7 @@ internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
     private int _idle;
     private int _offered;
     private int _tripped;
+    private bool _isUngranted;
 
     /// <summary>What its workers have in common.</summary>
     public WorkerGroup Kind => kind;
@@ -65,7 +66,12 @@ internal sealed class SlotGroup(WorkerGroup kind, Action onTripped)
     }
 
     /// <summary>Promises idle slots to the planners that want them.</summary>
-    public void Grant(ExecutorCall call) => call.Grant(Ledger.GrantOf(_idle), kind.Number);
+    public void Grant(ExecutorCall call)
+    {
+        if (call.Ungranted is null) call.Grant(Ledger.GrantOf(_idle), kind.Number);
+        else if (!_isUngranted) call.Ungranted.Add(this);
+        _isUngranted = call.Ungranted is not null;
+    }
 
     private void Count(WorkerSlots slots, int sign)
     {

@@ -18,7 +18,7 @@ internal sealed class Worker(long connection, WorkerHello hello)
     public List<WorkerSlots> Slots { get; } = [];
 
     /// <summary>Those that it was not released from, by token.</summary>
-    public SortedDictionary<string, WorkerAttempt> Attempts { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, WorkerAttempt> Attempts { get; } = new(StringComparer.Ordinal);
 
     public bool IsConnected { get; set; } = true;
 

@@ -14,7 +14,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
 {
     private static readonly TaskFailure Cancelled = new(ToolFailureCode.Cancelled, "Stopped on request.", true);
 
-    private readonly SortedDictionary<AttemptId, WorkerAttempt> _attempts = [];
+    private readonly Dictionary<AttemptId, WorkerAttempt> _attempts = [];
 
     /// <summary>How many there are. One counts until its end is stored.</summary>
     public int Count => _attempts.Count;

@@ -69,8 +69,8 @@ internal sealed class WorkerTable
     {
         var terms = dispatch.ForWorker!;
         var need = new TaskNeed(dispatch.Tool, terms.Capabilities);
-        var groups = terms.Group == 0 ? Groups.All : Groups.Find(terms.Group) is { } named ? [named] : [];
-        if (groups.FirstOrDefault(group => group.Next is not null && group.Kind.Meets(need))?.Next is not { } slots) return false;
+        var group = terms.Group == 0 ? FirstWithRoom(need) : Groups.Find(terms.Group);
+        if (group?.Next is not { } slots || !group.Kind.Meets(need)) return false;
         Attempts.Assign(call, planner, dispatch, slots);
         return true;
     }
@@ -91,6 +91,8 @@ internal sealed class WorkerTable
 
         Catalog.Tend(call);
     }
+
+    private SlotGroup? FirstWithRoom(TaskNeed need) => Groups.All.FirstOrDefault(group => group.Next is not null && group.Kind.Meets(need));
 
     private void Tend(ExecutorCall call, Worker worker, TimeSpan length, bool isPingDue)
     {

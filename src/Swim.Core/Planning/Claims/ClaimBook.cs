@@ -17,8 +17,8 @@ namespace Swim.Core.Planning.Claims;
 /// </summary>
 internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter writes, Offers pools, Deadlines retries)
 {
-    private readonly SortedDictionary<AttemptId, ClaimWatch> _claims = [];
-    private readonly SortedDictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
+    private readonly Dictionary<AttemptId, ClaimWatch> _claims = [];
+    private readonly Dictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
 
     /// <summary>Those with large arguments or results.</summary>
     public LargeClaims Large { get; } = new(store, retries);
@@ -27,7 +27,9 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
     public IEnumerable<WorkflowId> Workflows => _claims.Keys.Select(static attempt => attempt.Workflow);
 
     /// <summary>The claims that hold a lease of most home owners, ascending.</summary>
-    public IEnumerable<(AttemptId Attempt, ClaimWatch Claim)> Leased => _claims.Where(static entry => entry.Value.Ballot is not null).Select(static entry => (entry.Key, entry.Value));
+    public IEnumerable<(AttemptId Attempt, ClaimWatch Claim)> Leased =>
+        _claims.Where(static entry => entry.Value.Ballot is not null).OrderBy(static entry => entry.Key)
+            .Select(static entry => (entry.Key, entry.Value));
 
     /// <summary>The claim, if it is watched.</summary>
     public ClaimWatch? Find(AttemptId attempt) => _claims.GetValueOrDefault(attempt);

@@ -48,6 +48,7 @@ internal static class Dispatches
     // A retry by hand that keeps the key goes on where the failed attempt was.
     private static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
     {
+        if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
         var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));
         return Enumerable.Range(0, Math.Max(0, attempt.Generation - first) + 1)
             .Select(back => TaskCheckpoint.Of(cells, attempt with { Generation = attempt.Generation - back }))

@@ -12,6 +12,8 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
     private readonly Queue<ulong> _favoured = [];
     private long _turns;
 
+    public ToolTimes Times { get; } = new();
+
     /// <summary>True when a slot is in hand that the next task of the line should take.</summary>
     public bool HasFor(SlotQueue.Line line) => _inHand.Count > 0 && demands.SearchOf(line) is var search
         && BestTier(search.Candidates, line.First.Order.Priority) is { } tier && search.Allows(call.Now, tier);
@@ -24,10 +26,13 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
     {
         var candidates = offers.For(wish);
         var tier = BestTier(candidates, priority);
-        var best = _inHand.Where(offer => offer.Account.MaySpendOn(priority) && candidates.TierOf(offer) == tier);
-        if (wish.Strategy == Strategy.Learned) best = LearnedRouting.Choice([.. best], wish.Need.Tool, _turns);
-        var chosen = wish.Strategy == Strategy.Weighted ? Strategies.BySlots([.. best], taskHash)
-            : best.MaxBy(offer => Strategies.ScoreOf(wish.Strategy, offer, taskHash, call.Placement))!;
+        var best = new List<Offer>(_inHand.Count);
+        foreach (var offer in _inHand)
+        {
+            if (offer.Account.MaySpendOn(priority) && candidates.TierOf(offer) == tier) best.Add(offer);
+        }
+
+        var chosen = OwnForBrief(best, wish) ?? ByStrategy(best, taskHash, wish);
         chosen.LastTurn = ++_turns;
         if (wish.Strategy == Strategy.Learned) offers.Reorder(wish, _turns);
         return chosen.Source;
@@ -68,6 +73,18 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
 
     /// <summary>Forgets the credits of offers that are no more.</summary>
     public void Tend() => _inHand.RemoveWhere(offer => offers.Find(offer.Source) != offer);
+
+    private Offer? OwnForBrief(List<Offer> equals, SlotWish wish) =>
+        wish is { Strategy: Strategy.Ring, Home: null } && Times.IsBrief(wish.Need.Tool)
+            ? equals.Find(offer => offer.Source.Executor == call.Self && offer.Group is { IsInProcess: true })
+            : null;
+
+    private Offer ByStrategy(List<Offer> equals, ulong taskHash, SlotWish wish)
+    {
+        IEnumerable<Offer> best = wish.Strategy == Strategy.Learned ? LearnedRouting.Choice([.. equals], wish.Need.Tool, _turns) : equals;
+        return wish.Strategy == Strategy.Weighted ? Strategies.BySlots(equals, taskHash)
+            : best.MaxBy(offer => Strategies.ScoreOf(wish.Strategy, offer, taskHash, call.Placement))!;
+    }
 
     private int? BestTier(Candidates candidates, Priority priority)
     {

@@ -4,7 +4,13 @@ using Swim.Core.Contract;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>New writes of one writer in one or several buckets.</summary>
-public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage;
+public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
+{
+    internal override bool JoinsTurn => true;
+}
 
 /// <summary>All writes of <paramref name="Writer"/> up to <paramref name="SeenUpTo"/> in that bucket are on the sender's disk.</summary>
-public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage;
+public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
+{
+    internal override bool JoinsTurn => true;
+}

@@ -11,11 +11,11 @@ namespace Swim.Core.Replication.Push;
 /// </summary>
 internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 {
-    private readonly SortedDictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
-    private readonly SortedDictionary<int, ulong> _written = [];
+    private readonly Dictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
+    private readonly Dictionary<int, ulong> _written = [];
 
     // Those of _progress where something sent is not acked yet: few, while _progress has every bucket ever written.
-    private readonly SortedSet<(int Bucket, NodeId Peer)> _unanswered = [];
+    private readonly HashSet<(int Bucket, NodeId Peer)> _unanswered = [];
 
     /// <summary>Sends this call's own frames to every other owner that is up, one message per owner. Gives those that spread by gossip instead.</summary>
     public IReadOnlyList<DeltaFrame> Push(IReadOnlyList<DeltaFrame> frames)
@@ -28,8 +28,9 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
             _written[frame.Bucket] = frame.SeqTo;
             var isGossiped = call.Gossips(frame.Bucket);
             if (isGossiped) (gossip ??= []).Add(frame);
-            foreach (var peer in Targets(frame.Bucket))
+            foreach (var peer in call.Placement.ActingOwners(frame.Bucket))
             {
+                if (peer == call.Self) continue;
                 if (!isGossiped)
                 {
                     if (!byPeer.TryGetValue(peer, out var list)) byPeer[peer] = list = [];
@@ -44,9 +45,12 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
             }
         }
 
+        // Owners of the same buckets get the same objects, so that the host can encode them once.
+        (List<DeltaFrame> Frames, List<PushCells> Messages) last = ([], []);
         foreach (var (peer, list) in byPeer)
         {
-            foreach (var message in Messages(list)) call.Send(peer, message);
+            if (!list.SequenceEqual(last.Frames, ReferenceEqualityComparer.Instance)) last = (list, [.. Messages(list)]);
+            foreach (var message in last.Messages) call.Send(peer, message);
         }
 
         return gossip ?? [];
@@ -58,7 +62,8 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         var (bytes, part) = (0L, new List<DeltaFrame>());
         foreach (var frame in frames)
         {
-            var size = frame.Cells.Sum(static cell => (long)DeltaFrame.BytesOf(cell));
+            var size = 0L;
+            for (var at = 0; at < frame.Cells.Count; at++) size += DeltaFrame.BytesOf(frame.Cells[at]);
             if (part.Count > 0 && bytes + size > OwnWrites.FrameBytesMax)
             {
                 yield return new PushCells(part);
@@ -138,6 +143,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
             overdue.Add((bucket, peer));
         }
 
+        overdue.Sort();
         return overdue;
     }
 
@@ -201,12 +207,6 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         }
 
         return true;
-    }
-
-    private IEnumerable<NodeId> Targets(int bucket)
-    {
-        var acting = call.Placement.ActingOwners(bucket);
-        return acting.Where(owner => owner != call.Self);
     }
 
     private bool Has(NodeId owner, int bucket, ReadOnlySpan<LastWrite> writes)

@@ -34,13 +34,20 @@ internal sealed class KnownValues
         && Member(_tasks.GetValueOrDefault(reference.Task), "tool")?.Value is ToolCatalog.HttpGet or ToolCatalog.HttpPost;
 
     /// <summary>True when the input is known and has a member of that name.</summary>
-    public bool HasField(string name) => _input?.Value is JsonObject members && members.ContainsKey(name);
+    public bool HasField(string name)
+    {
+        _input?.Questions?.Note(_input, []);
+        _input?.Questions?.Note(_input, [name]);
+        return _input?.Value is JsonObject members && members.ContainsKey(name);
+    }
 
     /// <summary>Goes along the path as far as something can be there.</summary>
     public PathEnd Follow(ValueReference reference) => Follow(reference, 0);
 
     private PathEnd Follow(ValueReference reference, int handedOn)
     {
+        if (reference.IsInput && handedOn == 0) _input?.Questions?.Note(_input, reference.Steps);
+        else if (reference.IsInput) _input?.Questions?.NoteIndirect();
         var shape = reference.IsInput ? InputShape() : OutputOf(reference.Task, handedOn);
         for (var i = 0; i < reference.Steps.Count; i++)
         {

@@ -17,6 +17,8 @@ namespace Swim.Node.Api.Local;
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions options, CancellationToken closed)
 {
+    private const int SmallBytes = 4_096;
+
     private readonly CancellationTokenSource _ending = new();
 
     public delegate Task Serving(ApiMethod api, IMessage request, ServerCallContext context);
@@ -39,8 +41,10 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         using var byClient = closed.Register(Cancel);
         if (options.Deadline is { } deadline && node.HasDeadlines) _ending.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
         var bytes = request.ToByteArray();
+        var from = Visitor is null ? IPAddress.Loopback : Visitor.Http.Connection.RemoteIpAddress;
         // Checking a large document takes long, and the caller's thread may be that of a user interface.
-        var failure = await Task.Run(() => PassGateAsync(bytes, serve), CancellationToken.None).ConfigureAwait(false);
+        if (bytes.Length > SmallBytes) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        var failure = await PassGateAsync(bytes, from, serve).ConfigureAwait(false);
         _ending.CancelAfter(Timeout.Infinite);
         OnEnded?.Invoke(method.FullName, (failure?.StatusCode ?? StatusCode.OK).ToString());
         if (failure is not null) throw IsInApplication ? WithSettingNames(failure) : failure;
@@ -56,22 +60,25 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         return ApiErrors.Of(failure.StatusCode, error);
     }
 
-    private async Task<RpcException?> PassGateAsync(byte[] request, Serving serve)
+    private async Task<RpcException?> PassGateAsync(byte[] request, IPAddress? from, Serving serve)
     {
         var api = ApiMethods.Find(method)!;
-        var from = Visitor is null ? IPAddress.Loopback : Visitor.Http.Connection.RemoteIpAddress;
-        var http = new DefaultHttpContext { RequestAborted = _ending.Token, Connection = { RemoteIpAddress = from } };
-        foreach (var header in options.Headers ?? []) http.Request.Headers[header.Key] = header.Value;
+        var http = new DefaultHttpContext();
+        foreach (var header in options.Headers ?? Metadata.Empty) http.Request.Headers[header.Key] = header.Value;
+        var call = new HttpCall(http, _ending.Token) { NamesSettings = IsInApplication };
+        if (node.Gate is not { } gate) return await TryServeAsync(api, request, serve, call).ConfigureAwait(false);
+        http.RequestAborted = _ending.Token;
+        http.Connection.RemoteIpAddress = from;
         RpcException? failure = null;
-        var serving = node.Gate is not { } gate ? ServeAsync(http)
-            : Visitor is null ? gate.InvokeOwnAsync(http, api.Rule, ServeAsync)
+        var serving = Visitor is null
+            ? gate.InvokeOwnAsync(http, api.Rule, ServeAsync)
             : gate.InvokeForAsync(Visitor, http, api.Rule, ServeAsync);
         await serving.ConfigureAwait(false);
         return failure ?? http.Features.Get<ApiCall>()?.Denied?.ToException();
 
         async Task ServeAsync(HttpContext context)
         {
-            failure = await TryServeAsync(api, request, serve, new HttpCall(context, _ending.Token)).ConfigureAwait(false);
+            failure = await TryServeAsync(api, request, serve, call).ConfigureAwait(false);
             context.Response.Headers.GrpcStatus = ((int)(failure?.StatusCode ?? StatusCode.OK)).ToString(CultureInfo.InvariantCulture);
         }
     }

@@ -1,0 +1,136 @@
+using System.Diagnostics;
+using Grpc.Core;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Batches;
+
+/// <summary>
+/// Stores submissions with as few calls as their number and size allow. What a batch leaves open is sent alone under the same key, so it
+/// gets the other servers, the pauses and the business keys of any submission.
+/// </summary>
+internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
+{
+    private const int EntriesMax = 1_000;
+    private const int BytesMax = 4 << 20;
+    private const int AloneAtOnceMax = 16;
+
+    // A failure that would meet all that follow, each after its own long wait.
+    private volatile SwimException? _outage;
+
+    /// <summary>One result for each, in their order. The submissions are sealed.</summary>
+    public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
+    {
+        var results = new List<BatchResult>(submissions.Count);
+        foreach (var part in PartsOf(submissions)) results.AddRange(await SendPartAsync(part).ConfigureAwait(false));
+        return [.. results];
+    }
+
+    private static IEnumerable<List<Submission>> PartsOf(IReadOnlyList<Submission> submissions)
+    {
+        var (part, bytes) = (new List<Submission>(), 0L);
+        foreach (var submission in submissions)
+        {
+            var size = submission.Request.CalculateSize();
+            if (part.Count == EntriesMax || (part.Count > 0 && bytes + size > BytesMax))
+            {
+                yield return part;
+                (part, bytes) = ([], 0);
+            }
+
+            part.Add(submission);
+            bytes += size;
+        }
+
+        if (part.Count > 0) yield return part;
+    }
+
+    private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
+        new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
+
+    // Each is a child of the caller's span, and not of the one before.
+    private static SubmissionSpan SpanOf(Submission submission)
+    {
+        var current = Activity.Current;
+        var span = new SubmissionSpan(submission.Name, submission.Trace);
+        Activity.Current = current;
+        return span;
+    }
+
+    private async Task<BatchResult[]> SendPartAsync(List<Submission> part)
+    {
+        var told = part.Count == 1 ? new BatchResult?[1] : await SendTogetherAsync(part).ConfigureAwait(false);
+        var results = new BatchResult[part.Count];
+        // On the clock of a test, a seed has to repeat the order.
+        var limit = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = client.Surroundings.Time == TimeProvider.System ? AloneAtOnceMax : 1,
+            CancellationToken = cancel,
+        };
+        await Parallel.ForAsync(
+            0, part.Count, limit, async (at, _) => results[at] = told[at] ?? await SendAloneAsync(part[at]).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return results;
+    }
+
+    // Null for each that is left open.
+    private async Task<BatchResult?[]> SendTogetherAsync(List<Submission> part)
+    {
+        var spans = part.ConvertAll(SpanOf);
+        try
+        {
+            var request = new SubmitWorkflowsRequest { Entries = { part.Zip(spans, EntryOf) } };
+            var answers = _outage is null ? await CallAsync(request).ConfigureAwait(false) : null;
+            return [.. part.Select((one, at) => answers?.ElementAtOrDefault(at) is { } answer ? ResultOf(one, answer, spans[at]) : null)];
+        }
+        finally
+        {
+            spans.ForEach(static span => span.Dispose());
+        }
+    }
+
+    // Null where the call as a whole has failed. A node before version 0.4 does not know it.
+    private async Task<IList<BatchAnswer>?> CallAsync(SubmitWorkflowsRequest request)
+    {
+        try
+        {
+            var response = await client.Caller.CallAsync(
+                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(request, call), TimeSpan.Zero, cancel)
+                .ConfigureAwait(false);
+            return response.Answers;
+        }
+        catch (SwimException failure)
+        {
+            if (failure.Code == CallFailure.Unreachable) _outage = failure;
+            return null;
+        }
+    }
+
+    private BatchResult? ResultOf(Submission submission, BatchAnswer answer, SubmissionSpan span)
+    {
+        if (answer.Submitted is { } submitted)
+        {
+            span.Succeeded(submitted.WorkflowId);
+            return new BatchResult(submission.HandleOf(client, submitted));
+        }
+
+        if (answer.Error is not { } error) return null;
+        var refusal = CallFailure.Describe((StatusCode)answer.Status, error);
+        span.Failed(refusal);
+        return refusal.Retryable || (submission.HasBusinessKey && refusal.Holder is not null) ? null : new BatchResult(refusal);
+    }
+
+    private async Task<BatchResult> SendAloneAsync(Submission submission)
+    {
+        if (_outage is { } outage) return new BatchResult(outage);
+        try
+        {
+            return new BatchResult(await submission.StartAsync(client, cancel).ConfigureAwait(false));
+        }
+        catch (SwimException failure)
+        {
+            if (failure.Code is CallFailure.Unreachable or CallFailure.Timeout) _outage = failure;
+            return new BatchResult(failure);
+        }
+    }
+}

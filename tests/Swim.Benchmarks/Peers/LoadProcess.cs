@@ -1,0 +1,62 @@
+using System.Diagnostics;
+using System.Text.Json;
+
+namespace Swim.Benchmarks.Peers;
+
+/// <summary>What one process has counted in one round.</summary>
+internal sealed record Round(int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, long AllocatedBytes);
+
+/// <summary>A process that runs rounds of load when it is asked to, as <c>tests/Swim.Load/Rounds.cs</c> describes.</summary>
+internal sealed class LoadProcess : IDisposable
+{
+    private const string Ready = "ready ";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(15);
+
+    private readonly Process _process;
+
+    private LoadProcess(Process process) => _process = process;
+
+    /// <summary>Where its node listens.</summary>
+    public string Address { get; private set; } = "";
+
+    /// <summary>Why it cannot run on this machine; null where it does.</summary>
+    public string? Lack { get; private set; }
+
+    public TimeSpan ProcessorTime
+    {
+        get
+        {
+            _process.Refresh();
+            return _process.TotalProcessorTime;
+        }
+    }
+
+    public static async Task<LoadProcess> StartAsync(ProcessStartInfo start)
+    {
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
+        var started = new LoadProcess(Process.Start(start)!);
+        var greeting = await started.ReadAsync();
+        if (greeting.StartsWith(Ready, StringComparison.Ordinal)) started.Address = greeting[Ready.Length..];
+        else started.Lack = greeting;
+        return started;
+    }
+
+    public async Task<Round> RunAsync(string work, int inFlight, TimeSpan length)
+    {
+        await _process.StandardInput.WriteLineAsync(FormattableString.Invariant($"{work} {inFlight} {length.TotalSeconds}"));
+        return JsonSerializer.Deserialize<Round>(await ReadAsync(), JsonSerializerOptions.Web)!;
+    }
+
+    // The end of its input ends it, and a script then stops its servers.
+    public void Dispose()
+    {
+        _process.StandardInput.Close();
+        if (!_process.WaitForExit(EndPatience)) _process.Kill(entireProcessTree: true);
+        _process.Dispose();
+    }
+
+    private async Task<string> ReadAsync() => await _process.StandardOutput.ReadLineAsync().WaitAsync(Patience)
+        ?? throw new InvalidOperationException($"'{string.Join(' ', _process.StartInfo.ArgumentList)}' has ended; see its errors above.");
+}

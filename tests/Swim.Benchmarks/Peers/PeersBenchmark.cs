@@ -1,0 +1,158 @@
+using System.Diagnostics;
+
+namespace Swim.Benchmarks.Peers;
+
+/// <summary>
+/// This version against 0.3.1 and against other engines, as ratios of one run. The load is <c>tests/Swim.Load</c>, built with the packages
+/// of each version. Method: docs/operations/performance.md.
+/// </summary>
+/// <param name="directory">For the data of all engines.</param>
+/// <param name="today">The load, built with this version.</param>
+/// <param name="older">The load, built with 0.3.1.</param>
+/// <param name="peerScript">Starts another engine with its load.</param>
+internal sealed class PeersBenchmark(string directory, string today, string older, string peerScript)
+{
+    private const int InFlight = 64;
+    private static readonly string[] Works = ["job", "dag"];
+
+    private static readonly (string Name, string Work, double? Aim)[] Peers =
+        [("hangfire", "job", 30), ("bullmq", "dag", 10), ("restate", "dag", 10), ("temporal", "dag", null)];
+
+    private readonly List<Measure> _measures = [];
+    private readonly Stack<LoadProcess> _running = [];
+
+    public static IReadOnlyList<string> Parts { get; } = ["one", "three", "fresh", .. Peers.Select(static peer => peer.Name)];
+
+    /// <summary>The engines that could not be run, each with the reason.</summary>
+    public List<string> NotRun { get; } = [];
+
+    public async Task<IReadOnlyList<Measure>> RunAsync(IReadOnlyCollection<string> parts)
+    {
+        if (parts.Contains("one")) await RunPartAsync(OneNodeAsync);
+        if (parts.Contains("three")) await RunPartAsync(ThreeNodesAsync);
+        if (parts.Contains("fresh")) await RunPartAsync(FreshAsync);
+        if (Peers.Any(peer => parts.Contains(peer.Name))) await RunPartAsync(() => OthersAsync(parts));
+        return _measures;
+    }
+
+    private async Task RunPartAsync(Func<Task> part)
+    {
+        try
+        {
+            await part();
+        }
+        finally
+        {
+            while (_running.TryPop(out var process)) process.Dispose();
+        }
+    }
+
+    private async Task OneNodeAsync()
+    {
+        var (oldNode, newNode) = (await StartNodeAsync(older), await StartNodeAsync(today));
+        var (before, now) = (new Engine([oldNode]), new Engine([newNode]));
+        await CompareCostAsync("one", before, now, times: 3);
+        foreach (var work in Works) await CompareLatencyAsync(work, before, now);
+        var (oldClient, newClient) = (await StartAsync(older, "client", oldNode.Address), await StartAsync(today, "client", newNode.Address));
+        await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), times: 2);
+        foreach (var work in Works) await OverloadAsync(work, now);
+    }
+
+    private async Task ThreeNodesAsync() =>
+        await CompareCostAsync("three", await StartThreeAsync(older), await StartThreeAsync(today), times: 2.5);
+
+    // With the defaults of .NET, as an application has them that has set nothing.
+    private async Task FreshAsync()
+    {
+        var clock = Stopwatch.StartNew();
+        var engine = new Engine([await StartAsync(StartOf(today, hasProfiles: true, "node", NewDirectory()))]);
+        var second = TimeSpan.FromSeconds(1);
+        await engine.RunAsync("dag", InFlight, clock.Elapsed < 8 * second ? (9 * second) - clock.Elapsed : second);
+        var tenth = await engine.RunAsync("dag", InFlight, second);
+        await engine.WarmAsync("dag");
+        var warm = (await Engine.AlternateAsync("dag", (engine, InFlight)))[0];
+        Add("fresh/dag/tenth_second_per_s", tenth.Count / tenth.Seconds, "wf/s", Better.Higher);
+        Add("fresh/dag/share_of_warm", tenth.Count / tenth.Seconds / warm.PerSecond, "times", Better.Higher, 0.5);
+    }
+
+    private async Task OthersAsync(IReadOnlyCollection<string> parts)
+    {
+        var own = new Engine([await StartNodeAsync(today)]);
+        await own.WarmAsync(Works);
+        foreach (var (name, work, aim) in Peers.Where(peer => parts.Contains(peer.Name)))
+        {
+            using var process = await LoadProcess.StartAsync(new ProcessStartInfo(peerScript, [name, NewDirectory()]));
+            if (process.Lack is { } lack) NotRun.Add($"{name}: {lack}");
+            else await CompareWithPeerAsync($"{name}/{work}", work, new Engine([process]), own, aim);
+        }
+    }
+
+    private async Task CompareWithPeerAsync(string id, string work, Engine peer, Engine own, double? aim)
+    {
+        await peer.WarmAsync(work, work, work);
+        var figures = await Engine.AlternateAsync(work, (peer, InFlight), (own, InFlight));
+        Add($"{id}/its_per_s", figures[0].PerSecond, "wf/s", Better.Lower);
+        Add($"{id}/our_per_s", figures[1].PerSecond, "wf/s", Better.Higher);
+        Add($"{id}/rate_ratio", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, aim);
+    }
+
+    private async Task CompareCostAsync(string setting, Engine before, Engine now, double times)
+    {
+        await before.WarmAsync(Works);
+        await now.WarmAsync(Works);
+        foreach (var work in Works)
+        {
+            var figures = await Engine.AlternateAsync(work, (before, InFlight), (now, InFlight));
+            var (old, own, id) = (figures[0], figures[1], $"{setting}/{work}");
+            Add($"{id}/older_cpu_ms", old.ProcessorMs, "ms", Better.Lower);
+            Add($"{id}/cpu_ms", own.ProcessorMs, "ms", Better.Lower);
+            Add($"{id}/cpu_ratio", old.ProcessorMs / own.ProcessorMs, "times", Better.Higher, times);
+            Add($"{id}/older_per_s", old.PerSecond, "wf/s", Better.Higher);
+            Add($"{id}/per_s", own.PerSecond, "wf/s", Better.Higher);
+            if (setting != "grpc") Add($"{id}/allocation_ratio", old.AllocatedKB / own.AllocatedKB, "times", Better.Higher);
+            if (setting == "one") Add($"{id}/p99_to_median", own.P99Ms / own.P50Ms, "times", Better.Lower, 3);
+        }
+    }
+
+    private async Task CompareLatencyAsync(string work, Engine before, Engine now)
+    {
+        var figures = await Engine.AlternateAsync(work, (before, 1), (now, 1));
+        Add($"alone/{work}/older_p50_ms", figures[0].P50Ms, "ms", Better.Lower);
+        Add($"alone/{work}/p50_ms", figures[1].P50Ms, "ms", Better.Lower);
+        Add($"alone/{work}/p50_ratio", figures[0].P50Ms / figures[1].P50Ms, "times", Better.Higher, 2);
+    }
+
+    private async Task OverloadAsync(string work, Engine engine)
+    {
+        var figures = await Engine.AlternateAsync(work, (engine, 200), (engine, 1_000));
+        Add($"one/{work}/rate_1000_to_200", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, 1);
+    }
+
+    private async Task<Engine> StartThreeAsync(string load)
+    {
+        var first = await StartNodeAsync(load);
+        var second = await StartAsync(load, "node", NewDirectory(), first.Address);
+        return new Engine([first, second, await StartAsync(load, "node", NewDirectory(), first.Address)]);
+    }
+
+    private static ProcessStartInfo StartOf(string load, bool hasProfiles, params string[] arguments) =>
+        new("dotnet", [load, .. arguments]) { Environment = { ["DOTNET_TieredPGO"] = hasProfiles ? "1" : "0" } };
+
+    private Task<LoadProcess> StartNodeAsync(string load) => StartAsync(load, "node", NewDirectory());
+
+    private Task<LoadProcess> StartAsync(string load, params string[] arguments) => StartAsync(StartOf(load, hasProfiles: false, arguments));
+
+    private async Task<LoadProcess> StartAsync(ProcessStartInfo start)
+    {
+        _running.Push(await LoadProcess.StartAsync(start));
+        return _running.Peek();
+    }
+
+    private string NewDirectory() => Directory.CreateDirectory(Path.Combine(directory, Path.GetRandomFileName())).FullName;
+
+    private void Add(string id, double value, string unit, Better better, double? target = null)
+    {
+        Console.Error.WriteLine(FormattableString.Invariant($"{id} {value:0.###}"));
+        _measures.Add(new Measure(id, value, unit, better, target));
+    }
+}

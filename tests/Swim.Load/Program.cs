@@ -1,0 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using Swim.Client;
+using Swim.Load;
+using Swim.Node;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+// An application under load, for `scripts/bench.sh peers`. It is also built with the packages of 0.3.1, so it uses only what they have.
+//   swim-load node DIRECTORY [SEED]   a node with a handler; its load goes through its own client
+//   swim-load client HOST:PORT        the load alone, over gRPC
+const string Job = """{"tasks":[{"id":"a","tool":"load:noop"}]}""";
+const string Dag = """
+    {"tasks":[{"id":"a","tool":"load:noop"},{"id":"b","tool":"load:noop"},{"id":"c","tool":"load:noop","depends_on":["a","b"]},
+    {"id":"d","tool":"load:noop","depends_on":["c"]},{"id":"e","tool":"load:noop","depends_on":["c"]}]}
+    """;
+
+if (args is ["client", var server])
+{
+    using var remote = new SwimClient(new SwimClientOptions { Servers = [ServerAddress.Parse(server)] });
+    await Rounds.ServeAsync(server, (work, number) => RunAsync(remote, work, number));
+    return;
+}
+
+var builder = Host.CreateEmptyApplicationBuilder(null);
+builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (args[1], 0, args[2..]))
+    .Configure(static worker => worker.Slots = 64)
+    .AddTask("load:noop", static () => Task.FromResult(1));
+using var host = builder.Build();
+await host.StartAsync();
+var own = host.Services.GetRequiredService<SwimClient>();
+var address = host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0];
+await Rounds.ServeAsync($"{address}", (work, number) => RunAsync(own, work, number));
+
+static async Task RunAsync(SwimClient client, string work, int number)
+{
+    var request = new SubmitWorkflowRequest { Document = work == "job" ? Job : Dag, InputJson = $$"""{"i":{{number}}}""" };
+    var ended = await client.RunAsync(request);
+    if (ended.State != WorkflowState.Succeeded) throw new InvalidOperationException($"A workflow ended as {ended.State}.");
+}

@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Runtime;
+using System.Text.Json;
+
+namespace Swim.Load;
+
+/// <summary>
+/// Runs rounds of load as its standard input asks. A line <c>WORK IN_FLIGHT SECONDS</c> is answered by a line of JSON. Each caller begins
+/// its next workflow when it has seen the end of its last.
+/// </summary>
+internal static class Rounds
+{
+    private static int _last;
+
+    /// <summary>Says <c>ready</c> and <paramref name="address"/>, and serves until the input ends.</summary>
+    public static async Task ServeAsync(string address, Func<string, int, Task> runOne)
+    {
+        Console.WriteLine($"ready {address}");
+        // The console reads synchronously, which would take a thread of the pool.
+        while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is { } line)
+        {
+            var words = line.Split(' ');
+            var inFlight = int.Parse(words[1], CultureInfo.InvariantCulture);
+            var length = TimeSpan.FromSeconds(double.Parse(words[2], CultureInfo.InvariantCulture));
+            Console.WriteLine(await RunAsync(number => runOne(words[0], number), inFlight, length));
+        }
+    }
+
+    private static async Task<string> RunAsync(Func<int, Task> runOne, int inFlight, TimeSpan length)
+    {
+        var compiled = JitInfo.GetCompilationTime();
+        var allocated = GC.GetTotalAllocatedBytes();
+        var paused = GC.GetTotalPauseDuration();
+        var clock = Stopwatch.StartNew();
+        var callers = Enumerable.Range(0, inFlight).Select(_ => Task.Run(() => CallAsync(runOne, clock, length)));
+        var times = (await Task.WhenAll(callers)).SelectMany(static ofOne => ofOne).ToArray();
+        var seconds = clock.Elapsed.TotalSeconds;
+        Array.Sort(times);
+        return JsonSerializer.Serialize(new
+        {
+            count = times.Length,
+            seconds,
+            p50Ms = times.ElementAtOrDefault(times.Length / 2),
+            p99Ms = times.ElementAtOrDefault((int)(times.Length * 0.99)),
+            compilingSeconds = (JitInfo.GetCompilationTime() - compiled).TotalSeconds,
+            pausedSeconds = (GC.GetTotalPauseDuration() - paused).TotalSeconds,
+            allocatedBytes = GC.GetTotalAllocatedBytes() - allocated,
+        });
+    }
+
+    private static async Task<List<double>> CallAsync(Func<int, Task> runOne, Stopwatch clock, TimeSpan length)
+    {
+        var times = new List<double>();
+        for (var start = clock.Elapsed; start < length; start = clock.Elapsed)
+        {
+            await runOne(Interlocked.Increment(ref _last));
+            times.Add((clock.Elapsed - start).TotalMilliseconds);
+        }
+
+        return times;
+    }
+}

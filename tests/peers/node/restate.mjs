@@ -1,0 +1,56 @@
+// node restate.mjs PORT: [a, b] -> c -> [d, e] as durable steps of Restate. Its ingress is on PORT, and its admin API on the next.
+import { createServer } from "node:http2";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Worker, isMainThread, workerData } from "node:worker_threads";
+import { serve } from "./rounds.mjs";
+
+const TRIES_MAX = 120;
+
+// Node.js 20 lacks it.
+Promise.withResolvers ??= () => {
+  const parts = {};
+  parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));
+  return parts;
+};
+
+async function serveSteps(port) {
+  const restate = await import("@restatedev/restate-sdk");
+  const run = async (context) => {
+    const step = (name) => context.run(name, async () => 1);
+    await restate.RestatePromise.all([step("a"), step("b")]);
+    await step("c");
+    await restate.RestatePromise.all([step("d"), step("e")]);
+    return 1;
+  };
+  const services = [restate.workflow({ name: "dag", handlers: { run } })];
+  createServer(restate.createEndpointHandler({ services, logger: () => {} })).listen(port, "127.0.0.1");
+}
+
+async function post(port, path, body) {
+  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+  const response = await fetch(`http://127.0.0.1:${port}${path}`, request);
+  const text = await response.text();
+  if (!response.ok) throw new Error(text);
+}
+
+async function untilDone(call) {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await call();
+    } catch (fault) {
+      if (tries === TRIES_MAX) throw fault;
+      await sleep(500);
+    }
+  }
+}
+
+if (isMainThread) {
+  const port = Number(process.argv[2]);
+  // The steps have a thread of their own, whose output is not ours.
+  new Worker(new URL(import.meta.url), { workerData: port + 3, stdout: true }).stdout.resume();
+  await untilDone(() => post(port + 1, "/deployments", { uri: `http://127.0.0.1:${port + 3}`, force: true }));
+  await untilDone(() => post(port, `/dag/first-${Date.now()}/run`, 0));
+  await serve(port, (number) => post(port, `/dag/${number}/run`, number));
+} else {
+  await serveSteps(workerData);
+}
