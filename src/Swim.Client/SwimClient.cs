@@ -14,7 +14,7 @@ namespace Swim.Client;
 public sealed partial class SwimClient : IDisposable
 {
     // Short, since until the answer the client does not know that the workflow is stored, and has only the patience of a submission.
-    private const int FirstWaitMs = 500;
+    private const int FirstWaitMs = 1_000;
 
     private readonly Caller _caller;
     private readonly Follower _follower;

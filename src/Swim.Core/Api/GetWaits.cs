@@ -17,6 +17,8 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     /// <summary>Workflows that somebody waits for.</summary>
     public int Count => _waits.Count;
 
+    public bool Has(WorkflowId workflow) => _waits.Of(workflow) is not null;
+
     public Reply? Serve(Origin asker, GetCommand get)
     {
         if (finder.Find(get) is null) return finder.WhyUnknown(get);

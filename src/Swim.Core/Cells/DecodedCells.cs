@@ -7,7 +7,7 @@ namespace Swim.Core.Cells;
 internal sealed class DecodedCells
 {
     /// <summary>Most workflows that do; each keeps at most <see cref="CellList.RunCellsMax"/> cells.</summary>
-    public const int WorkflowsMax = 1_024;
+    public const int WorkflowsMax = 4_096;
 
     private readonly List<CellList> _lists = [];
 

@@ -85,6 +85,7 @@ public sealed partial class WorkflowCells
     {
         if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
         (_definition, _read) = (null, default);
+        _cells.DropDecoded();
     }
 
     /// <summary>It is about to be read often.</summary>

@@ -151,10 +151,18 @@ public sealed class SlotLedger(int slots)
 
     private Account? ServeWish()
     {
-        var wishing = _accounts.Where(static entry => entry.Value.Wishes);
-        var (planner, next) = wishing.DefaultIfEmpty().MinBy(entry => entry.Key <= _lastServed);
-        if (next is not null) _lastServed = planner;
-        return next;
+        // The first after the one that was served last, or else the first of all.
+        var chosen = -1;
+        for (var at = _accounts.Count - 1; at >= 0; at--)
+        {
+            if (!_accounts.GetValueAtIndex(at).Wishes) continue;
+            if (chosen >= 0 && _accounts.GetKeyAtIndex(chosen) > _lastServed && _accounts.GetKeyAtIndex(at) <= _lastServed) break;
+            chosen = at;
+        }
+
+        if (chosen < 0) return null;
+        _lastServed = _accounts.GetKeyAtIndex(chosen);
+        return _accounts.GetValueAtIndex(chosen);
     }
 
     private Account? Open(NodeId planner, ulong epoch)

@@ -1,7 +1,9 @@
 using Swim.Core.Api;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs;
 using Swim.Core.Schedules;
 
 namespace Swim.Core.Kernel;
@@ -10,6 +12,8 @@ namespace Swim.Core.Kernel;
 internal sealed class CommandParts
 {
     private readonly ReplicaCall _call;
+    private readonly CellStore _store;
+    private readonly RunTable _runs;
     private readonly CommandRelay _relay;
     private readonly CommandServer _server;
     private readonly SubmitWaits _writesAwaited;
@@ -21,7 +25,7 @@ internal sealed class CommandParts
     public CommandParts(ReplicaParts parts)
     {
         var (call, store, writes, replicator) = (parts.Call, parts.Store, parts.Writes, parts.Replicator);
-        _call = call;
+        (_call, _store, _runs) = (call, store, parts.Runs);
         _relay = new CommandRelay(call, store);
         _writesAwaited = new SubmitWaits(call, store, replicator.Acks);
         Offenders = new Offenders(call, store, writes);
@@ -120,11 +124,11 @@ internal sealed class CommandParts
     /// <summary>Workflows changed, or spread further: answers whoever waited for that.</summary>
     public void Review(IEnumerable<WorkflowId> changed)
     {
-        if (Gets.Count == 0 && _writesAwaited.Count == 0) return;
         foreach (var workflow in changed)
         {
             Gets.Review(workflow);
             _writesAwaited.Review(workflow);
+            if (!Gets.Has(workflow) && _store.Find(workflow)?.Follower is DerivedRun run) _runs.RestIfSmall(run);
         }
     }
 

@@ -36,12 +36,14 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
     public bool Has(string tool) => Array.BinarySearch(Tools, tool, StringComparer.Ordinal) >= 0;
 
     /// <summary>True when they can run a task with that need.</summary>
-    public bool Meets(TaskNeed need)
+    public bool Meets(TaskNeed need) => Meets(need.Tool, need.Capabilities);
+
+    internal bool Meets(string tool, string capabilities)
     {
-        if (!Has(need.Tool)) return false;
-        foreach (var word in need.Capabilities.AsSpan().Split(' '))
+        if (!Has(tool)) return false;
+        foreach (var word in capabilities.AsSpan().Split(' '))
         {
-            if (need.Capabilities.Length > 0 && !Capabilities.Contains(need.Capabilities[word])) return false;
+            if (capabilities.Length > 0 && !Capabilities.Contains(capabilities[word])) return false;
         }
 
         return true;

@@ -10,6 +10,10 @@ namespace Swim.Core.Primitives;
 /// </summary>
 public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparable<WorkflowId>
 {
+    // Making one takes longer than hashing a small document.
+    [ThreadStatic]
+    private static IncrementalHash? _hash;
+
     /// <summary>The id of a submission without a key: placed by <paramref name="random"/> bits.</summary>
     public static WorkflowId FromRandom(ulong random, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
         new(random, ContentOf(definition, input));
@@ -60,10 +64,12 @@ public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparab
     private static ulong ContentOf(ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input)
     {
         definition = HashedJson.Of(definition);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(Encoding.ASCII.GetBytes(definition.Length.ToString(CultureInfo.InvariantCulture) + ":"));
+        input = HashedJson.Of(input);
+        var length = Encoding.ASCII.GetBytes(definition.Length.ToString(CultureInfo.InvariantCulture) + ":");
+        var hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(length);
         hash.AppendData(definition);
-        hash.AppendData(HashedJson.Of(input));
+        hash.AppendData(input);
         return System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(hash.GetHashAndReset());
     }
 }

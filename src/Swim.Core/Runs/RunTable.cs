@@ -15,6 +15,9 @@ internal sealed class RunTable
     // Whoever is told of an end asks within this time.
     private static readonly TimeSpan RestPeriod = TimeSpan.FromSeconds(1);
 
+    // Deriving so few tasks again costs less than the collector's copying of their states.
+    private const int FewTasksMax = 32;
+
     private readonly SortedSet<Placed> _placed = [];
     private readonly SortedSet<WorkflowId> _open = [];
     private List<DerivedRun> _moved = [];
@@ -81,6 +84,16 @@ internal sealed class RunTable
         _ended.RemoveAll(TryRest);
     }
 
+    /// <summary>Nobody waits for the run. A small one that has ended rests at once, while its states are young to the collector.</summary>
+    public void RestIfSmall(DerivedRun run)
+    {
+        if (run is not { IsAwake: true, Cells.Lineage: null, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
+        if (state.HasMemory || MayPlan(state) || run.IsToReview) return;
+        _open.Remove(run.Cells.Id);
+        run.Rest();
+        run.IsMoved = false;
+    }
+
     /// <summary>The run changed, or its states are made: it is looked at before anybody asks which are open.</summary>
     public void Note(DerivedRun run)
     {
@@ -121,7 +134,7 @@ internal sealed class RunTable
         _moved = [];
         foreach (var run in moved)
         {
-            if (!run.IsGone) Look(run);
+            if (run is { IsMoved: true, IsGone: false }) Look(run);
             run.IsMoved = false;
             if (!_hasLooked) run.Cells.NotePassed();
         }

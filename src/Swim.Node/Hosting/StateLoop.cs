@@ -219,7 +219,12 @@ internal sealed class StateLoop : IDisposable
         _loop.Start();
     }
 
-    public void OnPersisted(long position) => Post(now => _kernel.OnPersisted(now, position));
+    // What the disk has released leaves at once, so that handlers and callers work while this turn goes on.
+    public void OnPersisted(long position) => Post(now =>
+    {
+        _kernel.OnPersisted(now, position);
+        while (!_loop.IsAbandoned && _kernel.TryTake(out var output)) Carry(output!);
+    });
 
     /// <summary>It is time for a checkpoint.</summary>
     public void OnCheckpointDue() => Post(GivePiece);
@@ -261,14 +266,16 @@ internal sealed class StateLoop : IDisposable
     }
 
     /// <summary>Asks the state core; null when the node has too much to do. A submission that would wait too long is refused at once.</summary>
-    public async Task<Reply?> AskAsync(Command command, CancellationToken cancellation)
+    public Task<Reply?> AskAsync(Command command, CancellationToken cancellation) =>
+        command is SubmitCommand submit ? AdmitAsync(submit, cancellation) : AnswerAsync(command, cancellation);
+
+    private async Task<Reply?> AdmitAsync(SubmitCommand submit, CancellationToken cancellation)
     {
-        if (command is not SubmitCommand submit) return await AnswerAsync(command, cancellation).ConfigureAwait(false);
         if (_admission.Enter(HostClock.Now, submit.Definition.Length + submit.Input.Length, out var comeBack) is not { } place) return Busy(comeBack);
         Reply? reply = null;
         try
         {
-            return reply = await AnswerAsync(command, cancellation).ConfigureAwait(false);
+            return reply = await AnswerAsync(submit, cancellation).ConfigureAwait(false);
         }
         finally
         {

@@ -54,8 +54,8 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         var secrets = new WorkerSecrets(Secrets, hello);
         Task SendAsync(WorkerOutput output) =>
             secrets.Fill(output, failure => post(number, failure, static () => { })) is { } filled ? write(filled) : Task.CompletedTask;
-        inputs = inputs.Select(secrets.Guard).Prepend(hello);
-        Task[] both = [ReadAsync(number, inputs, over.Token), WriteAsync(connection.Outputs.Reader, SendAsync, over.Token)];
+        post(number, hello, static () => { });
+        Task[] both = [ReadAsync(number, inputs, secrets, over.Token), WriteAsync(connection.Outputs.Reader, SendAsync, over.Token)];
         var first = await Task.WhenAny([connection.Dismissed.Task, .. both]).ConfigureAwait(false);
         _open.TryRemove(number, out _);
         await over.CancelAsync().ConfigureAwait(false);
@@ -70,7 +70,7 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         await foreach (var output in outputs.ReadAllAsync(over).ConfigureAwait(false)) await write(output).ConfigureAwait(false);
     }
 
-    private async Task ReadAsync(long number, IAsyncEnumerable<WorkerInput> inputs, CancellationToken over)
+    private async Task ReadAsync(long number, IAsyncEnumerable<WorkerInput> inputs, WorkerSecrets secrets, CancellationToken over)
     {
         // Never disposed: the loop may release it later, and it has no handle.
         var places = new SemaphoreSlim(InputsMax);
@@ -78,7 +78,7 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
         await foreach (var input in inputs.ConfigureAwait(false))
         {
             await places.WaitAsync(over).ConfigureAwait(false);
-            post(number, input, done);
+            post(number, secrets.Guard(input), done);
         }
     }
 

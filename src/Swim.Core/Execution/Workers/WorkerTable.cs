@@ -2,7 +2,6 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Execution.Workers;
 
@@ -68,9 +67,8 @@ internal sealed class WorkerTable
     public bool TryAssign(ExecutorCall call, NodeId planner, Dispatch dispatch)
     {
         var terms = dispatch.ForWorker!;
-        var need = new TaskNeed(dispatch.Tool, terms.Capabilities);
-        var group = terms.Group == 0 ? FirstWithRoom(need) : Groups.Find(terms.Group);
-        if (group?.Next is not { } slots || !group.Kind.Meets(need)) return false;
+        var group = terms.Group == 0 ? FirstWithRoom(dispatch.Tool, terms.Capabilities) : Groups.Find(terms.Group);
+        if (group?.Next is not { } slots || !group.Kind.Meets(dispatch.Tool, terms.Capabilities)) return false;
         Attempts.Assign(call, planner, dispatch, slots);
         return true;
     }
@@ -92,7 +90,8 @@ internal sealed class WorkerTable
         Catalog.Tend(call);
     }
 
-    private SlotGroup? FirstWithRoom(TaskNeed need) => Groups.All.FirstOrDefault(group => group.Next is not null && group.Kind.Meets(need));
+    private SlotGroup? FirstWithRoom(string tool, string capabilities) =>
+        Groups.All.FirstOrDefault(group => group.Next is not null && group.Kind.Meets(tool, capabilities));
 
     private void Tend(ExecutorCall call, Worker worker, TimeSpan length, bool isPingDue)
     {

@@ -38,6 +38,7 @@ internal sealed class Offer(SlotSource source)
     public Bid[] Bids()
     {
         if (Lines.Count == 0) return [];
+        if (Lines.Count == 1 && Lines.First().OnlyLane is { } only) return [only.Bid];
         var lanes = Lines.SelectMany(static line => line.Lanes.Take(Bid.ToldMax));
         return [.. lanes.GroupBy(static lane => lane.Share!, static lane => lane.Bid)
             .Select(static same => (same.Key.Turn, Bid: Sum(same)))

@@ -50,6 +50,9 @@ internal sealed partial class FairQueue<TItem, TLine>
         /// <summary>By aged priority, and nearly by turn.</summary>
         public IEnumerable<Lane> Lanes => _sorted;
 
+        /// <summary>Null where it has several.</summary>
+        public Lane? OnlyLane => _sorted.Count == 1 ? _sorted.Min : null;
+
         public Lane First
         {
             get
