@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A benchmark on one node, then on three that replicate:
-#   scripts/bench.sh peers [PART...]                             an application against 0.3.1 and other engines, as ratios; parts: one, three,
-#                                                               fresh, hangfire, bullmq, restate, temporal
+#   scripts/bench.sh peers [PART...]                             an application against 0.3.1 and other engines, as ratios
+#                                                               parts: one, three, fresh, hangfire, bullmq, restate, temporal
 #   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
 #                                                               as built-in tools, as handlers in the nodes, and in a worker process
 #   scripts/bench.sh workers                                     finding one of 10,000 workers; progress from a worker to a client

@@ -29,6 +29,10 @@ internal static class CallFailure
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
         || ErrorOf(failure)?.Code is Busy or QueueFull or "RATE_LIMITED";
 
+    /// <summary>True where the connection broke during the call, so that the server may have done what it asked.</summary>
+    public static bool MayHaveArrived(RpcException failure) =>
+        CausesOf(failure).Any(static cause => cause is IOException) && !CausesOf(failure).Any(static cause => cause is HandshakeException);
+
     /// <summary>Of two failures of one call the one that tells more: what a server said before its silence, its silence before its absence.</summary>
     public static SwimException MoreTelling(SwimException? one, SwimException other)
     {

@@ -89,11 +89,13 @@ internal sealed class Caller : IDisposable
         where T : class
     {
         var budget = new CallBudget((timeout ?? _options.CallTimeout) + wait);
+        var mayHaveArrived = false;
         for (var round = 1; ; round++)
         {
             var (answer, failure) = await RoundAsync(call, TimeOfOneTry(round, wait), budget, cancel).ConfigureAwait(false);
             if (answer is not null) return answer;
-            var pause = _backoff.After(round, failure!.RetryAfter);
+            mayHaveArrived = failure!.MayHaveArrived |= mayHaveArrived;
+            var pause = _backoff.After(round, failure.RetryAfter);
             if (round >= _options.RoundsMax || pause >= budget.Left) throw failure;
             ClientLog.Pausing(Log, round, pause, failure.Code);
             await Task.Delay(pause, cancel).ConfigureAwait(false);
@@ -168,7 +170,9 @@ internal sealed class Caller : IDisposable
                 var isOfThisServer = CallFailure.IsOfThisServer(failure);
                 var described = Described(failure, server, isOfThisServer ? _pool.Names : $"{_pool.AddressOf(server)}", cancel);
                 if (!isOfThisServer) throw described;
+                var mayHaveArrived = telling?.MayHaveArrived == true || CallFailure.MayHaveArrived(failure);
                 telling = CallFailure.MoreTelling(telling, described);
+                telling.MayHaveArrived = mayHaveArrived;
             }
         }
 

@@ -15,6 +15,29 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
     // A node may answer a wait early, for instance when too many wait; asking again at once would keep both busy.
     private static readonly TimeSpan PauseAfterEarlyAnswer = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>
+    /// A submission that also waits for the end. Where its node has failed meanwhile the workflow may be stored, so it is sent again under
+    /// the same key for as long as a stored one would be followed.
+    /// </summary>
+    public async Task<SubmitWorkflowResponse> SubmitAsync(Func<Task<SubmitWorkflowResponse>> send, CancellationToken cancel)
+    {
+        Patience? patience = null;
+        while (true)
+        {
+            var asked = Stopwatch.GetTimestamp();
+            try
+            {
+                return await send().ConfigureAwait(false);
+            }
+            catch (SwimException failure) when (failure.MayHaveArrived || patience is not null)
+            {
+                patience ??= new Patience(options);
+                if (!patience.Endures(failure, asked)) throw;
+                await patience.PauseAsync(failure, cancel).ConfigureAwait(false);
+            }
+        }
+    }
+
     /// <summary>The workflow once it has ended.</summary>
     public async Task<Workflow> WaitAsync(string workflowId, string @namespace, CancellationToken cancel)
     {

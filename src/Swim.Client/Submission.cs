@@ -25,7 +25,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>True where its client has drawn the key: then the workflow is new, whichever try was the first to arrive.</summary>
     public bool HasDrawnKey { get; private init; }
 
-    /// <summary>With a key and a request of its own: every try must say the same, whatever the caller does with the request meanwhile.</summary>
+    /// <summary>With a key and a request of its own: every try must say the same, whatever the caller does meanwhile.</summary>
     public Submission Sealed(Surroundings surroundings)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
@@ -35,12 +35,13 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     }
 
     /// <summary>The handle for a node's answer.</summary>
-    public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) => new(client, submitted.WorkflowId, Request.Namespace)
-    {
-        IsExisting = submitted.Existing && !HasDrawnKey,
-        Acked = submitted.Acked,
-        Warnings = [.. submitted.Warnings],
-    };
+    public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) =>
+        new(client, submitted.WorkflowId, Request.Namespace)
+        {
+            IsExisting = submitted.Existing && !HasDrawnKey,
+            Acked = submitted.Acked,
+            Warnings = [.. submitted.Warnings],
+        };
 
     /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>
     public static string? FaultInKey(string? key) => key is null

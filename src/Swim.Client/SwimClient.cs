@@ -13,7 +13,7 @@ namespace Swim.Client;
 /// </summary>
 public sealed partial class SwimClient : IDisposable
 {
-    // Short, since until the answer the client does not know that the workflow is stored, and has only the patience of a submission.
+    // Short, since the wait is a part of each try's time, and a node that stands still should be left soon.
     private const int FirstWaitMs = 1_000;
 
     private readonly Caller _caller;
@@ -146,14 +146,14 @@ public sealed partial class SwimClient : IDisposable
     public IAsyncEnumerable<Workflow> WatchAsync(string workflowId, string @namespace = "", CancellationToken cancel = default) =>
         _follower.WatchAsync(workflowId, @namespace, cancel);
 
-    /// <summary>Submits and waits for the end: <see cref="SubmitAsync"/>, then <see cref="WaitAsync"/>. One call does for a short workflow.</summary>
+    /// <summary>Submits and waits for the end: <see cref="SubmitAsync"/> and <see cref="WaitAsync"/>, mostly in one call.</summary>
     /// <exception cref="SwimException">As for both.</exception>
     public async Task<Workflow> RunAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
     {
         var submission = new Submission(request).Sealed(Surroundings);
         // On the clock of a test a wait lasts until there is news.
         if (Surroundings.Time == TimeProvider.System) submission.Request.WaitMs = FirstWaitMs;
-        var submitted = await SendAsync(submission, cancel).ConfigureAwait(false);
+        var submitted = await _follower.SubmitAsync(() => SendAsync(submission, cancel), cancel).ConfigureAwait(false);
         return submitted.Ended ?? await WaitAsync(submitted.WorkflowId, submission.Request.Namespace, cancel).ConfigureAwait(false);
     }
 

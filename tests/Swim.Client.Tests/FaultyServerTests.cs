@@ -143,6 +143,39 @@ public sealed class FaultyServerTests
     }
 
     [Fact]
+    public async Task A_run_whose_only_node_fails_during_the_first_wait_is_sent_again_for_longer_than_a_submission()
+    {
+        await using var node = await FakeNode.StartAsync();
+        node.Answers.Before = context =>
+        {
+            if (node.Answers.Submitted.Count <= 5) context.GetHttpContext().Abort();
+        };
+        node.Answers.Submit = static _ => new() { WorkflowId = FakeNode.WorkflowId, Ended = FakeNode.Finished() };
+        using var client = new SwimClient(node.Options() with { RoundsMax = 2, FollowPatience = TimeSpan.FromMinutes(1) });
+
+        var ended = await client.RunAsync(new SubmitWorkflowRequest { Document = "x" });
+
+        Assert.Equal(WorkflowState.Succeeded, ended.State);
+        Assert.Equal(6, Assert.Single(node.Answers.Submitted.CountBy(static request => request.IdempotencyKey)).Value);
+        Assert.Empty(node.Answers.Asked);
+    }
+
+    [Fact]
+    public async Task A_batch_gives_up_on_a_node_that_stays_busy_and_each_entry_says_so()
+    {
+        await using var node = await FakeNode.StartAsync();
+        node.Answers.Submit = static _ => throw FakeNode.Refusal(StatusCode.ResourceExhausted, "BUSY", "Later.", retryable: true);
+        using var client = new SwimClient(node.Options() with { RoundsMax = 1 });
+        var batch = client.NewBatch();
+        while (batch.Count < 500) batch.Enqueue(new SubmitWorkflowRequest { Document = "x" });
+
+        var results = await batch.SubmitAsync();
+
+        Assert.Equal(Enumerable.Repeat("BUSY", 500), results.Select(static result => result.Error?.Code));
+        Assert.InRange(node.Answers.Submitted.Count, 16, 32);
+    }
+
+    [Fact]
     public async Task What_a_server_said_is_told_rather_than_that_another_was_away()
     {
         await using var node = await FakeNode.StartAsync();

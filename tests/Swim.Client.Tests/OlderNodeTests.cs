@@ -21,5 +21,23 @@ public sealed class OlderNodeTests
         Assert.Equal((FakeNode.WorkflowId, true), (run.Workflow.Id, run.Workflow.IsExisting));
     }
 
+    [Fact]
+    public async Task A_batch_is_sent_entry_by_entry_with_the_keys_that_it_has()
+    {
+        await using var node = await FakeNode.StartAsync();
+        node.Answers.Submit = static request => request.Document == "bad"
+            ? throw FakeNode.Refusal(StatusCode.InvalidArgument, "INVALID_ARGUMENT", "No tasks.")
+            : new() { WorkflowId = FakeNode.WorkflowId };
+        using var client = node.Client();
+        var batch = client.NewBatch();
+        foreach (var document in new[] { "good", "bad", "good" }) batch.Enqueue(new() { Document = document });
+
+        var results = await batch.SubmitAsync();
+        await batch.SubmitAsync();
+
+        Assert.Equal([true, false, true], results.Select(static result => result.IsStored));
+        Assert.Equal([2, 2, 2], node.Answers.Submitted.CountBy(static request => request.IdempotencyKey).Select(static key => key.Value));
+    }
+
     private sealed record Order(int Id);
 }

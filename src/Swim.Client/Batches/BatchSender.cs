@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Swim.V1;
-using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Batches;
 
@@ -15,8 +14,12 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     private const int BytesMax = 4 << 20;
     private const int AloneAtOnceMax = 16;
 
-    // A failure that would meet all that follow, each after its own long wait.
-    private volatile SwimException? _outage;
+    // A node answers when its slowest entry is through, and gives up on one after this time.
+    private static readonly TimeSpan SlowestEntry = TimeSpan.FromSeconds(5);
+
+    // Once set, nothing more is sent alone: it would meet the same failure, each after its own pauses.
+    private volatile SwimException? _givenUp;
+    private int _failuresInARow;
 
     /// <summary>One result for each, in their order. The submissions are sealed.</summary>
     public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
@@ -45,6 +48,9 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         if (part.Count > 0) yield return part;
     }
 
+    private static bool IsOpen(Submission submission, BatchResult? result) =>
+        result is null or { Error.Retryable: true } || (submission.HasBusinessKey && result.Error?.Holder is not null);
+
     private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
         new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
 
@@ -59,28 +65,30 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 
     private async Task<BatchResult[]> SendPartAsync(List<Submission> part)
     {
-        var told = part.Count == 1 ? new BatchResult?[1] : await SendTogetherAsync(part).ConfigureAwait(false);
-        var results = new BatchResult[part.Count];
+        var results = part.Count == 1 ? new BatchResult?[1] : await SendTogetherAsync(part).ConfigureAwait(false);
         // On the clock of a test, a seed has to repeat the order.
         var limit = new ParallelOptions
         {
             MaxDegreeOfParallelism = client.Surroundings.Time == TimeProvider.System ? AloneAtOnceMax : 1,
             CancellationToken = cancel,
         };
-        await Parallel.ForAsync(
-            0, part.Count, limit, async (at, _) => results[at] = told[at] ?? await SendAloneAsync(part[at]).ConfigureAwait(false))
+        var open = Enumerable.Range(0, part.Count).Where(at => IsOpen(part[at], results[at])).ToList();
+        await Parallel.ForEachAsync(
+            open, limit, async (at, _) => results[at] = await SendAloneAsync(part[at], results[at]).ConfigureAwait(false))
             .ConfigureAwait(false);
-        return results;
+        return results!;
     }
 
-    // Null for each that is left open.
+    // Null for each that got no answer.
     private async Task<BatchResult?[]> SendTogetherAsync(List<Submission> part)
     {
         var spans = part.ConvertAll(SpanOf);
         try
         {
             var request = new SubmitWorkflowsRequest { Entries = { part.Zip(spans, EntryOf) } };
-            var answers = _outage is null ? await CallAsync(request).ConfigureAwait(false) : null;
+            var answers = _givenUp?.Code is CallFailure.Unreachable or CallFailure.Timeout
+                ? null
+                : await CallAsync(request).ConfigureAwait(false);
             return [.. part.Select((one, at) => answers?.ElementAtOrDefault(at) is { } answer ? ResultOf(one, answer, spans[at]) : null)];
         }
         finally
@@ -95,13 +103,13 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         try
         {
             var response = await client.Caller.CallAsync(
-                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(request, call), TimeSpan.Zero, cancel)
+                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(request, call), SlowestEntry, cancel)
                 .ConfigureAwait(false);
             return response.Answers;
         }
         catch (SwimException failure)
         {
-            if (failure.Code == CallFailure.Unreachable) _outage = failure;
+            if (failure.Code == CallFailure.Unreachable) _givenUp = failure;
             return null;
         }
     }
@@ -117,19 +125,22 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         if (answer.Error is not { } error) return null;
         var refusal = CallFailure.Describe((StatusCode)answer.Status, error);
         span.Failed(refusal);
-        return refusal.Retryable || (submission.HasBusinessKey && refusal.Holder is not null) ? null : new BatchResult(refusal);
+        return new BatchResult(refusal);
     }
 
-    private async Task<BatchResult> SendAloneAsync(Submission submission)
+    private async Task<BatchResult> SendAloneAsync(Submission submission, BatchResult? earlier)
     {
-        if (_outage is { } outage) return new BatchResult(outage);
+        // A key that is taken still has to be looked up.
+        if (_givenUp is { } last && earlier is not { Error.Retryable: false }) return earlier ?? new BatchResult(last);
         try
         {
-            return new BatchResult(await submission.StartAsync(client, cancel).ConfigureAwait(false));
+            var workflow = await submission.StartAsync(client, cancel).ConfigureAwait(false);
+            Volatile.Write(ref _failuresInARow, 0);
+            return new BatchResult(workflow);
         }
         catch (SwimException failure)
         {
-            if (failure.Code is CallFailure.Unreachable or CallFailure.Timeout) _outage = failure;
+            if (failure.Retryable && Interlocked.Increment(ref _failuresInARow) >= AloneAtOnceMax) _givenUp = failure;
             return new BatchResult(failure);
         }
     }

@@ -1,8 +1,8 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What one turn of the core has stored and computed. All that it stores may be one record of the log, which has a largest size. So planning
-/// stops when the budget is spent, and goes on in the next turn.
+/// What one turn of the core has stored and computed. All that it stores may be one record of the log, which has a largest size. So
+/// planning stops when the budget is spent, and goes on in the next turn.
 /// </summary>
 internal sealed class CallBudget
 {

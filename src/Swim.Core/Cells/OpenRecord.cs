@@ -6,8 +6,8 @@ using Swim.Core.Contract;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// What the turn under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings, [bucket, last own write, ...],
-/// bound of stamps]</c>. What was forgotten comes after the frames, the buckets that were dropped before them.
+/// What the turn under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings,
+/// [bucket, last own write, ...], bound of stamps]</c>. What was forgotten comes after the frames, the dropped buckets before them.
 /// </summary>
 internal sealed class OpenRecord
 {

@@ -2,14 +2,14 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
-/// <summary>What this node wrote in one bucket for one record: of each cell the last write.</summary>
+/// <summary>What this node wrote in one bucket for one record: of each cell the write that stands.</summary>
 internal sealed class OwnWrites
 {
     /// <summary>Cells of a frame: 512 KiB, or one cell more.</summary>
     public const int FrameBytesMax = DeltaFrame.CellsBytesMax;
 
-    private static readonly Comparison<Cell> ByKeyThenWrite =
-        static (one, other) => one.Key.CompareTo(other.Key) is not 0 and var order ? order : one.Dot.Seq.CompareTo(other.Dot.Seq);
+    private static readonly Comparison<Cell> ByKeyThenValue =
+        static (one, other) => one.Key.CompareTo(other.Key) is not 0 and var order ? order : one.CompareTo(other);
 
     private readonly List<Cell> _cells = [];
     private ulong _from;
@@ -31,14 +31,14 @@ internal sealed class OwnWrites
     /// </summary>
     public void AddFrames(int bucket, ulong writerId, List<DeltaFrame> frames)
     {
-        KeepLastOfEach();
+        KeepWinners();
         if (_bytes <= FrameBytesMax) frames.Add(new DeltaFrame(bucket, writerId, _from, _to, _cells, null));
         else frames.AddRange(Split(bucket, writerId, _cells.OrderBy(static cell => cell.Dot.Seq)));
     }
 
-    private void KeepLastOfEach()
+    private void KeepWinners()
     {
-        _cells.Sort(ByKeyThenWrite);
+        _cells.Sort(ByKeyThenValue);
         var kept = 0;
         for (var at = 0; at < _cells.Count; at++)
         {

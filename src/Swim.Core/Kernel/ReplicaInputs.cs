@@ -164,6 +164,8 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         if (_replicator.Readiness.IsReady) parts.Due.Add(parts.Planner.Tend(parts.Duties.Plans));
         parts.Planner.Waiting.Tend();
         parts.Commands.Tend();
+        // A command that has come round to this node writes now, and not after what the collector forgets below.
+        parts.Commands.ServeOwn();
         if (_replicator.Readiness.IsReady) parts.Replaced.Tend();
         parts.Runs.Tend(_call.Now);
         _store.Commons.Parsed.Tend(_call.Now);

@@ -75,7 +75,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// </summary>
     public CheckpointPiece NextPiece()
     {
-        Invariant.Holds(!replica.HasOpenTurn || InjectedBugs.Is(Mutant.CheckpointWithinTurn), "a checkpoint has no cell that the log lacks");
+        Invariant.Holds(
+            !replica.HasOpenTurn || InjectedBugs.Is(Mutant.CheckpointWithinTurn), "a checkpoint has no cell that the log lacks");
         return replica.NextPiece(_appended);
     }
 
@@ -208,7 +209,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     private void StandStill(Now now)
     {
         if (!InjectedBugs.Is(Mutant.FullDiskWithinTurn)) CloseReplica(now);
-        // Others may have run those tasks by the time that these could leave. Where that is not so the planner asks again, with the same token.
+        // Others may have run those tasks by the time that these could leave. Where that is not so the planner asks again, with
+        // the same token.
         _held.Withdraw(static output => output is SendToPeer { Message: Dispatch });
         var answers = _held.Withdraw(static output => output is Answer);
         replica.StandStill(now, IsDurable, _ofReplica);

@@ -60,7 +60,8 @@ internal sealed class AttemptCommits(
         if (claims.Find(attempt) is { } claim)
         {
             claim.Learners?.Invoke(AttemptHealths.Of(ended.Outcome));
-            if (ended.IsFromWorker) times.Note(definition.Tasks[attempt.Task].Tool, ended.Outcome.FinishedUnixMs - ended.Outcome.StartedUnixMs);
+            var tookMs = ended.Outcome.FinishedUnixMs - ended.Outcome.StartedUnixMs;
+            if (ended.IsFromWorker) times.Note(definition.Tasks[attempt.Task].Tool, tookMs);
             Spans.OfAttempt(call, cells, executor, ended);
         }
 

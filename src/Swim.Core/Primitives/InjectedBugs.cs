@@ -457,6 +457,15 @@ internal static class InjectedBugs
     [ThreadStatic]
     private static Mutant _mutant;
 
+    /// <summary>
+    /// One for each rule of turns. Most need two rare inputs in one turn, which a seed hardly draws, so <c>TurnTests</c> shows them.
+    /// </summary>
+    public static IReadOnlyList<Mutant> OfTurns { get; } =
+    [
+        Mutant.OutputsBeforeEndOfTurn, Mutant.CheckpointWithinTurn, Mutant.FullDiskWithinTurn, Mutant.OwnAnswerLeavesFullDisk,
+        Mutant.ForgettingWithinTurn, Mutant.RollbackWaitsForTurn, Mutant.TurnWithoutBudget, Mutant.RecordOfAnyWidth,
+    ];
+
     /// <summary>True when that bug is planted.</summary>
     public static bool Is(Mutant mutant) => _mutant == mutant;
 

@@ -62,6 +62,7 @@ internal sealed class BatchSubmission(IApiNode node, ServerCallContext context)
         {
             var request = entry.Request ?? throw ApiErrors.Invalid("The entry has no request.");
             if (request.WaitMs != 0) throw ApiErrors.Invalid("wait_ms must be 0 in a batch: wait with GetWorkflow.");
+            if (ApiCall.Of(context) is { } caller) node.Gate!.Spend(caller);
             var headers = new Metadata { { "traceparent", trace.Parent }, { "tracestate", trace.State } };
             using var call = _own.SubmitWorkflowAsync(request, headers);
             return new BatchAnswer { Submitted = await call.ConfigureAwait(false) };

@@ -31,7 +31,8 @@ internal static class TaskPages
     /// <summary>The page that begins at <paramref name="token"/>, with at most <paramref name="most"/> tasks; 0: as many as fit.</summary>
     public static Workflow PageOf(Workflow workflow, int most, string token, (int From, int Total)? part = null)
     {
-        if (token.Length == 0 && part is null && most >= workflow.Tasks.Count && workflow.CalculateSize() <= MergesBytesMax) return workflow;
+        var isWhole = token.Length == 0 && part is null && most >= workflow.Tasks.Count;
+        if (isWhole && workflow.CalculateSize() <= MergesBytesMax) return workflow;
         var all = workflow.Tasks.ToList();
         var (first, total) = part ?? (0, all.Count);
         var from = PlaceOf(token) with { Task = PlaceOf(token).Task - first };

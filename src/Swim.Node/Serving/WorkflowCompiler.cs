@@ -14,7 +14,8 @@ namespace Swim.Node.Serving;
 internal sealed record WorkflowSource(string Document, string Format, IReadOnlyDictionary<string, string>? Included, string InputJson)
 {
     /// <summary>Characters of all its documents and their paths.</summary>
-    public int Length { get; } = Document.Length + (Included is { Count: > 0 } ? Included.Sum(static one => one.Key.Length + one.Value.Length) : 0);
+    public int Length { get; } =
+        Document.Length + (Included is { Count: > 0 } ? Included.Sum(static one => one.Key.Length + one.Value.Length) : 0);
 }
 
 /// <summary>A workflow as it was read, and its definition and input in the form that is stored.</summary>

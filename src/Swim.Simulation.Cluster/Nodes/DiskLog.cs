@@ -183,7 +183,7 @@ internal sealed class DiskLog
 
     private void TakePiece()
     {
-        if (!InjectedBugs.Is(Mutant.CheckpointWithinTurn)) EndTurn();
+        EndTurn();
         _piece = _kernel.NextPiece();
     }
 }

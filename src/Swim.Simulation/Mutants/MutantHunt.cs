@@ -9,8 +9,8 @@ internal static class MutantHunt
     /// <summary>The most runs that the search for a new seed may take.</summary>
     public const int RunsMax = 500;
 
-    /// <summary>All bugs, in the order of the list.</summary>
-    public static IReadOnlyList<Mutant> All { get; } = [.. Enum.GetValues<Mutant>().Where(static mutant => mutant != Mutant.None)];
+    /// <summary>All bugs that need a stored seed, in the order of the list.</summary>
+    public static IReadOnlyList<Mutant> All { get; } = [.. Enum.GetValues<Mutant>().Except([Mutant.None, .. InjectedBugs.OfTurns])];
 
     /// <summary>The bug of that name, or null.</summary>
     public static Mutant? Find(string name)

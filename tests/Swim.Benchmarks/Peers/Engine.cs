@@ -1,7 +1,7 @@
 namespace Swim.Benchmarks.Peers;
 
-/// <summary>What an engine did in some rounds. Times of workflows are the medians of the rounds' figures.</summary>
-internal sealed record Figures(double PerSecond, double ProcessorMs, double P50Ms, double P99Ms, double AllocatedKB);
+/// <summary>What an engine did in some rounds. Times are medians of the rounds' figures; pauses are the collector's.</summary>
+internal sealed record Figures(double PerSecond, double ProcessorMs, double P50Ms, double P99Ms, double AllocatedKB, double PausedShare);
 
 /// <summary>One side of a comparison: the processes that make its load, and those that only serve it.</summary>
 internal sealed class Engine(IReadOnlyList<LoadProcess> loading, params IReadOnlyList<LoadProcess> serving)
@@ -64,7 +64,8 @@ internal sealed class Engine(IReadOnlyList<LoadProcess> loading, params IReadOnl
         return new Figures(
             count / rounds.Sum(static round => round.Seconds), processorTime.TotalMilliseconds / count,
             MedianOf(rounds.Select(static round => round.P50Ms)), MedianOf(rounds.Select(static round => round.P99Ms)),
-            rounds.Sum(static round => round.AllocatedBytes) / count / 1_000);
+            rounds.Sum(static round => round.AllocatedBytes) / count / 1_000,
+            rounds.Sum(static round => round.PausedSeconds) / rounds.Sum(static round => round.Seconds));
     }
 
     private static double MedianOf(IEnumerable<double> values)

@@ -4,7 +4,8 @@ using System.Text.Json;
 namespace Swim.Benchmarks.Peers;
 
 /// <summary>What one process has counted in one round.</summary>
-internal sealed record Round(int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, long AllocatedBytes);
+internal sealed record Round(
+    int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, double PausedSeconds, long AllocatedBytes);
 
 /// <summary>A process that runs rounds of load when it is asked to, as <c>tests/Swim.Load/Rounds.cs</c> describes.</summary>
 internal sealed class LoadProcess : IDisposable

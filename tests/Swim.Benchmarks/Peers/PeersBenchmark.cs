@@ -30,7 +30,8 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
     {
         if (parts.Contains("one")) await RunPartAsync(OneNodeAsync);
         if (parts.Contains("three")) await RunPartAsync(ThreeNodesAsync);
-        if (parts.Contains("fresh")) await RunPartAsync(FreshAsync);
+        if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh", hasProfiles: false));
+        if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh_with_pgo", hasProfiles: true));
         if (Peers.Any(peer => parts.Contains(peer.Name))) await RunPartAsync(() => OthersAsync(parts));
         return _measures;
     }
@@ -53,7 +54,8 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
         var (before, now) = (new Engine([oldNode]), new Engine([newNode]));
         await CompareCostAsync("one", before, now, times: 3);
         foreach (var work in Works) await CompareLatencyAsync(work, before, now);
-        var (oldClient, newClient) = (await StartAsync(older, "client", oldNode.Address), await StartAsync(today, "client", newNode.Address));
+        var oldClient = await StartAsync(older, "client", oldNode.Address);
+        var newClient = await StartAsync(today, "client", newNode.Address);
         await CompareCostAsync("grpc", new Engine([oldClient], oldNode), new Engine([newClient], newNode), times: 2);
         foreach (var work in Works) await OverloadAsync(work, now);
     }
@@ -61,18 +63,18 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
     private async Task ThreeNodesAsync() =>
         await CompareCostAsync("three", await StartThreeAsync(older), await StartThreeAsync(today), times: 2.5);
 
-    // With the defaults of .NET, as an application has them that has set nothing.
-    private async Task FreshAsync()
+    // An application that has set nothing has profiles.
+    private async Task FreshAsync(string setting, bool hasProfiles)
     {
         var clock = Stopwatch.StartNew();
-        var engine = new Engine([await StartAsync(StartOf(today, hasProfiles: true, "node", NewDirectory()))]);
+        var engine = new Engine([await StartAsync(StartOf(today, hasProfiles, "node", NewDirectory()))]);
         var second = TimeSpan.FromSeconds(1);
         await engine.RunAsync("dag", InFlight, clock.Elapsed < 8 * second ? (9 * second) - clock.Elapsed : second);
         var tenth = await engine.RunAsync("dag", InFlight, second);
         await engine.WarmAsync("dag");
         var warm = (await Engine.AlternateAsync("dag", (engine, InFlight)))[0];
-        Add("fresh/dag/tenth_second_per_s", tenth.Count / tenth.Seconds, "wf/s", Better.Higher);
-        Add("fresh/dag/share_of_warm", tenth.Count / tenth.Seconds / warm.PerSecond, "times", Better.Higher, 0.5);
+        Add($"{setting}/dag/tenth_second_per_s", tenth.Count / tenth.Seconds, "wf/s", Better.Higher);
+        Add($"{setting}/dag/share_of_warm", tenth.Count / tenth.Seconds / warm.PerSecond, "times", Better.Higher, 0.5);
     }
 
     private async Task OthersAsync(IReadOnlyCollection<string> parts)
@@ -110,7 +112,9 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
             Add($"{id}/older_per_s", old.PerSecond, "wf/s", Better.Higher);
             Add($"{id}/per_s", own.PerSecond, "wf/s", Better.Higher);
             if (setting != "grpc") Add($"{id}/allocation_ratio", old.AllocatedKB / own.AllocatedKB, "times", Better.Higher);
-            if (setting == "one") Add($"{id}/p99_to_median", own.P99Ms / own.P50Ms, "times", Better.Lower, 3);
+            if (setting != "one") continue;
+            Add($"{id}/p99_to_median", own.P99Ms / own.P50Ms, "times", Better.Lower, 3);
+            Add($"{id}/paused_share", own.PausedShare, "of 1", Better.Lower);
         }
     }
 
@@ -126,6 +130,8 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
     {
         var figures = await Engine.AlternateAsync(work, (engine, 200), (engine, 1_000));
         Add($"one/{work}/rate_1000_to_200", figures[1].PerSecond / figures[0].PerSecond, "times", Better.Higher, 1);
+        Add($"one/{work}/paused_share_at_200", figures[0].PausedShare, "of 1", Better.Lower);
+        Add($"one/{work}/paused_share_at_1000", figures[1].PausedShare, "of 1", Better.Lower);
     }
 
     private async Task<Engine> StartThreeAsync(string load)
@@ -140,7 +146,8 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
 
     private Task<LoadProcess> StartNodeAsync(string load) => StartAsync(load, "node", NewDirectory());
 
-    private Task<LoadProcess> StartAsync(string load, params string[] arguments) => StartAsync(StartOf(load, hasProfiles: false, arguments));
+    private Task<LoadProcess> StartAsync(string load, params string[] arguments) =>
+        StartAsync(StartOf(load, hasProfiles: false, arguments));
 
     private async Task<LoadProcess> StartAsync(ProcessStartInfo start)
     {

@@ -45,6 +45,35 @@ public sealed class GrantTests
     }
 
     [Fact]
+    public async Task Each_entry_of_a_batch_is_judged_by_its_token_also_a_document_that_the_node_has_read_for_another()
+    {
+        await using var cluster = await StartAsync(1, static options => options with { AllowShell = true });
+        const string Shell = "tasks: [{ id: a, tool: 'shell:exec', arguments: { argv: [env] } }]";
+        await cluster.Client(Token()).SubmitAsync(new() { Document = Shell, Namespace = "a" });
+        var batch = cluster.Client(Token("submit@a")).NewBatch();
+        batch.Enqueue(new() { Document = Shell, Namespace = "a" });
+        batch.Enqueue(new() { Document = Echo, Namespace = "a" });
+        batch.Enqueue(new() { Document = Echo, Namespace = "b" });
+
+        var results = await batch.SubmitAsync();
+
+        Assert.Equal(["PERMISSION_DENIED", null, "PERMISSION_DENIED"], results.Select(static result => result.Error?.Code));
+    }
+
+    [Fact]
+    public async Task The_entries_of_a_batch_count_toward_the_rate_of_its_token()
+    {
+        await using var cluster = await StartAsync(1, static options => options with { CallsPerSecond = 2 });
+        var batch = cluster.Client(Token("submit")).NewBatch();
+        while (batch.Count < 300) batch.Enqueue(new() { Document = Echo });
+
+        var codes = (await batch.SubmitAsync()).CountBy(static result => result.Error?.Code ?? "OK").ToDictionary();
+
+        Assert.Equal(["OK", "RATE_LIMITED"], codes.Keys.Order());
+        Assert.InRange(codes["OK"], 3, 150);
+    }
+
+    [Fact]
     public async Task A_worker_serves_only_its_pools_and_a_submitter_uses_only_the_granted_ones()
     {
         await using var cluster = await StartAsync(1);

@@ -4,7 +4,7 @@ using Hangfire.PostgreSql;
 
 namespace Swim.Load;
 
-/// <summary>One job on Hangfire with PostgreSQL. It counts as done when its method runs, before its end is stored: in Hangfire's favour.</summary>
+/// <summary>One job on Hangfire with PostgreSQL. In its favour, a job counts as done before its end is stored.</summary>
 public static class HangfireLoad
 {
     // Enqueue blocks a thread for each caller.

@@ -9,14 +9,14 @@ internal sealed class CallLimits : IDisposable
     public const int CallsMax = 512, WatchesMax = 100;
     public const int StrangerCallsMax = 64, StrangerPerSecond = 200, HandshakesMax = 128;
     private readonly List<IDisposable> _owned = [];
-    private readonly PartitionedRateLimiter<string> _calls, _watches, _strangers, _handshakes;
+    private readonly PartitionedRateLimiter<string> _rate, _calls, _watches, _strangers, _handshakes;
     private readonly int _perSecond;
 
     public CallLimits(int perSecond)
     {
         _perSecond = perSecond;
-        var rate = Rate(perSecond);
-        (_calls, _watches) = (AtOnce(CallsMax, rate), AtOnce(WatchesMax, rate));
+        _rate = Rate(perSecond);
+        (_calls, _watches) = (AtOnce(CallsMax, _rate), AtOnce(WatchesMax, _rate));
         (_strangers, _handshakes) = (AtOnce(StrangerCallsMax, Rate(StrangerPerSecond)), AtOnce(HandshakesMax, Rate(StrangerPerSecond)));
     }
 
@@ -30,6 +30,13 @@ internal sealed class CallLimits : IDisposable
         { Token: { } token } => (call.Rule.IsWatch ? _watches : _calls).AttemptAcquire(token.IdText),
         _ => null,
     };
+
+    /// <summary>Counts one more call toward a token's rate; false where it has none left.</summary>
+    public bool TrySpend(Client.Security.ClusterToken token)
+    {
+        using var lease = _rate.AttemptAcquire(token.IdText);
+        return lease.IsAcquired;
+    }
 
     public Denial DenialOf(ApiCall call)
     {

@@ -64,6 +64,16 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
+    /// <summary>For an entry of a batch, which counts toward the token's rate as a call does. Throws the refusal.</summary>
+    public void Spend(ApiCall call)
+    {
+        if (options.Tls != TlsMode.On || call.Token is not { } token || token.Id == security.OwnTokenId) return;
+        if (security.Limits.TrySpend(token)) return;
+        var denial = security.Limits.DenialOf(call);
+        NoteRefusal(call, denial);
+        throw denial.ToException();
+    }
+
     /// <summary>For one message of a stream that goes on.</summary>
     public void NoteRefusal(ApiCall call, Denial denial)
     {

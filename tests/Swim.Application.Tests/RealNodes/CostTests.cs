@@ -1,0 +1,84 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Options;
+using Swim.Cluster.Tests.OwnCode;
+using Xunit.Abstractions;
+
+namespace Swim.Application.Tests.RealNodes;
+
+/// <summary>These tests count what the whole process does, so nothing runs beside them.</summary>
+[CollectionDefinition(nameof(CostTests), DisableParallelization = true)]
+public sealed class Alone;
+
+/// <summary>
+/// What one job costs, in counts that do not depend on the machine: jobs run one after another, and the cheapest quarter of the rounds has
+/// none of the work that comes with time. Each limit has some slack. Raise one only with the figures of <c>scripts/bench.sh peers</c>.
+/// </summary>
+[Collection(nameof(CostTests))]
+public sealed class CostTests(ITestOutputHelper output)
+{
+    private const string Job = """{"tasks":[{"id":"a","tool":"cost:noop"}]}""";
+    private const int Rounds = 60, JobsOfRound = 5;
+
+    private long _records;
+    private long _messages;
+
+    [Theory]
+    [InlineData(1, 2.2, 0, 50_000)]
+    [InlineData(3, 6.6, 12, 130_000)]
+    public async Task A_job_costs_no_more_than_it_did(int nodes, double recordsMax, double messagesMax, int bytesMax)
+    {
+        using var listener = Listen();
+        var apps = new List<TestApp>();
+        try
+        {
+            while (apps.Count < nodes) apps.Add(await TestApp.NodeAsync(AddHandler, null, [.. apps.Take(1).Select(SeedOf)]));
+            using var patience = new CancellationTokenSource(TestApp.Patience);
+            while ((await apps[0].Client.WorkersAsync(cancel: patience.Token)).Groups.Count < nodes) await Task.Delay(100);
+            var rounds = new List<Cost>();
+
+            while (rounds.Count < Rounds) rounds.Add(await RunRoundAsync(apps[0].Client));
+
+            var usual = new Cost(Of(static one => one.Records), Of(static one => one.Messages), Of(static one => one.Bytes));
+            output.WriteLine($"{usual}");
+            Assert.InRange(usual.Records, 1, recordsMax);
+            Assert.InRange(usual.Messages, nodes - 1, messagesMax);
+            Assert.InRange(usual.Bytes, 1_000, bytesMax);
+
+            double Of(Func<Cost, double> count) => rounds.Select(count).Order().ElementAt(Rounds / 4) / JobsOfRound;
+        }
+        finally
+        {
+            foreach (var app in apps) await app.DisposeAsync();
+        }
+    }
+
+    private static void AddHandler(SwimBuilder swim) => swim.AddTask("cost:noop", static () => Task.FromResult(1));
+
+    private static string SeedOf(TestApp app) =>
+        $"Swim:Node:Seeds={app.Web.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]}";
+
+    private async Task<Cost> RunRoundAsync(SwimClient client)
+    {
+        var (records, messages, bytes) = (Volatile.Read(ref _records), Volatile.Read(ref _messages), GC.GetTotalAllocatedBytes(true));
+        for (var job = 0; job < JobsOfRound; job++)
+            Assert.Equal(WorkflowState.Succeeded, (await client.RunAsync(new() { Document = Job, InputJson = $"{job}" })).State);
+        return new(Volatile.Read(ref _records) - records, Volatile.Read(ref _messages) - messages, GC.GetTotalAllocatedBytes(true) - bytes);
+    }
+
+    private MeterListener Listen()
+    {
+        var listener = new MeterListener
+        {
+            InstrumentPublished = static (instrument, own) =>
+            {
+                if (instrument.Name is "swim_log_records_total" or "swim_peer_frames_sent_total") own.EnableMeasurementEvents(instrument);
+            },
+        };
+        listener.SetMeasurementEventCallback<long>((instrument, count, _, _) =>
+            Interlocked.Add(ref instrument.Name == "swim_log_records_total" ? ref _records : ref _messages, count));
+        listener.Start();
+        return listener;
+    }
+
+    private sealed record Cost(double Records, double Messages, double Bytes);
+}
