@@ -41,7 +41,11 @@ internal static class ApiMethods
                 (200, "A workflow with this key already exists; nothing new was stored."),
             ],
         }) { Answer = HttpAnswers.SubmitAsync },
-        new(Workflows, nameof(WorkflowsService.SubmitWorkflows), Role.Submit),
+        new(Workflows, nameof(WorkflowsService.SubmitWorkflows), Role.Submit,
+            Post("/v1/batches", "Submits up to 1,000 workflows, each with its own answer.", [400, 413, 415, 429, 503]) with
+            {
+                TakesEntries = true,
+            }) { Answer = HttpAnswers.BatchAsync },
         new(Workflows, nameof(WorkflowsService.ListWorkflows), Role.Read,
             Get("/v1/workflows", "Lists the workflows of a namespace, newest first, in pages.", ListRefusals)),
         new(Workflows, nameof(WorkflowsService.GetWorkflow), Role.Read,

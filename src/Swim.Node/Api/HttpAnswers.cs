@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Swim.Node.Calls;
 using Swim.Node.Http;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -29,6 +30,25 @@ internal static class HttpAnswers
         http.Response.StatusCode = answer.Existing ? StatusCodes.Status200OK : StatusCodes.Status201Created;
         http.Response.Headers.Location = $"{HttpRoute.BaseOf(http.Request, "/v1/workflows")}/v1/workflows/{answer.WorkflowId}{query}";
         await ProtoJson.WriteAsync(http, answer).ConfigureAwait(false);
+    }
+
+    public static async Task BatchAsync(HttpExchange exchange)
+    {
+        var (http, batch) = (exchange.Http, (SubmitWorkflowsRequest)exchange.Request);
+        if (http.Request.Query.Count > 0) throw ApiErrors.Invalid("This path accepts no query. Put the fields into each entry's request.");
+        await RequestBody.ReadMessageAsync(http.Request, batch).ConfigureAwait(false);
+        if (NamespaceRouting.FoundIn(http) is { } space) PutInto(space, batch);
+        await exchange.AnswerAsync().ConfigureAwait(false);
+    }
+
+    private static void PutInto(string space, SubmitWorkflowsRequest batch)
+    {
+        foreach (var request in batch.Entries.Select(static entry => entry.Request).OfType<SubmitWorkflowRequest>())
+        {
+            if (request.Namespace.Length > 0 && request.Namespace != space)
+                throw ApiErrors.Invalid("namespace is given twice, with different values.");
+            request.Namespace = space;
+        }
     }
 
     public static async Task SignalAsync(HttpExchange exchange)

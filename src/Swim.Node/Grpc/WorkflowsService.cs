@@ -5,7 +5,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
-using Swim.Node.Api;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Http;
@@ -54,7 +53,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     }
 
     public override Task<SubmitWorkflowsResponse> SubmitWorkflows(SubmitWorkflowsRequest request, ServerCallContext context) =>
-        new BatchSubmission(node, context).SubmitAsync(request);
+        new BatchSubmission(node, this, context).SubmitAsync(request);
 
     public override async Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context)
     {

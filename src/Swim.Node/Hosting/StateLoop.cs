@@ -115,7 +115,8 @@ internal sealed class StateLoop : IDisposable
     public int PlansAmong => _plansAmong;
 
     /// <summary>
-    /// The ring, while new workflows are best planned here: every member stores all of them anyway, and this one has time. Else null.
+    /// The ring, while new workflows are best planned here: every member stores all of them anyway, none has a greater weight, and this
+    /// one has time. Else null.
     /// </summary>
     public BucketMap? MapWhileIdle => _mapWhileIdle;
 
@@ -374,7 +375,18 @@ internal sealed class StateLoop : IDisposable
         _ring = _replica.RingFingerprint;
         _plansAmong = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;
         var isIdle = _plansAmong > 1 && _replica.BacklogCount < IdleBacklogMax && !_scheduler.IsDraining && _loop.Waiting < IdleInputsMax;
-        _mapWhileIdle = isIdle && _replica.Placement!.Map is var map && map.Replicas == map.Members.Length ? map : null;
+        _mapWhileIdle = isIdle && AreAllAlike(_replica.Placement!.Map) ? _replica.Placement.Map : null;
+    }
+
+    private static bool AreAllAlike(BucketMap map)
+    {
+        if (map.Replicas != map.Members.Length || map.Members.IsEmpty) return false;
+        foreach (var member in map.Members)
+        {
+            if (member.Weight != map.Members[0].Weight) return false;
+        }
+
+        return true;
     }
 
     private void Append(Persist persist)

@@ -21,6 +21,9 @@ internal record HttpOperation(string Method, string Pattern, string Summary)
     /// <summary>True when the body is a document, or a request with one.</summary>
     public bool TakesDocument { get; init; }
 
+    /// <summary>True when the body is the whole request as JSON: one list of entries.</summary>
+    public bool TakesEntries { get; init; }
+
     /// <summary>Headers that it looks at, with what they mean.</summary>
     public IReadOnlyList<(string Name, string Meaning)> Headers { get; init; } = [];
 

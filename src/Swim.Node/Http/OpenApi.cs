@@ -65,12 +65,22 @@ internal sealed class OpenApi
         var operation = new JsonObject { ["operationId"] = route.Rule.Name, ["summary"] = route.Summary };
         operation["parameters"] = ParametersOf(route);
         if (route.TakesDocument) operation["requestBody"] = BodyOf(route.Request!);
+        if (route.TakesEntries) operation["requestBody"] = EntriesOf(route.Request!);
         operation["responses"] = ResponsesOf(route);
         return operation;
     }
 
+    private JsonObject EntriesOf(MessageDescriptor request)
+    {
+        var list = request.FindFieldByNumber(1);
+        _schemas.Request(list.MessageType, list.MessageType.FindFieldByNumber(1).Name);
+        var content = new JsonObject { [ProtoJson.ContentType] = new JsonObject { ["schema"] = _schemas.Request(request, list.Name) } };
+        return new JsonObject { ["required"] = true, ["content"] = content };
+    }
+
     private JsonArray ParametersOf(HttpRoute route)
     {
+        if (route.TakesEntries) return [];
         var fields = route.Request?.Fields.InDeclarationOrder().Where(field => !route.TakesDocument || !OfTheBody.Contains(field.Name)) ?? [];
         var parameters = fields.Select(field => ParameterOf(field, route.Pattern.Contains($"{{{field.Name}}}", StringComparison.Ordinal)));
         var headers = route.Headers.Select(static header => new JsonObject

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
@@ -49,6 +50,21 @@ internal static class RequestBody
         if (!HasBody(request)) return;
         if (!request.HasJsonContentType()) throw Unsupported("Content-Type must be application/json.");
         fields.Set(field, await TextOfAsync(request).ConfigureAwait(false));
+    }
+
+    /// <summary>Reads a body that is a whole request message, by the protobuf JSON mapping.</summary>
+    public static async Task ReadMessageAsync(HttpRequest request, IMessage message)
+    {
+        if (!request.HasJsonContentType()) throw Unsupported("Content-Type must be application/json.");
+        var text = await TextOfAsync(request).ConfigureAwait(false);
+        try
+        {
+            message.MergeFrom(JsonParser.Default.Parse(text, message.Descriptor).ToByteArray());
+        }
+        catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidJsonException)
+        {
+            throw ApiErrors.Invalid($"The body is no {message.Descriptor.Name} in JSON: {DocumentPath.Shorten(fault.Message)}");
+        }
     }
 
     private static bool HasBody(HttpRequest request) => request.ContentLength > 0 || request.Headers.TransferEncoding.Count > 0;

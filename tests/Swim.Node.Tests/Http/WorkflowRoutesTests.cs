@@ -37,6 +37,24 @@ public sealed class WorkflowRoutesTests(LiveNode node) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    public async Task A_batch_has_an_answer_for_each_entry_and_a_misspelt_field_is_named()
+    {
+        var body = new JsonObject { ["entries"] = new JsonArray(EntryOf(LiveNode.Document("one", 7)), EntryOf("tasks: []")) };
+
+        using var stored = await node.PostAsync("/v1/batches", body.ToJsonString(), "application/json");
+        using var misspelt = await node.PostAsync("/v1/batches", """{"entries":[{"requst":{}}]}""", "application/json");
+        using var broken = await node.PostAsync("/v1/batches", """{"entries":[""", "application/json");
+
+        var answers = (await LiveNode.JsonAsync(stored))["answers"]!;
+        var workflow = await node.GetAsync($"/v1/workflows/{answers[0]!["submitted"]!["workflow_id"]}?wait_ms=30000");
+        Assert.Equal(("7", "INVALID_ARGUMENT"), ((string)workflow["output_json"]!, (string)answers[1]!["error"]!["code"]!));
+        Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.BadRequest), (misspelt.StatusCode, broken.StatusCode));
+        Assert.Contains("requst", await misspelt.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
+        static JsonObject EntryOf(string document) => new() { ["request"] = new JsonObject { ["document"] = document } };
+    }
+
+    [Fact]
     public async Task The_json_of_a_workflow_is_the_message_that_grpc_clients_get()
     {
         var id = await node.SubmitAsync(LiveNode.Document("same", 1));

@@ -56,7 +56,7 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
-    /// <summary>For a call that a web page makes, with the rights of the request for that page.</summary>
+    /// <summary>For a call that a web page or a batch makes, with the rights of the request for that.</summary>
     public Task InvokeForAsync(ApiCall visitor, HttpContext http, MethodRule rule, RequestDelegate next)
     {
         var call = new ApiCall(http, rule) { Token = visitor.Token, Name = visitor.Name, Grants = visitor.Grants };
@@ -64,14 +64,14 @@ internal sealed class Gate(NodeOptions options, Counters counters, CallerCheck c
         return ServeAsync(call, next);
     }
 
-    /// <summary>For an entry of a batch, which counts toward the token's rate as a call does. Throws the refusal.</summary>
-    public void Spend(ApiCall call)
+    /// <summary>For an entry of a batch, which counts toward the token's rate as a call does. Null where it may go on.</summary>
+    public Denial? Spend(ApiCall call)
     {
-        if (options.Tls != TlsMode.On || call.Token is not { } token || token.Id == security.OwnTokenId) return;
-        if (security.Limits.TrySpend(token)) return;
+        if (options.Tls != TlsMode.On || call.Token is not { } token || token.Id == security.OwnTokenId) return null;
+        if (security.Limits.TrySpend(token)) return null;
         var denial = security.Limits.DenialOf(call);
         NoteRefusal(call, denial);
-        throw denial.ToException();
+        return denial;
     }
 
     /// <summary>For one message of a stream that goes on.</summary>
