@@ -129,6 +129,7 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _pages = pages;
     }
 
+    // Kinds below 128 have the lower half of the bits, and the others the upper.
     private static ulong BitOf(CellKind kind) => 1UL << (((int)kind & 31) + ((int)kind >> 7 << 5));
 
     private Cell CellAt(int run, int index) => _decoded is null ? Decode(run, index) : _decoded[index] ??= Decode(run, index);

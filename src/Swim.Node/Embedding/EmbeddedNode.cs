@@ -82,8 +82,12 @@ internal sealed class EmbeddedNode(
     public Guid NewGuid() => Guid.NewGuid();
 
     // A workflow that is planned where it was submitted saves the messages to its planner and back.
-    public bool Favours(string @namespace, string key) => Running?.Parts is not { State.MapWhileIdle: { } map } parts
-        || map.HomeOwners(Buckets.BucketOf(WorkflowId.PlaceOf(@namespace.Length == 0 ? "default" : @namespace, key)))[0] == parts.Self;
+    public bool Favours(string @namespace, string key)
+    {
+        if (Running?.Parts is not { State.MapWhileIdle: { } map } parts) return true;
+        var bucket = Buckets.BucketOf(WorkflowId.PlaceOf(RequestText.OrDefault(@namespace), key));
+        return map.HomeOwners(bucket)[0] == parts.Self;
+    }
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {

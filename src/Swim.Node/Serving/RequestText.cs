@@ -15,10 +15,13 @@ internal static class RequestText
     public static string NamespaceOf(string text, ServerCallContext context)
     {
         Check("namespace", text);
-        var name = text.Length == 0 ? "default" : text;
+        var name = OrDefault(text);
         ApiCall.Of(context)?.RequireNamespace(name);
         return name;
     }
+
+    /// <summary>The namespace that a request means. It checks no rights.</summary>
+    public static string OrDefault(string @namespace) => @namespace.Length == 0 ? "default" : @namespace;
 
     public static WorkflowId IdOf(string text) => WorkflowId.TryParse(text, out var id)
         ? id

@@ -4,13 +4,13 @@ using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Scenarios;
 
-/// <summary>All nodes start at one moment, their seeds a second later: soon every node plans.</summary>
+/// <summary>All nodes start together, their seeds a moment later: soon every node plans.</summary>
 internal static class ColdScenario
 {
     private static readonly TimeSpan SeedsAfter = TimeSpan.FromSeconds(0.3);
 
     /// <summary>As on the command line.</summary>
-    public static Scenario Scenario { get; } = new("cold", "all nodes start at one moment, their seeds a second later: soon every node plans", Plan);
+    public static Scenario Scenario { get; } = new("cold", "all nodes start together, their seeds a moment later: soon every node plans", Plan);
 
     // After the seeds come: the longest wait that a retry before them may have left, then rounds of gossip.
     private static TimeSpan UntilAllPlan(int nodes) => SeedsAfter + TimeSpan.FromSeconds(0.65 + (0.2 * Math.Ceiling(Math.Log2(nodes))));
