@@ -72,6 +72,7 @@ internal interface IApiNode
     Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync();
 
     /// <summary>Calls the API of another member.</summary>
+    /// <exception cref="RpcException">It is known already that the member cannot be reached.</exception>
     CallInvoker InvokerOf(MemberRecord member);
 
     /// <summary>For IDs that the caller has left to the node.</summary>

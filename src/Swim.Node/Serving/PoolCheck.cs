@@ -87,9 +87,9 @@ internal sealed class PoolCheck(IApiNode node)
 
     private async Task<IEnumerable<V1.WorkerGroup>> AskAsync(MemberRecord member, CancellationToken cancel)
     {
-        var client = new V1.Workers.WorkersClient(node.InvokerOf(member));
         try
         {
+            var client = new V1.Workers.WorkersClient(node.InvokerOf(member));
             using var call =
                 client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + AskPatience, cancel);
             return (await call.ConfigureAwait(false)).Groups;

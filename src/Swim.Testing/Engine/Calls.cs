@@ -22,6 +22,7 @@ internal sealed class Calls
     private readonly List<Call> _held = [];
     private readonly HashSet<Call> _asked = [];
     private readonly List<Call> _polls = [];
+    private readonly Queue<(Call Call, Reply Reply)> _answers = new();
 
     public Calls(Machines machines)
     {
@@ -30,6 +31,9 @@ internal sealed class Calls
     }
 
     public bool HasUnanswered => _held.Count > 0 || _asked.Count > 0;
+
+    /// <summary>True if there are answers that their callers do not have yet.</summary>
+    public bool HasAnswers => _answers.Count > 0;
 
     public void Add(Call call)
     {
@@ -57,6 +61,11 @@ internal sealed class Calls
         List<Call> held = [.. _held];
         _held.Clear();
         held.ForEach(Ask);
+    }
+
+    public void DeliverAnswers()
+    {
+        while (_answers.TryDequeue(out var answer)) answer.Call.Answer.TrySetResult(answer.Reply);
     }
 
     /// <summary>Asks for one poll whose workflow may have changed since it was last looked at; false if there is none.</summary>
@@ -111,7 +120,7 @@ internal sealed class Calls
     {
         Drop(call);
         call.Turn?.Renew();
-        call.Answer.TrySetResult(reply);
+        _answers.Enqueue((call, reply));
     }
 }
 

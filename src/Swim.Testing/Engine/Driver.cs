@@ -121,7 +121,8 @@ internal sealed class Driver : IDisposable
 
     private void GoOn()
     {
-        if (_calls.HasUnanswered) _calls.Step();
+        if (_calls.HasAnswers) DeliverAnswers();
+        else if (_calls.HasUnanswered) _calls.Step();
         else if (_turns.TimeToWait() is { } time) Await(time);
         else if (GraceLeft() is { } left) Await(left);
         else if (_turns.HasNext) StartNextTurn();
@@ -131,6 +132,13 @@ internal sealed class Driver : IDisposable
     // A handler that waits for a workflow goes on before any time is spent on work that may be stuck.
     private bool TryWork() => _chores.TryQueueDue() || Pace.TryRunOn() || _calls.TryLookFor(isOfTurns: true) || _chores.TryQueuePolls()
         || Pace.TryAdvance(_chores.NextTicks) || Pace.TryFinishWork(_chores.NextTicks);
+
+    // A caller goes on at once, on another thread, and must see the nodes as they are now.
+    private void DeliverAnswers()
+    {
+        _sights = Machines.Look();
+        _calls.DeliverAnswers();
+    }
 
     private void StartNextTurn()
     {

@@ -56,11 +56,7 @@ internal sealed class Machines
 
     public Prng Draw(string purpose) => _cluster.Draw(purpose);
 
-    public IReadOnlyList<NodeSight> Look() =>
-    [
-        .. Nodes.Select(static node => new NodeSight(
-            node.Index, node.Id, node.IsUp, node.Members ?? MembersSnapshot.Empty, node.Replica?.Pools ?? PoolDirectory.Empty)),
-    ];
+    public IReadOnlyList<NodeSight> Look() => [.. Nodes.Select(SightOf)];
 
     /// <summary>True while a node that does not serve may be expected to, without the test doing anything.</summary>
     public bool IsStarting(int node) => Pace.Ticks < _startsUntil[node];
@@ -115,6 +111,12 @@ internal sealed class Machines
         };
         return drawn with { Meta = meta, WallSkew = TimeSpan.Zero };
     }
+
+    private NodeSight SightOf(SimNode node) =>
+        new(node.Index, node.Id, node.IsUp, node.Members ?? MembersSnapshot.Empty, node.Replica?.Pools ?? PoolDirectory.Empty)
+        {
+            CutOffFrom = [.. Enumerable.Range(0, Nodes.Count).Where(other => _cluster.Network.Cuts.Has(node.Index, other))],
+        };
 
     private void Start(int node)
     {

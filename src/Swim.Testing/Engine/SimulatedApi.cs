@@ -61,8 +61,13 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
     public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() =>
         Task.FromResult<IReadOnlyList<WorkerGroup>?>([.. Pools.GroupsOn(node => node == Self)]);
 
-    public CallInvoker InvokerOf(MemberRecord member) =>
-        new LocalInvoker(new SimulatedApi(nodes, nodes.Driver.Sights.First(sight => sight.Id == member.Id).Index), Stopping);
+    public CallInvoker InvokerOf(MemberRecord member)
+    {
+        var other = nodes.Driver.Sights.First(sight => sight.Id == member.Id);
+        return other.IsUp && !Seen.CutOffFrom.Contains(other.Index)
+            ? new LocalInvoker(new SimulatedApi(nodes, other.Index), Stopping)
+            : throw new RpcException(new Status(StatusCode.Unavailable, $"{other.Name} cannot be reached."));
+    }
 
     public Guid NewGuid() => nodes.NewGuid();
 }
@@ -70,6 +75,9 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 /// <summary>What other threads may see of a simulated node.</summary>
 internal sealed record NodeSight(int Index, NodeId Id, bool IsUp, MembersSnapshot Members, PoolDirectory Pools)
 {
+    /// <summary>The nodes on the other side of a partition.</summary>
+    public required IReadOnlyList<int> CutOffFrom { get; init; }
+
     public string Name => NameOf(Index);
 
     public static string NameOf(int index) => FormattableString.Invariant($"node-{index}");

@@ -114,6 +114,17 @@ public sealed class DeclaredScheduleTests
     }
 
     [Fact]
+    public async Task A_node_that_is_cut_off_gets_no_answer_from_members_that_it_only_suspects()
+    {
+        await using var cluster = Clusters.Mailing(out _, Declare, new() { Nodes = 3 });
+
+        await cluster.PartitionAsync(0);
+
+        var declarations = await cluster.ClientOf(0).ListDeclarationsAsync("default", CancellationToken.None);
+        Assert.Equal("Member node-1 did not answer.", declarations.Incomplete);
+    }
+
+    [Fact]
     public void All_that_is_wrong_with_schedules_stops_the_start_and_is_named()
     {
         var refusal = Assert.Throws<InvalidOperationException>(() => Clusters.Mailing(out _, static swim => swim
