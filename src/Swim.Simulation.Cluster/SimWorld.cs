@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Storage;
 using Swim.Core.Workflows.Tools;
@@ -44,6 +45,12 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
 
     /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
     public bool HasLongTurns { get; set; }
+
+    /// <summary>When nodes write history files, in a scenario that does so; else null.</summary>
+    public SealingOptions? Sealing { get; set; }
+
+    /// <summary>While it is true, jobs on history files are sometimes slow or fail.</summary>
+    public bool HasShakyHistory { get; set; }
 
     /// <summary>What the nodes reported.</summary>
     public NoticeCounts Notices { get; } = new();

@@ -67,6 +67,7 @@ public sealed class Simulator : SimCluster
     public void Heal()
     {
         IsHealed = true;
+        World.HasShakyHistory = false;
         Network.Cuts.Clear();
         Network.PacketCuts.Clear();
         Network.Conditions = LinkConditions.Calm;

@@ -1,17 +1,19 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using Swim.Core.Cells;
+using Swim.Core.Sealing;
 using Swim.Core.Storage;
 using Swim.Node.Disk;
 using Command = System.CommandLine.Command;
 
 namespace Swim.Cli.Logs;
 
-/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. Changes nothing.</summary>
+/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. Only <c>unseal</c> changes it.</summary>
 internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
 {
     public Command Create()
     {
-        var command = new Command("log", "Reads the log in the data directory of a stopped node, without changing it.");
+        var command = new Command("log", "Reads or converts the data directory of a stopped node.");
         command.Add(Inspecting());
         command.Add(Looking("verify", "Checks all files. Prints a line for each error; exit code 1 if there are any.", (isJson, look) =>
         {
@@ -19,7 +21,40 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
             else LogText.WriteVerdict(terminal.Out, look);
             return look.Faults.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
         }));
+        command.Add(Unsealer());
         return command;
+    }
+
+    private Command Unsealer()
+    {
+        var command = new Command("unseal", "Moves the history files back into the checkpoint, so that version 0.3.1 can start with them.");
+        var directory = Directory();
+        command.Add(directory);
+        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        {
+            var workflows = Unseal(parsed.GetRequiredValue(directory));
+            terminal.Out.WriteLine(isJson
+                ? new JsonObject { ["workflows"] = workflows }.ToJsonString()
+                : FormattableString.Invariant($"{workflows} ended workflows were moved into the checkpoint. No history file is left."));
+            return ExitCode.Ok;
+        }));
+        return command;
+    }
+
+    private static long Unseal(string directory)
+    {
+        var look = Look(directory, StoredBuckets.Verify);
+        if (look is not { Faults: [], Owner: { } owner })
+            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+        try
+        {
+            using var disk = LinuxDisk.OpenDirectory(directory);
+            return Unsealing.Run(disk, owner);
+        }
+        catch (Exception failure) when (failure is DiskException or CorruptLogException)
+        {
+            throw new BadInputException(failure.Message);
+        }
     }
 
     private Command Inspecting()
@@ -50,7 +85,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         var command = new Command(name, what);
         var directory = Directory();
         command.Add(directory);
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson => show(isJson, Look(parsed.GetRequiredValue(directory), LogInspection.Of))));
+        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson => show(isJson, Look(parsed.GetRequiredValue(directory), StoredBuckets.Verify))));
         return command;
     }
 

@@ -11,7 +11,7 @@ namespace Swim.Core.Api;
 /// <paramref name="serve"/>, which returns the reply, or null and sends it later.
 /// </summary>
 internal sealed class CommandServer(
-    ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Offenders offenders,
+    ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Offenders offenders, SealedCommands history,
     Func<Origin, BucketCommand, Reply?> serve)
 {
     private List<(Origin Asker, BucketCommand Command)> _deferred = [];
@@ -28,6 +28,7 @@ internal sealed class CommandServer(
 
     private Reply? Serve(Origin asker, BucketCommand command)
     {
+        if (history.MustWait(command)) return history.Wait(asker, command, () => Serve(asker, command));
         var id = command.Subject.Id;
         using var holding = store.InHand.Take(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
         if (offenders.WhyNot(command, id) is { } setAside) return setAside;

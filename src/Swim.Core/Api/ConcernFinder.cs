@@ -22,10 +22,12 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
     /// <summary>Those of the open workflows that it has looked into.</summary>
     public long TasksSeen { get; private set; }
 
+    /// <summary>Those that follow from a workflow's state alone.</summary>
+    public static Concerns OfEnd(WorkflowState state) => state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
+
     public Concerns Of(WorkflowCells cells, RunSummary run)
     {
-        var concerns = (run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None)
-            | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
+        var concerns = OfEnd(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
         _tree.Clear();
         if (run.Outcome.IsTerminal()) return concerns;
         Add(cells);

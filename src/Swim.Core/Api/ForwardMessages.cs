@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Api;
 
@@ -18,4 +19,14 @@ public sealed record Forward(long Request, Command Command) : PeerMessage
 public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 {
     internal override bool JoinsTurn => true;
+}
+
+/// <summary>The owner is searching its history files for this part of a list: the asker is not to try another one.</summary>
+public sealed record ListUnderWay(long Request) : PeerMessage
+{
+    /// <summary>The language level of nodes that read it.</summary>
+    public const int Level = 3;
+
+    internal static WireForm<ListUnderWay> Form =>
+        new(1, static (ref to, word) => to.Write(word.Request), static (ref from) => new(from.ReadInt64()));
 }

@@ -63,6 +63,12 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
         return true;
     }
 
+    /// <summary>The node that was asked is at work on it: the question no longer expires.</summary>
+    public void Await(long request, NodeId from)
+    {
+        if (_asked.TryGetValue(request, out var question) && question.Node == from) _asked[request] = question with { Ticks = long.MaxValue };
+    }
+
     /// <summary>Opens again what was asked before <paramref name="ticks"/> without an answer; gives the requests to forget.</summary>
     public List<long> Expire(long ticks)
     {

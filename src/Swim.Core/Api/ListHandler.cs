@@ -23,7 +23,8 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
     private long _requests;
 
     /// <summary>Makes this node's part of a list, from the buckets that are served here.</summary>
-    public delegate PageReply Listing(PageCommand command, BucketSet served, BucketSet missing);
+    /// <remarks>Or gives null, and calls <paramref name="later"/>: with the part, or with null where it has failed.</remarks>
+    public delegate PageReply? Listing(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> later);
 
     /// <summary>A list asked for by this node's own API.</summary>
     public void OnCommand(long commandId, PageCommand command)
@@ -39,8 +40,18 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
         var (served, missing) = (new BucketSet(), new BucketSet());
         var hasState = readiness.HasState && !readiness.IsStrangerTo(asker.Node);
         foreach (var bucket in command.Buckets.Members) (hasState && Serves(bucket) ? served : missing).Add(bucket);
-        asker.Answer(call, served.IsEmpty ? command.PageOf([], false, missing) : list(command, served, missing));
+        var wasDiskFull = call.IsDiskFull;
+        var part = served.IsEmpty ? command.PageOf([], false, missing) : list(command, served, missing, AnswerLater);
+        if (part is not null) asker.Answer(call, part);
+        else if (call.Placement.LevelOf(asker.Node) >= ListUnderWay.Level) call.Send(asker.Node, new ListUnderWay(asker.Request));
+
+        // If the disk has filled meanwhile, the part may tell of what the log lacks.
+        void AnswerLater(PageReply? found) =>
+            asker.Answer(call, found is null || (call.IsDiskFull && !wasDiskFull) ? command.PageOf([], false, command.Buckets) : found);
     }
+
+    /// <summary>A part will take longer.</summary>
+    public void OnUnderWay(NodeId from, long request) => _byRequest.GetValueOrDefault(request)?.Await(request, from);
 
     /// <summary>A part came.</summary>
     public void OnAnswer(NodeId from, long request, PageReply answer)

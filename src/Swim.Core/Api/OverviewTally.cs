@@ -32,6 +32,9 @@ internal sealed class OverviewTally(long nowMs)
         else if (run.Outcome != WorkflowState.Cancelled) _failed[end]++;
     }
 
+    /// <summary>True where an end at that time shows in the slots.</summary>
+    public bool IsRecent(long unixMs) => SlotOf(unixMs) >= 0;
+
     public void AddWaiting(TaskNeed need, int count, bool isServed)
     {
         if (!_tools.TryGetValue(need.Tool, out var tool) && _tools.Count >= DistinctMax) return;

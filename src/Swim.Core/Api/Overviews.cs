@@ -17,10 +17,16 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
 
     private readonly List<(string Namespace, BucketSet Buckets, long UntilTicks, OverviewPart Part)> _kept = [];
 
-    public OverviewPart PartOf(string @namespace, BucketSet served)
+    /// <summary>The part that is kept, or null.</summary>
+    public OverviewPart? Find(string @namespace, BucketSet served)
     {
         _kept.RemoveAll(one => one.UntilTicks <= call.Now.Ticks);
-        if (_kept.Find(one => one.Namespace == @namespace && one.Buckets.Bytes.SequenceEqual(served.Bytes)).Part is { } kept) return kept;
+        return _kept.Find(one => one.Namespace == @namespace && one.Buckets.Bytes.SequenceEqual(served.Bytes)).Part;
+    }
+
+    /// <summary>Counts what is in memory, and says how long that is worth keeping.</summary>
+    public (OverviewTally Tally, TimeSpan Life) Count(string @namespace, BucketSet served)
+    {
         var tally = new OverviewTally(call.Now.WallMs);
         var finder = new ConcernFinder(call, offers) { OnWaiting = tally.AddWaiting };
         foreach (var (place, run) in runs.After(ListPlace.Start))
@@ -30,9 +36,14 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
             else tally.Add(place.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary));
         }
 
+        return (tally, (runs.Count * LifePerWorkflow) + (finder.TasksSeen * LifePerTask));
+    }
+
+    public OverviewPart Keep(string @namespace, BucketSet served, OverviewTally tally, TimeSpan life)
+    {
         var part = tally.ToPart(served.Members.First());
         if (_kept.Count == KeptMax) _kept.RemoveAt(0);
-        _kept.Add((@namespace, served, call.Now.After((runs.Count * LifePerWorkflow) + (finder.TasksSeen * LifePerTask)), part));
+        _kept.Add((@namespace, served, call.Now.After(life), part));
         return part;
     }
 }

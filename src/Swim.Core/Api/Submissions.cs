@@ -22,6 +22,8 @@ internal sealed class Submissions(
 
     public required DuePlans Plans { get; init; }
 
+    public required SealedCommands History { get; init; }
+
     public Reply? Serve(Origin asker, SubmitCommand submit, bool isAdmitted = false)
     {
         if (WhyNot(submit) is { } refusal) return refusal;
@@ -51,8 +53,11 @@ internal sealed class Submissions(
         Holder = holder,
     };
 
-    private Reply? ServeAdmitted(Origin asker, SubmitCommand submit) =>
-        Duties.IsComplete(submit.Bucket) ? Serve(asker, submit, isAdmitted: true) : OwnerRefusals.NotYet;
+    private Reply? ServeAdmitted(Origin asker, SubmitCommand submit)
+    {
+        if (History.MustWait(submit)) return History.Wait(asker, submit, () => ServeAdmitted(asker, submit));
+        return Duties.IsComplete(submit.Bucket) ? Serve(asker, submit, isAdmitted: true) : OwnerRefusals.NotYet;
+    }
 
     private Refused? WhyNot(SubmitCommand submit)
     {

@@ -35,6 +35,8 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     /// <summary>Workflows that somebody waits for.</summary>
     public int Count => _waits.Count;
 
+    public bool Has(WorkflowId workflow) => _waits.Of(workflow) is not null;
+
     /// <summary>A wait for all that was written of the workflow so far; at its own level, unless another is named.</summary>
     public SubmitWait For(Origin asker, WorkflowCells cells, AckLevel? level = null) => new(
         asker, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,

@@ -10,7 +10,7 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
 
-/// <summary>Lists what this replica holds: goes through its workflows from the newest on until the page is full.</summary>
+/// <summary>Lists what this replica has in memory: goes through its workflows from the newest on until the page is full.</summary>
 internal sealed class WorkflowLister(ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, Offers offers)
 {
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
@@ -20,7 +20,7 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
         foreach (var (place, run) in CandidatesOf(list))
         {
             if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;
-            if (!served.Contains(run.Cells.Bucket) || run.Summary is not { } summary || !Matches(list, run.Cells, summary)) continue;
+            if (!served.Contains(run.Cells.Bucket) || run.Summary is not { } summary || !Matches(list, place, run.Cells, summary)) continue;
             if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) continue;
             if (page.Count == list.Limit) return new Listed(page, true, missing);
             var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0);
@@ -30,70 +30,45 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
         return new Listed(page, false, missing);
     }
 
-    // A whole ID needs no search.
+    /// <summary>The errors of a workflow's tasks and of their children. A task without one has two empty texts.</summary>
+    public static IEnumerable<(string Code, string Message)> ErrorsOf(WorkflowCells cells)
+    {
+        foreach (var cell in cells.OfKind(CellKind.Status))
+        {
+            yield return (cell.Status.Detail.Failure.Code, cell.Status.Detail.Failure.Message);
+            if (!cell.Status.IsControl || cells.ChildOf((int)cell.Key.Subkey.A) is not { } child) continue;
+            foreach (var error in ErrorsOf(child)) yield return error;
+        }
+    }
+
+    // The beginning of an ID names a bucket. That has the loaded workflows too, which the table lacks.
     private IEnumerable<(ListPlace Place, DerivedRun Run)> CandidatesOf(ListCommand list)
     {
-        if (!WorkflowId.TryParse(list.IdPrefix, out var id)) return runs.After(list.After);
-        if (store.Find(id) is not { Submission: not null } cells) return [];
-        var place = new ListPlace(cells.Created, id);
-        return place > list.After ? [(place, DerivedRun.Of(cells))] : [];
+        if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return runs.After(list.After);
+        return from cells in store.Find(Buckets.BucketOf(first))?.Workflows ?? []
+               where cells.Id.Place >= first && cells.Id.Place <= last && cells.Submission is not null
+               let place = new ListPlace(cells.Created, cells.Id)
+               where place > list.After
+               orderby place
+               select (place, DerivedRun.Of(cells));
     }
 
     private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
-        run.Name.Contains(focus.NamePart, StringComparison.OrdinalIgnoreCase)
-        && (focus.FailedTool.Length == 0 || DerivedRun.Of(cells).Failure?.Tool == focus.FailedTool)
-        && (focus.FailedCode.Length == 0 || DerivedRun.Of(cells).Failure?.Code == focus.FailedCode)
+        (focus.Admits(null) || focus.Admits(DerivedRun.Of(cells).Failure))
         && (focus.Concerns == Concerns.None || (finder.Of(cells, run) & focus.Concerns) == focus.Concerns);
 
-    private bool Matches(ListCommand list, WorkflowCells cells, RunSummary run) =>
-        run.Namespace == list.Namespace
-        && (cells.Lineage is null || list.IdPrefix.Length > 0 || list.MergedSinceUnixMs >= 0 || list.Search?.WithChildren == true)
-        && run.Name.StartsWith(list.NamePrefix, StringComparison.Ordinal)
-        && (list.IdPrefix.Length == 0 || cells.Id.ToString().StartsWith(list.IdPrefix, StringComparison.Ordinal))
-        && (list.States == 0 || (list.States & (1 << (int)StateOf(cells, run))) != 0)
+    private bool Matches(ListCommand list, ListPlace place, WorkflowCells cells, RunSummary run) =>
+        list.Admits(new RunKind(run.Namespace, run.Name, StateOf(cells, run), cells.Lineage is not null)) && list.Admits(place)
         && (list.MergedSinceUnixMs < 0 || cells.Merges is { } merges && merges.LatestUnixMs >= list.MergedSinceUnixMs)
-        && (list.Search is not { } search || Matches(search, cells, run));
+        && (list.Search is not { } search || (search.Admits(run.Facts) && (search.Error.Length == 0 || HasError(search, cells, run))));
 
-    private static bool Matches(RunSearch search, WorkflowCells cells, RunSummary run) =>
-        (search.UntilUnixMs == 0 || cells.Created.PhysicalMs < search.UntilUnixMs)
-        && (!search.OnlyPaused || run.Facts?.IsPaused == true)
-        && HasAll(run.Facts?.Labels ?? [], search.Labels)
-        && (search.Error.Length == 0 || (run.Outcome != WorkflowState.Succeeded && HasError(cells, search.Error))
-            || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells.Run!.Effects!, search.Error)));
+    private static bool HasError(RunSearch search, WorkflowCells cells, RunSummary run) =>
+        (run.Outcome != WorkflowState.Succeeded && ErrorsOf(cells).Any(error => search.IsError(error.Code, error.Message)))
+        || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells.Run!.Effects!, search));
 
-    // Asked of every workflow, so it allocates nothing.
-    private static bool HasAll(IReadOnlyList<string> labels, IReadOnlyList<string> wanted)
-    {
-        for (var at = 0; at < wanted.Count; at++)
-        {
-            if (!Has(labels, wanted[at])) return false;
-        }
-
-        return true;
-    }
-
-    private static bool Has(IReadOnlyList<string> labels, string wanted)
-    {
-        for (var at = 0; at < labels.Count; at++)
-        {
-            var label = labels[at];
-            if (label == wanted || (label.IndexOf('=') == wanted.Length && label.StartsWith(wanted, StringComparison.Ordinal))) return true;
-        }
-
-        return false;
-    }
-
-    private static bool HasFailedUndo(EffectBook book, string wanted) =>
-        wanted.Equals(RollbackView.FailedCode, StringComparison.OrdinalIgnoreCase)
-        || book.Failed.Select(id => book.Find(id)!.Failure!).Any(failure => Matches(failure.Code, failure.Message, wanted));
-
-    private static bool Matches(string code, string message, string wanted) =>
-        code.Equals(wanted, StringComparison.OrdinalIgnoreCase) || message.Contains(wanted, StringComparison.OrdinalIgnoreCase);
-
-    private static bool HasError(WorkflowCells cells, string wanted) => cells.OfKind(CellKind.Status).Any(cell =>
-        cell.Status is { Detail.Failure: var failure } status
-        && (Matches(failure.Code, failure.Message, wanted)
-            || (status.IsControl && cells.ChildOf((int)cell.Key.Subkey.A) is { } child && HasError(child, wanted))));
+    private static bool HasFailedUndo(EffectBook book, RunSearch search) =>
+        search.Error.Equals(RollbackView.FailedCode, StringComparison.OrdinalIgnoreCase)
+        || book.Failed.Select(id => book.Find(id)!.Failure!).Any(failure => search.IsError(failure.Code, failure.Message));
 
     private WorkflowSummary Shown(ListPlace place, WorkflowCells cells, RunSummary run, bool withMerges)
     {

@@ -8,7 +8,7 @@ namespace Swim.Core.Cells;
 /// The cells of one bucket, the writes seen, and a digest that is equal on two replicas exactly when their cells are. Cells merge
 /// to the greater; a tombstone takes the place of all cells of its workflow, and counts in neither digest nor number.
 /// </summary>
-public sealed class Bucket
+public sealed partial class Bucket
 {
     private readonly SortedDictionary<WorkflowId, WorkflowCells> _workflows = [];
     private readonly Dictionary<ulong, WorkflowCells> _byPlace = [];
@@ -32,10 +32,13 @@ public sealed class Bucket
     /// <summary>The writes seen: never ahead of the cells.</summary>
     public DotContext Context { get; } = new();
 
-    /// <summary>The workflows with at least one cell, ascending.</summary>
+    /// <summary>The workflows with at least one cell in memory, ascending.</summary>
     public IEnumerable<WorkflowCells> Workflows => _workflows.Values;
 
-    /// <summary>How many cells there are.</summary>
+    /// <summary>How many of those there are.</summary>
+    internal int WorkflowCount => _workflows.Count;
+
+    /// <summary>How many cells there are, sealed ones too.</summary>
     public int CellCount { get; private set; }
 
     /// <summary>For how many cells there is room in memory.</summary>
@@ -50,7 +53,7 @@ public sealed class Bucket
     /// <summary>Told of each ended task whose winner another end displaces within its generation: the old cell and the new.</summary>
     internal Action<Cell, Cell>? Flipped { get; init; }
 
-    /// <summary>Told of each workflow before its first cell is put.</summary>
+    /// <summary>Told of each workflow before its first cell is put, and when it thaws.</summary>
     internal Action<WorkflowCells>? Opened { get; init; }
 
     /// <summary>What it shares with the other buckets of its node.</summary>
@@ -75,7 +78,7 @@ public sealed class Bucket
     internal HlcTimestamp RelievedTo { get; set; }
 
     /// <summary>True when there is something to compare with other replicas.</summary>
-    public bool IsInUse => CellCount > 0 || !Context.IsEmpty || Forgotten.TombstoneCount > 0;
+    public bool IsInUse => CellCount > 0 || !Context.IsEmpty || Forgotten.TombstoneCount > 0 || HasSealed;
 
     /// <summary>A signature of cells and writes seen: equal when there is nothing to repair.</summary>
     public ulong Signature()
@@ -107,12 +110,13 @@ public sealed class Bucket
         if (workflow.ChangeBy(cell) is not var (spot, old, removed)) return false;
         if (removed is not null) CappedCount++;
         if (ReferenceEquals(removed, cell)) return false;
+        ThawFor(cell);
         if (old is not null && old.Key.Kind == CellKind.Status && RunOrder.IsFlip(old.Status, cell.Status)) Flipped?.Invoke(old, cell);
         if (old is null) CellCount++;
         else Digest = unchecked(Digest - old.WideDigest);
         Digest = unchecked(Digest + cell.WideDigest);
         workflow.Charge(HeldMemory.Of(cell) - (old is null ? 0 : HeldMemory.Of(old)));
-        workflow.Put(spot, cell, ++Version);
+        workflow.Put(spot, cell, NextVersion());
         if (removed is not null) Remove(workflow, removed);
         return true;
     }
@@ -127,6 +131,7 @@ public sealed class Bucket
     /// <summary>It is dropped: its pages are for others, and whoever has it goes on reading.</summary>
     internal void Leave()
     {
+        DropPacks();
         MoveTo(new CellPages(new PageSource()));
         foreach (var workflow in _workflows.Values) workflow.OnTaken();
         Commons.Memory.Add(-HeldMemory.OfBucket - ((long)Forgotten.TombstoneCount * HeldMemory.OfTombstone));
@@ -135,8 +140,9 @@ public sealed class Bucket
     /// <summary>Drops a tombstone; nothing happens where there is none.</summary>
     internal void DropTombstone(WorkflowId workflow)
     {
-        if (Forgotten.Find(workflow) is not null) Commons.Memory.Add(-HeldMemory.OfTombstone);
-        Forgotten.Drop(workflow);
+        if (Forgotten.Find(workflow) is null) return;
+        Thaw(workflow.Place);
+        TakeOutTombstone(workflow);
     }
 
     /// <summary>Some of it was lost: nobody knows any more which writes the cells complete, nor that all below the floor is known.</summary>
@@ -147,7 +153,12 @@ public sealed class Bucket
     }
 
     /// <summary>Every writer that a cell or tombstone here names: of its own write, of the result of a status, of what an attempt was given.</summary>
-    internal HashSet<ulong> NamedWriters() => NamedWriters(CellsAndTombstones);
+    internal HashSet<ulong> NamedWriters()
+    {
+        var named = NamedWriters(CellsAndTombstones);
+        if (Sealed is not null && !InjectedBugs.Is(Mutant.SealedWritersUnnamed)) named.UnionWith(Sealed.Sums.Writers);
+        return named;
+    }
 
     /// <summary>As above, of some cells that were checked.</summary>
     internal static HashSet<ulong> NamedWriters(IEnumerable<Cell> cells)
@@ -174,6 +185,14 @@ public sealed class Bucket
     /// <summary>Takes a workflow out, or gives null where there is none. What its writes were stays seen.</summary>
     internal WorkflowCells? Take(WorkflowId id)
     {
+        if (!_workflows.ContainsKey(id)) return null;
+        Thaw(id.Place);
+        Version++;
+        return TakeOut(id);
+    }
+
+    private WorkflowCells? TakeOut(WorkflowId id)
+    {
         if (!_workflows.Remove(id, out var workflow)) return null;
         foreach (var cell in workflow.All)
         {
@@ -185,11 +204,16 @@ public sealed class Bucket
         else if (_byPlace[id.Place] == workflow) _byPlace.Remove(id.Place);
         else workflow.LeavePlace();
         // Its rows are given to others, and whoever has it goes on reading.
-        workflow.MoveTo(new CellPages(new PageSource()));
+        workflow.MoveTo(new CellPages(new PageSource(isBrief: true)));
         if (_pages.IsSparse) MoveTo(_pages.Another());
-        Version++;
         workflow.OnTaken();
         return workflow;
+    }
+
+    private void TakeOutTombstone(WorkflowId workflow)
+    {
+        Commons.Memory.Add(-HeldMemory.OfTombstone);
+        Forgotten.Drop(workflow);
     }
 
     private void MoveTo(CellPages pages)
@@ -202,7 +226,9 @@ public sealed class Bucket
     private bool Bury(Cell tombstone)
     {
         if (Forgotten.Find(tombstone.Key.Workflow) is null) Commons.Memory.Add(HeldMemory.OfTombstone);
-        if (!Forgotten.TryBury(tombstone, Version + 1)) return false;
+        if (!Forgotten.TryBury(tombstone, _isLoading ? Sealed!.Version : Version + 1)) return false;
+        if (_isLoading) return true;
+        Thaw(tombstone.Key.Workflow.Place);
         Version++;
         Take(tombstone.Key.Workflow);
         return true;
@@ -210,7 +236,7 @@ public sealed class Bucket
 
     private void Remove(WorkflowCells workflow, Cell cell)
     {
-        workflow.Remove(cell, ++Version);
+        workflow.Remove(cell, NextVersion());
         workflow.Charge(-HeldMemory.Of(cell));
         CellCount--;
         Digest = unchecked(Digest - cell.WideDigest);
@@ -218,9 +244,10 @@ public sealed class Bucket
 
     private WorkflowCells Open(WorkflowId id)
     {
+        Thaw(id.Place);
         var workflow = _workflows[id] = new WorkflowCells(id, Number, _pages, Commons) { Home = this };
         workflow.Charge(HeldMemory.OfWorkflow);
-        Opened?.Invoke(workflow);
+        if (!_isLoading) Opened?.Invoke(workflow);
         if (!_byPlace.TryAdd(id.Place, workflow)) workflow.ShareWith(_byPlace[id.Place]);
         return workflow;
     }

@@ -22,7 +22,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
     {
         _bucket = bucket.Number;
         var (cells, bytes) = (new List<Cell>(), 0);
-        foreach (var cell in bucket.CellsAndTombstones)
+        foreach (var cell in bucket.Unsealed)
         {
             cells.Add(cell);
             bytes += DeltaFrame.BytesOf(cell);
@@ -49,6 +49,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
         var writer = new MessagePackWriter(buffer);
         DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(_bucket, cells, ended?.Context));
         if (ended is not null) ForgettingCodec.WriteState(ref writer, ended);
+        if (ended is { HasSealed: true }) ended.Sealed!.Write(ref writer);
         writer.Flush();
         return buffer.WrittenMemory;
     }

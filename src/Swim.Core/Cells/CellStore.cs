@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Globalization;
 using MessagePack;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Storage;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
@@ -22,6 +24,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private readonly OpenRecord _record = new();
     private readonly LastOwnWrites _lastOwn = new();
     private bool _writerChanged;
+    private bool _wantsCheckpoint;
     private readonly RollbackWatch _rollback = new();
     private readonly ChangedWorkflows _changed = new();
 
@@ -56,13 +59,27 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public long OpenedCount { get; private set; }
 
     /// <summary>How many cells are held.</summary>
-    public long CellCount { get; private set; }
+    public long CellCount => _buckets.Values.Sum(static bucket => (long)bucket.CellCount);
 
     /// <summary>What this call may still plan.</summary>
     public CallBudget Budget => Commons.Budget;
 
     /// <summary>What its buckets share.</summary>
     public Commons Commons { get; } = commons ?? new();
+
+    public HistoryFiles History => Commons.History;
+
+    /// <summary>Reads packs while the log is opened.</summary>
+    public PackRecovery Packs { get => field ??= new PackRecovery(Commons, null); private set; }
+
+    /// <summary>Takes in what a log holds.</summary>
+    public LogReceiver Receiver => new((_, record) => Recover(record))
+    {
+        OnMeta = RecoverMeta,
+        OnBlock = (_, block) => RecoverBlock(block),
+        OnDamagedBucket = LoseBlock,
+        OnAllDamaged = LoseAll,
+    };
 
     /// <summary>Stamps this node's writes.</summary>
     public HybridLogicalClock Clock => clock;
@@ -144,8 +161,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// <summary>The buckets changed since the last checkpoint began; from now on they count as saved.</summary>
     public SortedSet<int> TakeUnsaved()
     {
-        SortedSet<int> unsaved = [.. _unsaved];
+        SortedSet<int> unsaved = [.. _unsaved, .. History.ChangedBuckets];
         _unsaved.Clear();
+        History.ChangedBuckets.Clear();
         return unsaved;
     }
 
@@ -226,6 +244,30 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public bool HasForgottenWrites(int number) =>
         _lastOwn.Of(Writer, number) > (Find(number)?.Context.SeenUpTo(Writer) ?? 0);
 
+    /// <summary>
+    /// Some cells of the bucket are lost, so nothing counts as seen there any more. This node's writes are numbered on, as after a drop.
+    /// </summary>
+    public void LoseKnowledgeOf(Bucket bucket)
+    {
+        _lastOwn.Keep(Writer, bucket.Number, bucket.Context.Highest(Writer));
+        bucket.LoseKnowledge();
+        _unsaved.Add(bucket.Number);
+    }
+
+    /// <summary>The next record asks the log for a checkpoint, and is made even if nothing has changed.</summary>
+    public void AskForCheckpoint() => _wantsCheckpoint = true;
+
+    /// <summary>Takes note of the history files in a directory; before its log is opened.</summary>
+    public void ReadHistoryFrom(IDisk disk)
+    {
+        var files = new HistoryDisk(disk, Commons.Shares.OfPackCache);
+        foreach (var file in files.ReadTables()) History.Add(file);
+        Packs = new PackRecovery(Commons, files);
+    }
+
+    /// <summary>The log was opened: from now on packs are read by jobs.</summary>
+    public void EndReadingHistory() => Packs = new PackRecovery(Commons, null);
+
     /// <summary>Takes in what a checkpoint says of the node.</summary>
     public void RecoverMeta(ReadOnlyMemory<byte> meta)
     {
@@ -263,6 +305,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var wasUnsaved = _unsaved.Contains(frame.Bucket);
         Merge(IsPossiblyDamaged(frame.Bucket) ? frame with { Context = null } : frame);
         ForgettingCodec.ReadState(ref reader, Open(frame.Bucket).Forgotten, IsPossiblyDamaged(frame.Bucket));
+        if (frame.Context is not null) Packs.ReadIndex(ref reader, Open(frame.Bucket));
         EndRecovery();
         if (!wasUnsaved && !IsPossiblyDamaged(frame.Bucket)) _unsaved.Remove(frame.Bucket);
     }
@@ -309,10 +352,11 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// </summary>
     public IReadOnlyList<DeltaFrame> Commit(Outbox outbox)
     {
-        if (_record.IsEmpty && !_writerChanged) return [];
+        if (_record.IsEmpty && !_writerChanged && !_wantsCheckpoint) return [];
         var own = _record.OwnFrames(Writer);
-        outbox.Add(_record.Close(Writer, own, clock.Bound));
-        _writerChanged = false;
+        var record = _record.Close(Writer, own, clock.Bound);
+        outbox.Add(_wantsCheckpoint ? record with { WantsCheckpoint = true } : record);
+        (_writerChanged, _wantsCheckpoint) = (false, false);
         return own;
     }
 
@@ -329,12 +373,15 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private bool IsPossiblyDamaged(int bucket) => _isAllDamaged || _damaged.Contains(bucket);
 
     // Where the state of a bucket is lost, so is the knowledge that a floor stands for.
-    private void Recover(Forgetting forgetting) => Apply(IsPossiblyDamaged(forgetting.Bucket) ? forgetting with { Floor = HlcTimestamp.Zero } : forgetting);
+    private void Recover(Forgetting forgetting)
+    {
+        Packs.LoadAt(Find(forgetting.Bucket), forgetting.Dropped.Concat(forgetting.SetAside).Select(static id => id.Place));
+        Apply(IsPossiblyDamaged(forgetting.Bucket) ? forgetting with { Floor = HlcTimestamp.Zero } : forgetting);
+    }
 
     private void Apply(Forgetting forgetting)
     {
         var bucket = Open(forgetting.Bucket);
-        var before = bucket.CellCount;
         bucket.Forgotten.Raise(forgetting.Floor);
         foreach (var id in forgetting.Dropped) bucket.DropTombstone(id);
         foreach (var id in forgetting.SetAside)
@@ -343,13 +390,13 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         }
 
         bucket.Retire(forgetting.Retired);
-        CellCount += bucket.CellCount - before;
         _unsaved.Add(forgetting.Bucket);
     }
 
     private void Recover(DeltaFrame frame)
     {
         foreach (var cell in frame.Cells) clock.Restore(cell.Timestamp);
+        Packs.LoadAt(Find(frame.Bucket), PackPlaces.Of(frame.Cells));
         if (InjectedBugs.Is(Mutant.DotsBeginAnew) && frame.Writer == Writer) frame = frame with { SeqTo = 0 };
         Merge(IsPossiblyDamaged(frame.Bucket) ? DeltaFrame.Repair(frame.Bucket, frame.Cells, null) : frame);
     }
@@ -370,7 +417,6 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     {
         var bucket = Open(number);
         var last = InjectedBugs.Is(Mutant.DropForgetsOwnWrites) ? 0 : Math.Max(known, bucket.Context.Highest(Writer));
-        CellCount -= bucket.CellCount;
         _buckets.Remove(number);
         _byNumber[number] = null;
         bucket.Leave();
@@ -420,10 +466,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     private bool Apply(Bucket bucket, Cell cell, bool isOwn = false)
     {
-        var before = bucket.CellCount;
         if (!bucket.Merge(cell, isOwn)) return false;
         Budget.Spend(cell.Payload.Length + CallBudget.OfItem);
-        CellCount += bucket.CellCount - before;
         if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changed.Add(cell.Key.Workflow);
         return true;
     }

@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
@@ -18,9 +19,11 @@ internal sealed class Checkpointer(CellStore store)
     private int _nextBucket;
     private long _base;
     private bool _begins;
+    private List<HistoryFile> _dead = [];
+    private long _freedBytes;
 
     /// <summary>True while a round is under way.</summary>
-    public bool IsUnderWay { get; private set; }
+    public bool IsUnderWay { get => store.History.IsCheckpointUnderWay; private set => store.History.IsCheckpointUnderWay = value; }
 
     /// <summary>Begins a round over all that the records up to <paramref name="position"/> wrote.</summary>
     public void Begin(long position)
@@ -28,6 +31,8 @@ internal sealed class Checkpointer(CellStore store)
         Invariant.Holds(!IsUnderWay, "one checkpoint is made at a time");
         (IsUnderWay, _begins, _base, _nextBucket) = (true, true, position, 0);
         _round = store.TakeUnsaved();
+        _dead = [.. store.History.All.Where(static file => file.IsDead)];
+        _freedBytes = store.History.FreedBytes;
         _left.UnionWith(_round.Select(Shards.Of));
     }
 
@@ -40,13 +45,16 @@ internal sealed class Checkpointer(CellStore store)
         if (isEnd) _left.Remove(shard);
         var piece = new CheckpointPiece(_base, position, shard, blocks) { BeginsRound = _begins, EndsShard = isEnd, EndsRound = _left.Count == 0, Meta = _left.Count == 0 ? store.EncodeMeta() : default };
         _begins = false;
-        return piece;
+        return piece.EndsRound && store.History.All.Except(_dead).Any() ? piece with { NamesHistory = true } : piece;
     }
 
     /// <summary>The round is over; unless it <paramref name="isCompleted"/>, what it was to save is unsaved still.</summary>
     public void End(bool isCompleted)
     {
         if (!isCompleted) store.ReturnUnsaved(_round);
+        else store.History.Unnamed.AddRange(_dead);
+        // Also after a round without room, or the next would be asked for at once.
+        store.History.FreedBytes -= _freedBytes;
         _left.Clear();
         _round = [];
         IsUnderWay = false;

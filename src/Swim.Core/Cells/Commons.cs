@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -20,6 +21,8 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
     public CallBudget Budget { get; } = new();
 
     public HeldMemory Memory { get; } = new();
+
+    public HistoryFiles History { get; } = new();
 
     /// <summary>True while nothing is to be kept that can be made again.</summary>
     public bool IsTight => Memory.Bytes >= Shares.RefusesAt;

@@ -31,6 +31,9 @@ public readonly record struct MemoryShares(long Bytes)
     /// <summary>What one queue or cache may hold.</summary>
     public long OfBuffer => Bytes / 32;
 
+    /// <summary>What one reader keeps of the history files.</summary>
+    public long OfPackCache => Math.Min(Bytes / 128, 8 << 20);
+
     // In canonical bytes, which grow ten to fifty times when they are read.
     internal long OfDefinitions => Math.Min(SharedDefinitions.BytesMax, Bytes / 512);
 

@@ -11,7 +11,8 @@ internal readonly record struct CellPage(CellRow[] Slab, int From)
 /// Gives pages to the buckets of a node, cut from arrays that grow with what is held. The runtime copies no pinned array, and looks into none of these, which have no
 /// references. It is asked for few: while it goes through the old generation, whoever wants another of that kind has to step back.
 /// </summary>
-internal sealed class PageSource
+/// <param name="isBrief">True for cells that are about to go: their arrays are not pinned, and die young.</param>
+internal sealed class PageSource(bool isBrief = false)
 {
     private const int SlabRowsMax = 1_024 * CellPage.Rows;
     private readonly Stack<CellPage> _free = [];
@@ -22,7 +23,7 @@ internal sealed class PageSource
     public CellPage Take()
     {
         if (_free.TryPop(out var page)) return page;
-        if (_used == _slab.Length) (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(Math.Clamp(_slab.Length * 2, CellPage.Rows, SlabRowsMax), pinned: true), 0);
+        if (_used == _slab.Length) (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(Math.Clamp(_slab.Length * 2, CellPage.Rows, SlabRowsMax), pinned: !isBrief), 0);
         _used += CellPage.Rows;
         return new CellPage(_slab, _used - CellPage.Rows);
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using MessagePack;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -24,15 +25,46 @@ public static class StoredBuckets
     /// </summary>
     public static (LogInspection Log, IReadOnlyList<StoredBucket> Buckets) Of(IDisk disk)
     {
+        var (store, log) = Read(disk);
+        return (log, [.. store.Buckets.Where(static bucket => bucket.IsInUse).ToList().Select(bucket => TakeOut(store, bucket))]);
+    }
+
+    /// <summary>What is wrong with the log, the checkpoint, and the history files that it needs. Throws as <see cref="Of(IDisk)"/>.</summary>
+    public static LogInspection Verify(IDisk disk)
+    {
+        var log = LogInspection.Of(disk);
+        return log.Checkpoint?.NamesHistory == true ? Read(disk).Log : log;
+    }
+
+    private static (CellStore Store, LogInspection Log) Read(IDisk disk)
+    {
         var store = new CellStore(new HybridLogicalClock());
-        var log = LogInspection.Of(disk, new LogReceiver((position, record) => Take($"record {position}", () => store.Recover(record)))
+        store.ReadHistoryFrom(disk);
+        var log = LogInspection.Of(disk, store.Receiver with
         {
+            OnRecord = (position, record) => Take($"record {position}", () => store.Recover(record)),
             OnMeta = meta => Take("the checkpoint", () => store.RecoverMeta(meta)),
             OnBlock = (bucket, block) => Take($"bucket {bucket} of the checkpoint", () => store.RecoverBlock(block)),
-            OnDamagedBucket = store.LoseBlock,
-            OnAllDamaged = store.LoseAll,
         });
-        return (log, [.. store.Buckets.Where(static bucket => bucket.IsInUse).Select(Of)]);
+        var faults = store.History.All.Where(static file => !file.IsDead).Select(file => FaultOf(disk, file)).OfType<LogFault>();
+        return (store, log with { Faults = [.. log.Faults, .. faults] });
+    }
+
+    private static LogFault? FaultOf(IDisk disk, HistoryFile history)
+    {
+        if (!disk.List().Contains(history.Name)) return new LogFault(history.Name, "the file is missing", RefusesStart: false);
+        using var file = disk.Open(history.Name);
+        return HistoryFormat.IsWhole(file, history.Number) ? null : new LogFault(history.Name, "a block is damaged", RefusesStart: false);
+    }
+
+    // One at a time, since all history together may not fit into memory.
+    private static StoredBucket TakeOut(CellStore store, Bucket bucket)
+    {
+        store.Packs.ThawAll(bucket);
+        bucket.DropPacks();
+        var stored = Of(bucket);
+        store.Drop(bucket.Number);
+        return stored;
     }
 
     private static StoredBucket Of(Bucket bucket) => new(

@@ -94,6 +94,9 @@ public sealed partial class WorkflowCells
     /// <summary>False where it has no cell of that kind.</summary>
     internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
 
+    /// <summary>The memory that it takes.</summary>
+    internal long HeldBytes => _heldBytes;
+
     /// <summary>The memory that its whole tree takes.</summary>
     internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + _commons.Memory.OfChildren(RootId);
 

@@ -56,4 +56,6 @@ internal enum MessageType : byte
     AttemptHasKey = 59,
     DispatchWithPrivateHttp = 60,
     MemoryReport = 62,
+    BucketsLacked = 63,
+    ListUnderWay = 64,
 }

@@ -34,4 +34,8 @@ public sealed record SendToPeer(NodeId To, PeerMessage Message) : Output;
 /// <summary>
 /// Append <paramref name="Record"/>, which tells of <paramref name="Buckets"/>, to the log; the core counts positions from 1 and is told by <c>OnPersisted</c>.
 /// </summary>
-public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets) : Output;
+public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets) : Output
+{
+    /// <summary>True where a checkpoint is due after this record, however short the log is.</summary>
+    public bool WantsCheckpoint { get; init; }
+}

@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Schedules;
+using Swim.Core.Sealing.Search;
 
 namespace Swim.Core.Kernel;
 
@@ -17,8 +18,7 @@ internal sealed class CommandParts
     private readonly CommandRelay _relay;
     private readonly CommandServer _server;
     private readonly SubmitWaits _writesAwaited;
-    private readonly WorkflowLister _lister;
-    private readonly Overviews _overviews;
+    private readonly HistoryLister _lister;
     private readonly ListHandler _lists;
     private bool _isServingOwn;
 
@@ -37,18 +37,20 @@ internal sealed class CommandParts
         System = new SystemHandler(call, store, writes, replicator.Acks);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, _relay.AskForPart);
         ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
+        var history = new SealedCommands(call, replicator.Loads);
         Submissions = new Submissions(call, store, writes, Finder, _writesAwaited, _relay)
         {
             Cap = replicator.Cap,
             Backlog = parts.Planner.Waiting.Backlog,
             Duties = parts.Duties,
             Plans = parts.Due,
+            History = history,
         };
         var offers = parts.Planner.Waiting.Offers;
-        _lister = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers);
-        _overviews = new Overviews(call, parts.Runs, offers);
+        var held = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers);
+        _lister = new HistoryLister(call, store, held, new Overviews(call, parts.Runs, offers), replicator.Jobs, replicator.Loads);
         _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
-        _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, Serve);
+        _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, history, Serve);
     }
 
     public Offenders Offenders { get; }
@@ -113,11 +115,17 @@ internal sealed class CommandParts
             case ForwardAnswer answer:
                 _relay.OnAnswer(from, answer);
                 break;
+            case ListUnderWay word:
+                _lists.OnUnderWay(from, word.Request);
+                break;
             case UsageReport report:
                 Accounts.OnReport(from, report);
                 break;
         }
     }
+
+    /// <summary>True while a command waits for the workflow.</summary>
+    public bool Awaits(WorkflowId workflow) => Gets.Has(workflow) || _writesAwaited.Has(workflow);
 
     public void OnReady() => _server.OnReady();
 
@@ -165,10 +173,10 @@ internal sealed class CommandParts
 
     private Reply? Serve(Origin asker, BucketCommand command) => Calls.Serve(this, asker, command);
 
-    private PageReply List(PageCommand command, BucketSet served, BucketSet missing) => command switch
+    private PageReply? List(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> later) => command switch
     {
         ListSchedulesCommand schedules => ScheduleServer.List(schedules, served, missing),
-        OverviewCommand overview => new Overview([_overviews.PartOf(overview.Namespace, served)], false, missing),
-        _ => _lister.List((ListCommand)command, served, missing),
+        OverviewCommand overview => _lister.Count(overview, served, missing, later),
+        _ => _lister.List((ListCommand)command, served, missing, later),
     };
 }

@@ -38,7 +38,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
         _late.Clear();
     }
 
-    public void OnPlacement(Placement placement) => _call.See(placement.WithOff(_replicator.Clock.Off));
+    public void OnPlacement(Placement placement) => _call.See(_replicator.Adjust(placement));
 
     // What is no read is said again, or found by repair.
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
@@ -47,7 +47,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
         usual.Begin(now, outbox);
         if (message is Forward asked && DiskFull.WhyNot(_call, asked.Command) is { } refusal)
             new Origin(from, asked.Request).Answer(_call, refusal);
-        else if (message is Forward or ForwardAnswer) parts.Commands.OnMessage(from, message);
+        else if (message is Forward or ForwardAnswer or ListUnderWay) parts.Commands.OnMessage(from, message);
         else if (message is ClockAsk ask) _replicator.Clock.OnAsk(from, ask);
     }
 
@@ -82,6 +82,7 @@ internal sealed class FullDiskInputs(ReplicaParts parts, ReplicaInputs usual)
         }
 
         parts.Commands.Tend();
+        _replicator.Loads.Tend();
     }
 
     // Others acted for this node and told it what it did not take in: it compares its state with theirs before it plans anything.

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MessagePack;
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Wire;
 using Swim.Core.Primitives;
@@ -32,6 +33,8 @@ public static class PeerCodec
         RepairCodec.AddTo(Messages);
         ClockCodec.AddTo(Messages);
         Messages.Add(MessageType.UsageReport, UsageReport.Form);
+        Messages.Add(MessageType.BucketsLacked, BucketsLacked.Form);
+        Messages.Add(MessageType.ListUnderWay, ListUnderWay.Form);
         Messages.Add(MessageType.PeerBatch, new WireForm<PeerBatch>(1, WriteBatch, ReadBatch));
     }
 

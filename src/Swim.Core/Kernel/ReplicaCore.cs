@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
@@ -25,6 +26,7 @@ public sealed class ReplicaCore : ReplicaView
         _inputs = new ReplicaInputs(Parts);
         _fullDisk = new FullDiskInputs(Parts, _inputs);
         _checkpointer = new Checkpointer(Store);
+        Replicator.Arrivals.Deliver = _inputs.Take;
     }
 
     /// <summary>Makes the placements that <see cref="OnPlacement"/> is told of.</summary>
@@ -35,6 +37,9 @@ public sealed class ReplicaCore : ReplicaView
 
     /// <summary>All logs that were put aside are taken in; before <see cref="Start"/>.</summary>
     public void BeginUnreplicatedData() => Replicator.Lost.Begin();
+
+    /// <summary>Takes note of the history files in the node's directory; before its log is opened.</summary>
+    public void ReadHistoryFrom(IDisk disk) => Store.ReadHistoryFrom(disk);
 
     /// <summary>Takes in what the log's checkpoint says of the node; before all else.</summary>
     public void RecoverMeta(ReadOnlyMemory<byte> meta) => Store.RecoverMeta(meta);
@@ -80,6 +85,12 @@ public sealed class ReplicaCore : ReplicaView
 
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);
+
+    /// <summary>A job on history files is done.</summary>
+    public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox) => _inputs.OnHistoryDone(now, done, outbox);
+
+    /// <summary>The disk has only the room that deleting needs, or more again. Meanwhile new workflows are refused.</summary>
+    public void OnDiskShort(bool isShort) => Parts.Writes.Memory.IsDiskShort = isShort;
 
     /// <summary>A probe of that member was answered after so long.</summary>
     public void OnRoundTrip(NodeId node, TimeSpan took) => Parts.Planner.Waiting.Offers.OnRoundTrip(node, took);

@@ -1,11 +1,16 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
+using Swim.Core.Planning;
+using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Gossip;
 using Swim.Core.Schedules;
+using Swim.Core.Sealing;
 
 namespace Swim.Core.Kernel;
 
@@ -36,6 +41,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
     public void Start(Now now, Outbox outbox)
     {
+        _store.EndReadingHistory();
         SetTick(now, outbox);
         TellOfSystem(outbox);
     }
@@ -44,7 +50,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         Begin(now, outbox);
         var previous = _call.Placement;
-        _call.See(placement.WithOff(_replicator.Clock.Off));
+        _call.See(_replicator.Adjust(placement));
         FlapNotices.Tell(previous, _call.Placement, outbox);
         parts.Planner.OnPlacement();
         _replicator.OnPlacement(previous);
@@ -68,10 +74,27 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         if (!ListensTo(from)) return;
         Begin(now, outbox);
+        Take(from, message);
+        GoOnOrEnd();
+    }
+
+    /// <summary>Gives a message to its part, within a turn. One about a sealed workflow comes here again when that is in memory.</summary>
+    public void Take(NodeId from, PeerMessage message)
+    {
+        if (_store.History.All.Count > 0 && _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message))) return;
         _replicator.OnMessage(from, message);
         parts.Commands.OnMessage(from, message);
         if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
-        GoOnOrEnd();
+    }
+
+    /// <summary>Also while the disk is full, when only reads go on.</summary>
+    public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox)
+    {
+        Begin(now, outbox);
+        // Room for what comes is made first: whoever waited needs it to stay for this turn.
+        _replicator.Loads.Tend();
+        _replicator.Jobs.OnDone(done);
+        if (!_call.IsDiskFull) End();
     }
 
     public void JoinTurn(Now now, long commandId, Command command, Outbox outbox)
@@ -101,6 +124,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         Begin(now, outbox);
         if (timer == Tick) Tend();
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
+        else if (timer == Sealer.Timer) parts.History.Sealer.OnTimer();
         // Replay applies the cells of a record before what it forgets. So nothing may be written after a tick in its record.
         if (InjectedBugs.Is(Mutant.ForgettingWithinTurn)) GoOnOrEnd();
         else End();
@@ -171,7 +195,20 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _store.Commons.Parsed.Tend(_call.Now);
         _store.Commons.Decoded.Clear();
         _replicator.TendData(parts.Duties.IsComplete);
+        parts.History.Tend();
     }
+
+    // Frames and commands are looked at where they come in.
+    private static IEnumerable<WorkflowId> WorkflowsOf(PeerMessage message) => message switch
+    {
+        AttemptEnded ended => [ended.Attempt.Workflow],
+        AttemptNotes notes => [notes.Attempt.Workflow],
+        AttemptsRunning running => running.Attempts.Select(static attempt => attempt.Workflow),
+        AttemptsHeld held => held.Attempts.Select(static one => one.Attempt.Workflow),
+        MajorityAsk ask => ask.Leases.Select(static lease => lease.Attempt.Workflow),
+        WorkflowsRefused refused => refused.Workflows,
+        _ => [],
+    };
 
     private bool IsRemoved(NodeId node) => _store.System.Removals.Find(node) is { } removal
         && _call.Placement.Find(node) is { } member && (member.Epoch <= removal.Epoch || member.State == MemberState.Left);

@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Schedules;
+using Swim.Core.Sealing;
 
 namespace Swim.Core.Kernel;
 
@@ -24,6 +25,8 @@ internal sealed class ReplicaParts : IReplicationListener
         Displaced = new DisplacedEnds(Call, Store, Writes, MayWrite);
         Replaced = new ReplacedMembers(Call, Store, Writes);
         Commands = new CommandParts(this);
+        History = new HistoryKeeper(Call, Store, Replicator, Writes.Memory, new SealingRules(Call, Runs, Replicator.Acks, Due));
+        Replicator.Loads.FindInUse = FindInUse;
         Store.Commons.Offenders.UnionWith(settings.Offenders);
         Store.Opened = OnOpened;
         Store.Merging = Displaced.Foresee;
@@ -53,6 +56,8 @@ internal sealed class ReplicaParts : IReplicationListener
 
     public CommandParts Commands { get; }
 
+    public HistoryKeeper History { get; }
+
     public void OnAcked(int bucket)
     {
         Planner.Majority.OnAcked(bucket);
@@ -79,6 +84,12 @@ internal sealed class ReplicaParts : IReplicationListener
     {
         Displaced.LookAgain();
         Commands.Schedules.LookAgain();
+    }
+
+    private Predicate<WorkflowId> FindInUse()
+    {
+        var watched = Planner.Claims.Workflows.Concat(Displaced.Workflows).ToHashSet();
+        return id => watched.Contains(id) || Commands.Awaits(id);
     }
 
     private bool MayWrite(WorkflowId workflow) => Duties.Commits(workflow) && !Replicator.Cap.IsBarred(Buckets.BucketOf(workflow.Place));

@@ -8,6 +8,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Runs;
+using Swim.Core.Sealing;
 
 namespace Swim.Core.Kernel;
 
@@ -34,8 +35,11 @@ public abstract class ReplicaView
     /// <summary>The workflows and schedules that are set aside here.</summary>
     public IReadOnlyList<Offender> Offenders => Parts.Commands.Offenders.All;
 
-    /// <summary>How many workflows are held.</summary>
+    /// <summary>How many workflows are held, without those in <see cref="History"/>.</summary>
     public int WorkflowCount => Parts.Runs.Count;
+
+    /// <summary>What is in history files.</summary>
+    public HistoryLook History => Parts.History.Look;
 
     /// <summary>How many cells or frames were refused: malformed, from too far in the future, without room to wait for their time, or more results of a task than are kept.</summary>
     public long RejectedCount => Replicator.Intake.RejectedCount + Store.CappedCount;
@@ -113,7 +117,7 @@ public abstract class ReplicaView
     public IReadOnlyList<NodeId> OnOtherRings => Placement is null ? [] : Replicator.Views.Differing;
 
     /// <summary>How many of the workflows held have not ended.</summary>
-    public int RunningCount => Parts.Runs.Open.Count(id => DerivedRun.Of(Find(id)!).IsOpen);
+    public int RunningCount => Parts.Runs.Open.Count(id => DerivedRun.Of(Store.Find(id)!).IsOpen);
 
     /// <summary>Who owns what, as this core sees it; null before it takes part. Used by this node's own loop only.</summary>
     public Placement? Placement => Parts.Call.Placement;
@@ -156,22 +160,30 @@ public abstract class ReplicaView
 
     /// <summary>The workflow as this replica has it, or null.</summary>
     public WorkflowView? Peek(WorkflowId workflow) =>
-        Store.Find(workflow) is { Run: { } run } cells
+        Find(workflow) is { Run: { } run } cells
             ? WorkflowViews.Of(cells, run, AckLevel.None)
             : null;
 
     /// <summary>The workflows of which this replica holds a cell, ascending.</summary>
-    public IEnumerable<WorkflowId> Workflows => Store.WorkflowBuckets.SelectMany(static bucket => bucket.Workflows).Select(static workflow => workflow.Id).Order();
+    public IEnumerable<WorkflowId> Workflows => Held.Where(static bucket => bucket.Number != Buckets.System)
+        .SelectMany(static bucket => bucket.Workflows).Select(static workflow => workflow.Id).Order();
 
     /// <summary>The cells of a workflow as this replica has them, or null. To look at, by this node's own loop only.</summary>
-    public WorkflowCells? Find(WorkflowId workflow) => Store.Find(workflow);
+    public WorkflowCells? Find(WorkflowId workflow) => BucketOf(workflow)?.Find(workflow);
 
     /// <summary>For checkers: tells of each cell that this node writes, while it still holds what it decided on.</summary>
     internal void WatchWrites(Action<Cell, Now> watch) => Store.Writing = cell => watch(cell, Parts.Call.Now);
 
     /// <summary>True while this replica has the tombstone of a workflow.</summary>
-    public bool HasTombstone(WorkflowId workflow) => Store.Find(Buckets.BucketOf(workflow.Place))?.Forgotten.Find(workflow) is not null;
+    public bool HasTombstone(WorkflowId workflow) => BucketOf(workflow)?.Forgotten.Find(workflow) is not null;
 
     /// <summary>The buckets that hold something, ascending. To look at, by this node's own loop only.</summary>
-    public IEnumerable<Bucket> Held => Store.Buckets;
+    public IEnumerable<Bucket> Held => Store.Buckets.Select(bucket => bucket.HasSealed ? WithPacks(bucket) : bucket);
+
+    /// <summary>For checkers: gives a copy of a bucket with its sealed cells. Without it, those are seen nowhere here.</summary>
+    internal Func<Bucket, Bucket> WithPacks { get; set; } = static bucket => bucket;
+
+    private Bucket? BucketOf(WorkflowId workflow) => Store.Find(Buckets.BucketOf(workflow.Place)) is { } bucket
+        ? bucket.MustLoad(workflow.Place) ? WithPacks(bucket) : bucket
+        : null;
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
 using Swim.Core.Execution.Workers;
@@ -19,7 +20,8 @@ namespace Swim.Core.Kernel;
 /// </summary>
 /// <remarks>
 /// Given out are <see cref="Persist"/> (positions go on from the recovered records in this order), <see cref="SendToPeer"/> to other nodes,
-/// <see cref="SetTimer"/>, <see cref="StartTask"/>, <see cref="StopTask"/>, <see cref="Answer"/> and <see cref="Notice"/>s.
+/// <see cref="SetTimer"/>, <see cref="StartTask"/>, <see cref="StopTask"/>, <see cref="Answer"/>, <see cref="HistoryJob"/>s and
+/// <see cref="Notice"/>s.
 /// Owned by one loop.
 /// </remarks>
 public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
@@ -181,6 +183,14 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         AfterReplica(now);
     }
 
+    /// <summary>A <see cref="HistoryJob"/> was carried out.</summary>
+    public void OnHistoryDone(Now now, HistoryDone done)
+    {
+        CloseReplica(now);
+        replica.OnHistoryDone(now, done, _ofReplica);
+        AfterReplica(now);
+    }
+
     /// <summary>The log is durable up to <paramref name="position"/>.</summary>
     public void OnPersisted(Now now, long position)
     {
@@ -301,7 +311,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         if (replica.Placement is { } placement && !ReferenceEquals(placement, _told)) Tell(now, placement);
     }
 
-    // Appending and setting timers never wait; all else of the persisting core waits for everything that this turn appended,
+    // Appending, timers and jobs on history files never wait; all else of the persisting core waits for everything that this turn appended,
     // wherever in the turn that was.
     private void Collect(Outbox outbox, bool held)
     {
@@ -311,14 +321,14 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         {
             var output = outputs[at];
             if (output is Persist persist) Touch(++_appended, persist.Buckets);
-            if (output is Persist or SetTimer or Notice) _out.Enqueue(output);
+            if (NeverWaits(output)) _out.Enqueue(output);
         }
 
         var joined = PeerBatch.Join(outputs);
         for (var at = 0; at < joined.Count; at++)
         {
             var output = joined[at];
-            if (output is Persist or SetTimer or Notice) continue;
+            if (NeverWaits(output)) continue;
             if (held && !InjectedBugs.Is(Mutant.OutputsBeforeDurable) && !(output is SendToPeer { Message: GossipCells } && InjectedBugs.Is(Mutant.GossipBeforeDurable))) _held.Hold(_appended, output);
             else Give(output);
         }
@@ -326,6 +336,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         outbox.Clear();
         Release();
     }
+
+    private static bool NeverWaits(Output output) => output is Persist or SetTimer or Notice or HistoryJob;
 
     private void Release()
     {

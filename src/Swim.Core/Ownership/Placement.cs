@@ -17,6 +17,7 @@ public sealed class Placement
     private readonly Dictionary<NodeId, MemberRecord> _byId;
     private SortedSet<NodeId> _off = [];
     private SortedSet<NodeId> _flapping = [];
+    private IReadOnlyDictionary<NodeId, BucketSet> _lacking = NoneLacking;
 
     private Placement(NodeId self, MembersSnapshot members, BucketMap map)
     {
@@ -26,6 +27,9 @@ public sealed class Placement
         _byId = new Dictionary<NodeId, MemberRecord>(members.Members);
         LiveMembers = members.Members.Values.Count(member => member.IsOnRing && (member.Id == self || member.IsLive));
     }
+
+    /// <summary>For <see cref="WithLacking"/>, where every member has its buckets.</summary>
+    internal static IReadOnlyDictionary<NodeId, BucketSet> NoneLacking { get; } = new Dictionary<NodeId, BucketSet>();
 
     /// <summary>This node.</summary>
     public NodeId Self { get; }
@@ -83,7 +87,12 @@ public sealed class Placement
         return set.SetEquals(_off) ? this : Copy(set, _flapping);
     }
 
-    private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) => new(Self, _members, Map) { _off = off, _flapping = flapping };
+    /// <summary>The same, but for members that are still copying these buckets: they act for them, behind the home owners that are not.</summary>
+    internal Placement WithLacking(IReadOnlyDictionary<NodeId, BucketSet> lacking) =>
+        ReferenceEquals(lacking, _lacking) ? this : new(Self, _members, Map) { _off = _off, _flapping = _flapping, _lacking = lacking };
+
+    private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) =>
+        new(Self, _members, Map) { _off = off, _flapping = flapping, _lacking = _lacking };
 
     /// <summary>The same, but for members that die and come back again and again: they own what they own, and run new tasks only where nobody else can.</summary>
     public Placement WithFlapping(SortedSet<NodeId> flapping) =>
@@ -127,7 +136,11 @@ public sealed class Placement
     private NodeId[] FindActing(int bucket)
     {
         var acting = _off.Count == 0 ? [] : Map.ActingOwners(bucket, node => IsDown(node) || _off.Contains(node), LiveMembers);
-        return acting.Length == 0 ? Map.ActingOwners(bucket, IsDown, LiveMembers) : acting;
+        if (acting.Length == 0) acting = Map.ActingOwners(bucket, IsDown, LiveMembers);
+        if (_lacking.Count == 0 || bucket == Buckets.System || !acting.Any(Lacks)) return acting;
+        return [.. acting.OrderBy(owner => Lacks(owner) || !Map.IsHomeOwner(bucket, owner))];
+
+        bool Lacks(NodeId owner) => _lacking.GetValueOrDefault(owner)?.Contains(bucket) == true;
     }
 
     /// <summary>True when this node is one of <see cref="ActingOwners"/>.</summary>

@@ -22,6 +22,9 @@ internal sealed partial class DisplacedEnds(ReplicaCall call, CellStore store, R
     private readonly SortedDictionary<CellKey, DisplacedValue> _waiting = [];
     private long _retryAt;
 
+    /// <summary>Those in which something is still to be written.</summary>
+    public IEnumerable<WorkflowId> Workflows => _noted.Keys.Concat(_waiting.Keys).Select(static key => key.Workflow);
+
     /// <summary>This node is about to replace a status by a later generation.</summary>
     public static void Keep(RunWriter writes, WorkflowId workflow, int task, TaskStatus status)
     {

@@ -48,6 +48,9 @@ public sealed class BucketSet
     /// <summary>True when it holds the bucket.</summary>
     public bool Contains(int bucket) => (_bits[bucket >> 3] & (1 << (bucket & 7))) != 0;
 
+    /// <summary>True when a bucket is in both.</summary>
+    public bool Overlaps(BucketSet other) => Enumerable.Range(0, Size).Any(at => (_bits[at] & other._bits[at]) != 0);
+
     /// <summary>Takes the bucket in.</summary>
     public void Add(int bucket) => _bits[bucket >> 3] |= (byte)(1 << (bucket & 7));
 

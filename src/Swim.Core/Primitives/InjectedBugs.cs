@@ -446,6 +446,54 @@ internal enum Mutant : byte
 
     /// <summary>A record tells of any number of buckets.</summary>
     RecordOfAnyWidth,
+
+    /// <summary>A submission does not ask the index whether a sealed workflow has its key.</summary>
+    SealedKeyIsFree,
+
+    /// <summary>A loaded workflow that changes stays in the index as it was.</summary>
+    ChangeLeavesPackAlive,
+
+    /// <summary>Cells for a sealed workflow are judged and merged without reading it.</summary>
+    SealedCountsAsUnknown,
+
+    /// <summary>A pack is loaded although it has died while it was read.</summary>
+    OvertakenReadIsUsed,
+
+    /// <summary>A sealed workflow is read for cells that the context has seen.</summary>
+    SeenCellsAreRead,
+
+    /// <summary>A frame that finds no room to wait for a read counts as seen.</summary>
+    DroppedFrameIsSeen,
+
+    /// <summary>Repair answers from memory alone.</summary>
+    RepairSkipsSealed,
+
+    /// <summary>Where equal contexts have unequal digests, only the cells in memory are compared.</summary>
+    SealedLossIsNotSought,
+
+    /// <summary>A bucket is dropped once the owners have what is in memory.</summary>
+    HandoffSkipsSealed,
+
+    /// <summary>A writer that only sealed cells name counts as unused.</summary>
+    SealedWritersUnnamed,
+
+    /// <summary>A sealed workflow is deleted without asking whether all owners have it.</summary>
+    SealedCountsAsEverywhere,
+
+    /// <summary>A pack is indexed although its workflow has changed while the file was written.</summary>
+    ChangedFamilyIsIndexed,
+
+    /// <summary>A dead history file is deleted while the newest checkpoint still names it.</summary>
+    FileDeletedBeforeCheckpoint,
+
+    /// <summary>The writes of packs that cannot be read still count as seen.</summary>
+    LostPacksStaySeen,
+
+    /// <summary>A node takes new work although its disk has only the room that deleting needs.</summary>
+    ShortDiskTakesWork,
+
+    /// <summary>A new owner does not say which buckets it is still copying.</summary>
+    NobodyPlansForNewOwner,
 }
 
 /// <summary>

@@ -11,6 +11,9 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
     /// <summary>The language level of nodes that read it.</summary>
     public const int Level = 3;
 
+    /// <summary>True while the sender's disk has only the room that deleting needs.</summary>
+    public bool IsDiskShort { get; init; }
+
     internal MemoryShares Shares => new(Bytes);
 }
 
@@ -37,14 +40,27 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
     public long HeldBytes => store.Commons.Memory.Bytes;
 
+    /// <summary>As <see cref="MemoryReport.IsDiskShort"/>, of this node. The host knows.</summary>
+    public bool IsDiskShort { get; set; }
+
     private MemoryShares Shares => store.Commons.Shares;
 
+    private MemoryReport Own => new(Shares.Bytes, HeldBytes) { IsDiskShort = IsDiskShort };
+
     // Early enough that a planner with more memory learns this node's share for one workflow before any reaches it.
-    private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2;
+    private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2 || IsDiskShort;
 
     /// <summary>Why new work of that size is refused; null where there is room.</summary>
-    public Refused? WhyNotTake(int bucket, long bytes) =>
-        Refusal(Find(bucket, owner => owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt));
+    public Refused? WhyNotTake(int bucket, long bytes)
+    {
+        var full = Find(
+            bucket, owner => owner.IsDiskShort || owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt);
+        if (full is not (var node, { IsDiskShort: true })) return Refusal(full);
+        return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : new Refused(
+            RefusalReason.ResourceExhausted, "DISK_FULL",
+            $"The disk of {call.Placement.NameOf(node)} is nearly full. Ended workflows stay for the retention of "
+            + $"{DurationText.Of(call.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or add space.");
+    }
 
     /// <summary>The same for what belongs to work that was accepted, such as an event.</summary>
     public Refused? WhyNotAdd(WorkflowCells cells, long bytes) => FailureOfWorkflow(cells, bytes) is { } failure
@@ -102,12 +118,12 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         _toldBytes = HeldBytes;
         _writers.RemoveWhere(call.Placement.IsDown);
         foreach (var writer in _writers.Where(writer => call.Placement.LevelOf(writer) >= MemoryReport.Level))
-            call.Send(writer, new MemoryReport(Shares.Bytes, HeldBytes));
+            call.Send(writer, Own);
     }
 
     private (NodeId Node, MemoryReport Report)? Find(int bucket, Func<MemoryReport, bool> isShort)
     {
-        if (new MemoryReport(Shares.Bytes, HeldBytes) is var own && isShort(own)) return (call.Self, own);
+        if (Own is var own && isShort(own)) return (call.Self, own);
         if (_others.Count == 0) return null;
         foreach (var owner in call.Placement.ActingOwners(bucket))
         {

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Workflows;
 
@@ -33,6 +34,9 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
 
     /// <summary>How long workflows are kept.</summary>
     public ForgettingOptions Forgetting { get; init; } = new();
+
+    /// <summary>When ended workflows go into history files. Null, the default: never, so the host needs no threads for them.</summary>
+    public SealingOptions? Sealing { get; init; }
 
     /// <summary>A task that waits rises by one priority after each such time: 1 minute.</summary>
     public TimeSpan Aging { get; init; } = UsualAging;

@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Gossip;
 using Swim.Core.Replication.Handoff;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
@@ -22,6 +23,7 @@ internal sealed class Replicator
     private readonly RepairRounds _rounds;
     private readonly RepairAnswers _answers;
     private readonly GossipHandler _gossip;
+    private readonly LackedBuckets _lacked;
     private readonly SeenPeers _peers = new();
 
     public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener)
@@ -30,13 +32,17 @@ internal sealed class Replicator
         Views = new RingViews(call);
         Acks = new ReplicationAcks(call, store);
         Clock = new ClockMonitor(call);
-        Intake = new FrameIntake(call, store, Clock);
+        Jobs = new HistoryJobs(call);
+        Loads = new PackLoads(call, store, Jobs);
+        Arrivals = new SealedArrivals(call, store, Loads);
+        Intake = new FrameIntake(call, store, Clock, Arrivals);
         Readiness = new Readiness(call) { Clock = Clock };
         Retirement = new WriterRetirement(call, store, Acks);
         Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement);
         Cap = new WriterCap(call, store, Retirement);
         Refusals = new Refusals(call, store);
         InitialSync = new InitialSync(call, store);
+        _lacked = new LackedBuckets(call, InitialSync);
         var supplier = new Supplier(call);
         Repairer = new Repairer(call, store, supplier, InitialSync, Acks);
         Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
@@ -44,7 +50,7 @@ internal sealed class Replicator
         _writer = new OwnWriter(call, store, Clock, Acks);
         _gossip = new GossipHandler(call, store, Intake, Repairer);
         _rounds = new RepairRounds(call, Repairer);
-        _answers = new RepairAnswers(call, store);
+        _answers = new RepairAnswers(call, store, Loads, OnToldAll);
         store.Cut = Commit;
     }
 
@@ -53,6 +59,12 @@ internal sealed class Replicator
     public ReplicationAcks Acks { get; }
 
     public ClockMonitor Clock { get; }
+
+    public HistoryJobs Jobs { get; }
+
+    public PackLoads Loads { get; }
+
+    public SealedArrivals Arrivals { get; }
 
     public FrameIntake Intake { get; }
 
@@ -73,6 +85,25 @@ internal sealed class Replicator
     public Handoff.Handoff Handoff { get; }
 
     public UnreplicatedData Lost { get; }
+
+    /// <summary>The placement with what members have said of their clocks, disks and buckets.</summary>
+    public Placement Adjust(Placement placement) => placement.WithOff(Clock.Off).WithLacking(_lacked.All);
+
+    /// <summary>Some cells of the bucket are lost. This node copies it as a new owner would, and refuses nothing there as too old.</summary>
+    public void CopyAgain(Bucket bucket)
+    {
+        // Its further writes would lie beyond a gap for good if no other owner had seen the earlier ones.
+        var written = bucket.Context.Highest(_store.Writer);
+        var owners = _call.Placement.Map.HomeOwners(bucket.Number).ToArray();
+        if (written > 0 && !owners.Any(owner => Acks.IsOnDisk(owner, bucket.Number, written))) _writer.Renew();
+        _store.LoseKnowledgeOf(bucket);
+        Collector.Horizon.Forget();
+        Acks.Forget(bucket.Number);
+        var asked = InitialSync.BeginAgain(bucket.Number);
+        // An exchange that is under way has compared the bucket as it was.
+        foreach (var peer in owners.Where(owner => owner != _call.Self && !_call.Placement.IsDown(owner)).Union(asked)) Repairer.OpenAnew(peer);
+        Repairer.Forget(bucket.Number);
+    }
 
     /// <summary>The members or the ring changed; <paramref name="previous"/> is null where the node begins to take part.</summary>
     public void OnPlacement(Placement? previous)
@@ -121,6 +152,7 @@ internal sealed class Replicator
         EndInitialSync();
         while (Intake.TryTakeDue(out var from, out var message)) OnMessage(from, message);
         if (Clock.Tend()) OnClocks();
+        if (_lacked.Tend()) OnLacked();
         if (Readiness.Expire()) BecomeReady();
         Repairer.Tend();
         PassOn();
@@ -175,6 +207,9 @@ internal sealed class Replicator
             case MemoryReport report:
                 _memory.OnReport(from, report);
                 break;
+            case BucketsLacked lacked:
+                if (_lacked.OnTold(from, lacked.Buckets)) OnLacked();
+                break;
             case RepairOpen open:
                 if (open is { Asked: not null, Groups: null }) Acks.Doubt(from, open.Asked);
                 Repairer.OnOpen(from, open);
@@ -186,7 +221,7 @@ internal sealed class Replicator
                 Repairer.OnDigests(from, digests);
                 break;
             case RepairAsk ask:
-                OnAsk(from, ask);
+                _answers.OnAsk(from, ask);
                 break;
             case RepairCells cells:
                 OnRepairCells(from, cells);
@@ -300,8 +335,14 @@ internal sealed class Replicator
     // Whose clock is off acts for nothing: others plan what it planned, or it plans again.
     private void OnClocks()
     {
-        _call.See(_call.Placement.WithOff(Clock.Off));
+        _call.See(Adjust(_call.Placement));
         if (Readiness.IsReady) _listener.OnReady();
+        _listener.OnDutiesChanged();
+    }
+
+    private void OnLacked()
+    {
+        _call.See(Adjust(_call.Placement));
         _listener.OnDutiesChanged();
     }
 
@@ -320,7 +361,7 @@ internal sealed class Replicator
 
     private void OnRepairCells(NodeId from, RepairCells cells)
     {
-        if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells)) return;
+        if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells))) return;
         Repairer.OnCells(from, cells);
         _writer.CheckRollback(from);
         PassOn();
@@ -332,10 +373,9 @@ internal sealed class Replicator
     }
 
     // Repair that was opened here and hand-off send what a member lacked when it was last heard of: not what it was sent since.
-    private void OnAsk(NodeId from, RepairAsk ask)
+    private void OnToldAll(NodeId asker, int bucket)
     {
-        if (!_answers.OnAsk(from, ask)) return;
-        Repairer.OnToldAll(from, ask.Bucket);
-        Handoff.OnToldAll(from, ask.Bucket);
+        Repairer.OnToldAll(asker, bucket);
+        Handoff.OnToldAll(asker, bucket);
     }
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -43,18 +44,18 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
     public IEnumerable<Cell> Cells => _uncovered.Values.SelectMany(static bucket => bucket.Cells);
 
     /// <summary>How many those are.</summary>
-    public int CellCount => _uncovered.Values.Sum(static bucket => bucket.Cells.Count);
+    public int CellCount => _uncovered.Values.Sum(static bucket => bucket.Cells.Count + bucket.Sealed.Sum(static sums => sums.Cells));
 
     /// <summary>Of how many workflows those are.</summary>
     public int WorkflowCount => _uncovered.Values.Sum(static bucket => bucket.Workflows);
 
     /// <summary>Takes in a log that was put aside; before <see cref="Begin"/>.</summary>
-    public LogReceiver Receiver => new((_, record) => _store.Recover(record)) { OnMeta = _store.RecoverMeta, OnBlock = (_, block) => _store.RecoverBlock(block), OnDamagedBucket = _store.LoseBlock, OnAllDamaged = static () => { } };
+    public LogReceiver Receiver => _store.Receiver with { OnBlock = RecoverBlock, OnAllDamaged = static () => { } };
 
     /// <summary>All logs were taken in.</summary>
     public void Begin()
     {
-        foreach (var bucket in _store.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0)) _uncovered[bucket.Number] = new Uncovered([.. bucket.Cells]);
+        foreach (var bucket in _store.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0)) Of(bucket.Number).Cells.AddRange(bucket.Cells);
         // It would keep each cell a second time, and for good.
         _store = new CellStore(new HybridLogicalClock());
     }
@@ -69,7 +70,8 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
         if (!_uncovered.TryGetValue(told.Bucket, out var bucket) || !call.Placement.Map.IsHomeOwner(told.Bucket, from)) return;
         bucket.Told.Add(from);
         bucket.Cells.RemoveAll(cell => told.Context.Contains(cell.Dot));
-        if (bucket.Cells.Count == 0) _uncovered.Remove(told.Bucket);
+        bucket.Sealed.RemoveAll(sums => sums.IsWithin(told.Context));
+        if (bucket.Cells.Count == 0 && bucket.Sealed.Count == 0) _uncovered.Remove(told.Bucket);
         if (_uncovered.Count == 0) call.Outbox.Add(new AsideCovered());
     }
 
@@ -91,6 +93,17 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
         AskAgain();
     }
 
+    // Its history is not read: the highest writes say whether an owner has all of it. If none has, all of it is counted.
+    private void RecoverBlock(int number, ReadOnlyMemory<byte> block)
+    {
+        _store.RecoverBlock(block);
+        if (_store.Find(number) is not { HasSealed: true } bucket) return;
+        if (bucket.Sealed!.Sums.Cells > 0) Of(number).Sealed.Add(bucket.Sealed.Sums);
+        bucket.DropPacks();
+    }
+
+    private Uncovered Of(int bucket) => _uncovered.TryGetValue(bucket, out var known) ? known : _uncovered[bucket] = new Uncovered();
+
     // All that can be reached have answered.
     private void TellOfLost()
     {
@@ -109,10 +122,11 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
     private IEnumerable<NodeId> OthersOf(int bucket) =>
         call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
 
-    private sealed class Uncovered(List<Cell> cells)
+    private sealed class Uncovered
     {
-        public List<Cell> Cells => cells;
+        public List<Cell> Cells { get; } = [];
+        public List<PackSums> Sealed { get; } = [];
         public SortedSet<NodeId> Told { get; } = [];
-        public int Workflows => cells.Select(static cell => cell.Key.Workflow).Distinct().Count();
+        public int Workflows => Cells.Select(static cell => cell.Key.Workflow).Distinct().Count() + Sealed.Sum(static sums => sums.Workflows);
     }
 }

@@ -10,8 +10,9 @@ namespace Swim.Core.Runs;
 /// What follows from the cells of one workflow: where its tasks stand, its merge report, and what lists show of it. Made when somebody
 /// asks, kept beside the cells, and changed with them.
 /// </summary>
-internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : ICellFollower
+internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
 {
+    private RunTable? _table;
     private RunState? _state;
     private MergeReport? _merges;
     private RunSummary? _summary;
@@ -41,7 +42,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         {
             if (_state is not null || cells.Definition is not { } definition) return _state;
             using var holding = cells.TakeInHand();
-            table?.Note(this);
+            _table?.Note(this);
             cells.Charge(BytesOf(definition));
             _state = RunState.Of(cells, definition);
             CountEffects();
@@ -84,7 +85,7 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     public void NoteReviewed()
     {
         _isReviewed = true;
-        table?.Note(this);
+        _table?.Note(this);
     }
 
     /// <summary>The merge report; null where there is nothing to tell.</summary>
@@ -111,6 +112,15 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
     /// <summary>What was derived of the workflow, to which <paramref name="cells"/> belong.</summary>
     public static DerivedRun Of(WorkflowCells cells) => (DerivedRun)(cells.Follower ??= new DerivedRun(cells));
 
+    /// <summary>From now on it tells the table of its changes. One that thaws has cells already.</summary>
+    public void Join(RunTable table)
+    {
+        _table = table;
+        if (!cells.MayHave(CellKind.Definition)) return;
+        table.Place(this, cells.Created);
+        table.Note(this);
+    }
+
     /// <summary>Nobody follows it any more.</summary>
     public void StopShowing() => _state?.Shown = null;
 
@@ -135,15 +145,15 @@ internal sealed class DerivedRun(WorkflowCells cells, RunTable? table = null) : 
         // The parent shows how far its child is.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
-        table?.Note(this);
-        if (key.Kind == CellKind.Definition) table?.Place(this, cells.Created);
+        _table?.Note(this);
+        if (key.Kind == CellKind.Definition) _table?.Place(this, cells.Created);
     }
 
     /// <inheritdoc/>
     public void OnTaken()
     {
         IsGone = true;
-        table?.Remove(this);
+        _table?.Remove(this);
     }
 
     private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);

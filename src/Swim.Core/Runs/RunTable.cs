@@ -7,7 +7,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// The runs of all workflows held: the newest first for lists, and those that have something to plan. Follows the cells, so that nobody
+/// The runs of all workflows that are not sealed: the newest first for lists, and those that have something to plan. Follows the cells, so that nobody
 /// has to go through all that is held. What is derived of a run that has ended is dropped soon after.
 /// </summary>
 internal sealed class RunTable
@@ -32,7 +32,7 @@ internal sealed class RunTable
     /// <summary>A workflow is held from now on.</summary>
     public void Add(WorkflowCells cells)
     {
-        cells.Follower = new DerivedRun(cells, this);
+        DerivedRun.Of(cells).Join(this);
         Count++;
     }
 
@@ -46,6 +46,13 @@ internal sealed class RunTable
             Look();
             return _open;
         }
+    }
+
+    /// <summary>True for one of <see cref="Open"/>.</summary>
+    public bool MayHaveWork(WorkflowId workflow)
+    {
+        Look();
+        return _open.Contains(workflow);
     }
 
     /// <summary>Those of one bucket.</summary>

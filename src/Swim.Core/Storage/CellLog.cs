@@ -176,6 +176,9 @@ public sealed class CellLog : IDisposable
         return step;
     }
 
+    /// <summary>Makes a checkpoint due, if a record was appended since the last one.</summary>
+    public void HastenCheckpoint() => _dueBytes = -1;
+
     /// <summary>Closes the files. Does not flush: what was not flushed was promised to nobody.</summary>
     public void Dispose()
     {

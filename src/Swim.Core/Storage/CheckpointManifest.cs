@@ -16,8 +16,11 @@ namespace Swim.Core.Storage;
 internal sealed record CheckpointManifest(
     NodeId Owner, long Base, long Through, IReadOnlyDictionary<int, ShardEntry> Shards, ReadOnlyMemory<byte> Meta)
 {
-    /// <summary>The one format version this program reads and writes, of this file and of the shards'.</summary>
+    /// <summary>The format version of the shards' files, and of this one unless it <see cref="NamesHistory"/>.</summary>
     public const uint Version = 1;
+
+    /// <summary>The format version of this file where it does.</summary>
+    public const uint VersionWithHistory = 2;
 
     /// <summary>Its name.</summary>
     public const string Name = "checkpoint";
@@ -29,13 +32,16 @@ internal sealed record CheckpointManifest(
 
     private static ReadOnlySpan<byte> Magic => "SWIMCKPT"u8;
 
+    /// <summary>True where a bucket may have a part in history files.</summary>
+    public bool NamesHistory { get; init; }
+
     /// <summary>Makes it the newest, durably.</summary>
     public void Write(IDisk disk)
     {
         Invariant.Holds(Meta.Length <= MetaBytesMax, "the node's part of a checkpoint is small");
         var bytes = new byte[HeadBytes + (Shards.Count * EntryBytes) + Meta.Length];
         Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), Version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), NamesHistory ? VersionWithHistory : Version);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(16), Owner.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Base);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(32), Through);
@@ -61,7 +67,7 @@ internal sealed record CheckpointManifest(
         // First the checksum: a flipped bit makes no other version.
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != ChecksumOf(bytes)) throw new CorruptLogException(Name, 0, "the checkpoint has a bad checksum");
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
-        if (version != Version) throw new LogFormatException(Name, version, Version);
+        if (version is not (Version or VersionWithHistory)) throw new LogFormatException(Name, version, VersionWithHistory);
         var (count, meta) = (BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(40)), BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(44)));
         if (count is < 0 or > Swim.Core.Storage.Shards.Count || meta < 0 || bytes.Length != HeadBytes + (count * EntryBytes) + (long)meta)
             throw new CorruptLogException(Name, 40, "the checkpoint has a wrong length");
@@ -70,7 +76,10 @@ internal sealed record CheckpointManifest(
         return new CheckpointManifest(
             new NodeId(BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(16))),
             BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(24)),
-            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(32)), shards, bytes.AsMemory(bytes.Length - meta));
+            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(32)), shards, bytes.AsMemory(bytes.Length - meta))
+        {
+            NamesHistory = version == VersionWithHistory,
+        };
     }
 
     private static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Of(bytes[16..], Crc32C.Of(bytes[..12]));

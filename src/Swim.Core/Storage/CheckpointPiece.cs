@@ -21,6 +21,9 @@ public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOn
 
     /// <summary>What the checkpoint says of the node as a whole; in the last piece.</summary>
     public ReadOnlyMemory<byte> Meta { get; init; }
+
+    /// <summary>True where a bucket may have a part in history files; in the last piece. Release 0.3 must then refuse the checkpoint.</summary>
+    public bool NamesHistory { get; init; }
 }
 
 /// <summary>The state of one bucket as of one position of the log, or a part of it that further blocks complete.</summary>

@@ -99,7 +99,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         foreach (var (shard, entry) in _newest?.Shards ?? new Dictionary<int, ShardEntry>()) shards[shard] = entry;
         foreach (var (shard, entry) in _round) shards[shard] = entry;
         disk.SyncDirectory();
-        var next = new CheckpointManifest(owner, piece.Base, durable, shards, piece.Meta.ToArray());
+        var next = new CheckpointManifest(owner, piece.Base, durable, shards, piece.Meta.ToArray()) { NamesHistory = piece.NamesHistory };
         next.Write(disk);
         KeepDamaged();
         _newest = next;

@@ -26,7 +26,11 @@ public sealed record LogInspection(CheckpointSnapshot? Checkpoint, IReadOnlyList
 /// <param name="Position">Records up to this position need no replay.</param>
 /// <param name="Through">The log was durable up to this position when it was made.</param>
 /// <param name="Parts">Its files, by shard.</param>
-public sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyList<PartLook> Parts);
+public sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyList<PartLook> Parts)
+{
+    /// <summary>True where it may need history files. Release 0.3 cannot read it then.</summary>
+    public bool NamesHistory { get; init; }
+}
 
 /// <summary>One file of a checkpoint.</summary>
 /// <param name="File">Its name.</param>
@@ -94,7 +98,10 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         if (_manifest is null) return null;
         _owner = _manifest.Owner;
         receiver.OnMeta(_manifest.Meta);
-        return new CheckpointSnapshot(_manifest.Base, _manifest.Through, [.. _manifest.Shards.Select(entry => LookAt(entry.Key, entry.Value))]);
+        return new CheckpointSnapshot(_manifest.Base, _manifest.Through, [.. _manifest.Shards.Select(entry => LookAt(entry.Key, entry.Value))])
+        {
+            NamesHistory = _manifest.NamesHistory,
+        };
     }
 
     private PartLook LookAt(int shard, ShardEntry entry)

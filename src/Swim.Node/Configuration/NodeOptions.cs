@@ -6,6 +6,7 @@ using Swim.Core.Cells;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
 using Swim.Core.Workflows;
@@ -164,6 +165,12 @@ public sealed record NodeOptions
     public int CheckpointMib { get; init; } = 64;
 
     /// <summary>
+    /// Ended workflows go into history files once they take so many MiB of memory, or a quarter of the node's. 0 means within seconds.
+    /// Default 256.
+    /// </summary>
+    public int HistoryAfterMib { get; init; } = (int)(SealingOptions.UsualBeginBytes >> 20);
+
+    /// <summary>
     /// Whether a node that has no other to ask starts although a part of what was on its disk cannot be read; it goes on without that. Default false.
     /// </summary>
     public bool AcceptLogDamage { get; init; }
@@ -195,6 +202,19 @@ public sealed record NodeOptions
     internal MemoryShares Memory => new(Math.Min(
         GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryMib is { } mib ? (long)mib << 20 : MemoryShares.Unbounded));
 
+    internal int SegmentBytes => Math.Min(CheckpointMib << 20, LogSegmentBytes);
+
+    private SealingOptions Sealing
+    {
+        get
+        {
+            const long BytesMin = 64 << 10;
+            var (usual, bytes) = (new SealingOptions(), Math.Max((long)HistoryAfterMib << 20, BytesMin));
+            var quiet = HistoryAfterMib == 0 ? TimeSpan.FromSeconds(1) : usual.Quiet;
+            return usual with { BeginBytes = bytes, BatchBytes = Math.Min(usual.BatchBytes, bytes), Quiet = quiet };
+        }
+    }
+
     internal StallTimes StallTimes { get; init; } = new();
 
     /// <summary>The tools of the application that is this node.</summary>
@@ -209,6 +229,7 @@ public sealed record NodeOptions
     internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) => new(self, clusterId, Replicas)
     {
         Forgetting = Forgetting,
+        Sealing = Sealing,
         Aging = Aging,
         BacklogMax = MaxQueued,
         MemoryBytes = Memory.Bytes,

@@ -52,6 +52,8 @@ public static class NodeSettings
         Text("name", "NAME", "Name of the node, for display and for commands.", (o, v) => o with { Name = v }),
         new("replicas", "N|all", "Number of owners per workflow, or all for every member; the same on every node.", Replicas),
         Integer("checkpoint-mib", "N", "MiB of log after which a checkpoint replaces it.", (o, v) => o with { CheckpointMib = v }),
+        Integer("history-after-mib", "N", "MiB of ended workflows in memory after which they go into history files.",
+            (o, v) => o with { HistoryAfterMib = v }),
         Flag("accept-log-damage", "Starts a node with damaged data although it knows no other node to restore it from. The damaged part is lost.", (o, v) => o with { AcceptLogDamage = v }),
         Duration("retention", "How long finished workflows are kept, unless they set their own retention; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { Retention = v } }),
         Duration("grace", "How long a member may be out of contact before the deletion of workflows waits for it; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { Grace = v } }),

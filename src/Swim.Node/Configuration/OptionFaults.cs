@@ -42,6 +42,7 @@ internal static class OptionFaults
     {
         if (options.Aging < TimeSpan.FromSeconds(1)) yield return "--aging is too short: give 1s or more.";
         if (options.MemoryMib < 64) yield return $"--memory-mib {options.MemoryMib} is out of range: give 64 or more.";
+        if (options.HistoryAfterMib < 0) yield return $"--history-after-mib {options.HistoryAfterMib} is out of range: give 0 or more.";
         if (options.MaxQueued < 1) yield return $"--max-queued {options.MaxQueued} is out of range: give 1 or more.";
         foreach (var name in options.Capabilities)
         {

@@ -33,6 +33,7 @@ public sealed class DiskWriter : IDisposable
     private CheckpointPiece? _pieceInHand;
     private bool _isCheckpointAsked;
 
+    private volatile bool _isCheckpointWanted;
     private long _logBytes;
     private long _checkpointBytes;
 
@@ -94,6 +95,9 @@ public sealed class DiskWriter : IDisposable
             Monitor.PulseAll(_gate);
         }
     }
+
+    /// <summary>A checkpoint is due after the next record, however short the log is.</summary>
+    public void HastenCheckpoint() => _isCheckpointWanted = true;
 
     /// <summary>Makes durable all that was appended, then stops the thread and closes the log. On a full disk what waits is given up.</summary>
     public void Dispose()
@@ -167,6 +171,8 @@ public sealed class DiskWriter : IDisposable
 
     private void AskForCheckpoint()
     {
+        if (_isCheckpointWanted) _log.HastenCheckpoint();
+        _isCheckpointWanted = false;
         if (_isCheckpointAsked || _events.OnCheckpointDue is null || !_log.IsCheckpointDue) return;
         _isCheckpointAsked = true;
         _events.OnCheckpointDue();

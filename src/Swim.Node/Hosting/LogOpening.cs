@@ -17,12 +17,13 @@ internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, 
         {
             Owner = id,
             CheckpointBytes = bytes,
-            SegmentBytes = Math.Min(bytes, node.LogSegmentBytes),
+            SegmentBytes = node.SegmentBytes,
             PendingBytesMax = (int)Math.Min(new CellLogOptions().PendingBytesMax, node.Memory.OfBuffer / 4),
             AcceptsDamage = hasOthers || node.AcceptLogDamage,
         };
         try
         {
+            state.ReadHistoryFrom(disk);
             var log = CellLog.Open(disk, options, state.Receiver, out report);
             if (report.DamagedBuckets > 0 && !options.AcceptsDamage)
                 throw new DamagedStateException(node.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
 using Swim.Core.Execution.Workers;
@@ -45,6 +46,9 @@ internal sealed class StateLoop : IDisposable
     private readonly Counters _counters;
     private readonly NodeMetrics _metrics;
     private readonly NodeLog _log;
+    private readonly HistoryWatch _historyWatch;
+    private readonly Func<IDisk, HistoryThreads> _newHistoryThreads;
+    private HistoryThreads? _history;
     private DiskWriter? _disk;
     private PeerStreams? _peers;
     private long _nextCommand;
@@ -69,6 +73,9 @@ internal sealed class StateLoop : IDisposable
         (_counters, _metrics, _log) = (counters, metrics, log);
         (_replica, _scheduler) = (replica, scheduler);
         _isDebugged = options.IsDebugged;
+        _historyWatch = new HistoryWatch(replica, options, log.History);
+        _newHistoryThreads = disk =>
+            new HistoryThreads(disk, options.Memory.OfPackCache, done => Post(now => _kernel.OnHistoryDone(now, done)), onFatal);
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal) { OnTurnEnded = EndTurn };
@@ -151,6 +158,13 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
     public bool IsClockOff => _isClockOff;
+
+    /// <summary>The node's history files are in this directory; before its log is opened.</summary>
+    public void ReadHistoryFrom(IDisk disk)
+    {
+        _replica.ReadHistoryFrom(disk);
+        _history = _newHistoryThreads(disk);
+    }
 
     /// <summary>Takes in what is found in the log; before <see cref="Start"/>.</summary>
     public LogReceiver Receiver => _kernel.Receiver;
@@ -324,6 +338,7 @@ internal sealed class StateLoop : IDisposable
         // First the loop: an attempt that ends because this node does is not one that was cancelled.
         _loop.Dispose();
         _tools.Dispose();
+        _history?.Dispose();
     }
 
     // Nothing is begun for callers that gave up while their command waited.
@@ -344,6 +359,7 @@ internal sealed class StateLoop : IDisposable
     {
         if (now.Since(_timerTicks ?? now.Ticks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
         _timerTicks = now.Ticks;
+        _historyWatch.Tend(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);
         EndTurn(now);
     }
@@ -355,7 +371,13 @@ internal sealed class StateLoop : IDisposable
         _disk!.Write(_kernel.NextPiece());
     }
 
-    private StateSnapshot Look() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with { Flapping = _flapping.Count };
+    private StateSnapshot Look() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with
+    {
+        Flapping = _flapping.Count,
+        DiskFreeBytes = _historyWatch.Space.FreeBytes,
+        IsDiskShort = _historyWatch.Space.IsShort,
+        DiskLasts = _historyWatch.Space.Lasts,
+    };
 
     private void EndTurn(Now now)
     {
@@ -392,6 +414,7 @@ internal sealed class StateLoop : IDisposable
     private void Append(Persist persist)
     {
         _waitsForDisk = true;
+        if (persist.WantsCheckpoint) _disk!.HastenCheckpoint();
         _disk!.Append(persist.Record, persist.Buckets);
         _waitsForDisk = false;
     }
@@ -405,6 +428,9 @@ internal sealed class StateLoop : IDisposable
                 break;
             case Core.Api.OffenderDeleted deleted:
                 OffenderDeleted?.Invoke(deleted.Id);
+                break;
+            case HistoryJob job:
+                _history!.Start(job);
                 break;
             case SendToPeer send:
                 _peers!.Send(send.To, send.Message);

@@ -1,6 +1,7 @@
 using Swim.Core.Api;
 using Swim.Core.Execution;
 using Swim.Core.Kernel;
+using Swim.Core.Sealing;
 using Swim.Node.Disk;
 
 namespace Swim.Node.Hosting;
@@ -13,6 +14,18 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
 
     /// <summary>The memory that workflows take, as the core counts it.</summary>
     public long HeldBytes { get; init; }
+
+    /// <summary>What is in history files.</summary>
+    public HistoryLook History { get; init; } = new(0, 0, 0);
+
+    /// <summary>Null where the file system does not say.</summary>
+    public long? DiskFreeBytes { get; init; }
+
+    /// <summary>As <see cref="DiskSpace.IsShort"/>.</summary>
+    public bool IsDiskShort { get; init; }
+
+    /// <summary>As <see cref="DiskSpace.Lasts"/>.</summary>
+    public TimeSpan? DiskLasts { get; init; }
 
     /// <summary>What is set aside because it stopped this node.</summary>
     public IReadOnlyList<Offender> Offenders { get; init; } = [];
@@ -109,7 +122,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
 
     /// <summary>As it is now; only on the loop.</summary>
     public static StateSnapshot Of(StateKernel kernel, ReplicaCore replica, SchedulerCore scheduler, DiskWriter disk) => new(
-        replica.WorkflowCount, replica.RunningCount, replica.CellCount, kernel.Durable, disk.LogBytes,
+        replica.WorkflowCount + replica.History.Workflows, replica.RunningCount, replica.CellCount, kernel.Durable, disk.LogBytes,
         replica.RingFingerprint, scheduler.Running, scheduler.IsDraining)
     {
         TasksWaiting = replica.WaitingCount,
@@ -119,6 +132,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
         OnOtherRings = replica.OnOtherRings.Count,
         RingsAlone = replica.Keeper.RoundsAlone,
         HeldBytes = replica.HeldBytes,
+        History = replica.History,
         Offenders = replica.Offenders,
         LostCells = replica.Lost.Cells,
         LostWorkflows = replica.Lost.Workflows,

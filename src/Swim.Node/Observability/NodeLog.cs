@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
@@ -24,6 +25,9 @@ internal sealed partial class NodeLog(ILogger logger)
 
     /// <summary>The lines about stalls and memory.</summary>
     public LimitLog Limits { get; } = new(logger);
+
+    /// <summary>The lines about history files.</summary>
+    public HistoryLog History { get; } = new(logger);
 
     /// <summary>The lines about exceptions that do not stop the node.</summary>
     public FaultLog Faults { get; } = new(logger);
@@ -56,6 +60,9 @@ internal sealed partial class NodeLog(ILogger logger)
             case WorkflowSetAside m: Work.SetAside(m.Workflow); break;
             case MemoryFull { IsFull: true } m: Limits.MemoryFull(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;
+            case HistoryFailed m: History.Failed(m.Reason); break;
+            case HistoryFileDamaged m: History.Damaged(m.File); break;
+            case HistoryLost m: History.Lost(m.Packs, m.Bucket); break;
             case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;
             case ManyWriters m: ManyWriters(m.Writers, m.Bucket); break;
             case MembersCrowded m: MembersCrowded(m.Members, m.Most, m.Dead); break;

@@ -123,7 +123,12 @@ internal sealed class DiskLog
     {
         try
         {
-            for (; _waiting.TryPeek(out var record); _waiting.Dequeue()) _log.Append(record.Record.Span, record.Buckets);
+            for (; _waiting.TryPeek(out var record); _waiting.Dequeue())
+            {
+                _log.Append(record.Record.Span, record.Buckets);
+                if (record.WantsCheckpoint) _log.HastenCheckpoint();
+            }
+
             return true;
         }
         catch (DiskFullException)

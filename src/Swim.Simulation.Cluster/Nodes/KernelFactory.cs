@@ -15,6 +15,7 @@ internal static class KernelFactory
     private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
     {
         Forgetting = world.Forgetting,
+        Sealing = world.Sealing,
         Aging = SimWorld.Aging,
         WritersFull = world.WritersFull,
         Level = setup.Meta.Level,

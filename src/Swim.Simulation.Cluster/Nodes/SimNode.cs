@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
 using Swim.Core.Kernel;
@@ -14,6 +15,8 @@ namespace Swim.Simulation.Nodes;
 public sealed class SimNode : IReceiver
 {
     private readonly SimDisk _disk = new();
+    private readonly PackCopies _copies = new();
+    private readonly HashSet<string> _rotten = [];
     private readonly MachineClock _clock;
     private NodeSetup _setup;
     private SimWorld? _world;
@@ -22,6 +25,7 @@ public sealed class SimNode : IReceiver
     private long _checkpointsBefore;
     private ulong _lives;
     private SimDiskImage? _backup;
+    private Action? _restoreCopies;
 
     internal SimNode(NodeSetup setup) => (_setup, _clock) = (setup, new MachineClock(setup.WallSkew));
 
@@ -126,7 +130,7 @@ public sealed class SimNode : IReceiver
     {
         try
         {
-            return new SimProcess(_setup, _clock, ++_lives, _world!, _disk, _hasDecayed);
+            return new SimProcess(_setup, _clock, ++_lives, _world!, new SimStorage(_disk, _copies, _hasDecayed));
         }
         catch (DiskFullException)
         {
@@ -210,6 +214,8 @@ public sealed class SimNode : IReceiver
     public void Backup()
     {
         _backup = _disk.Save();
+        var files = _copies.Files;
+        _restoreCopies = () => _copies.Files = files;
         _world!.Observers.OnBackup(Index);
     }
 
@@ -218,6 +224,7 @@ public sealed class SimNode : IReceiver
     {
         Crash(losesPower: true);
         _disk.Load(_backup ?? SimDiskImage.Empty, IsIdentity);
+        _restoreCopies?.Invoke();
         _world!.Observers.OnDiskSetBack(Index, toBackup: _backup is not null);
     }
 
@@ -238,6 +245,29 @@ public sealed class SimNode : IReceiver
         }
 
         return parts.Count;
+    }
+
+    /// <summary>Damages some of its history files, whether its process runs or not: a bit flips, or the file is gone.</summary>
+    public void Rot(Prng prng)
+    {
+        _world!.Observers.OnDecayed(Index);
+        var durable = _disk.Save().Files.Where(static file => HistoryFile.NumberOf(file.Key) is not null).Select(static file => file.Key);
+        foreach (var name in durable.Intersect(_disk.List()).Where(_ => prng.Chance(500)).ToList())
+        {
+            using var file = _disk.Open(name);
+            if (file.Length == 0 || prng.Chance(150)) _disk.Delete(name);
+            else _disk.FlipBit(name, prng.Next((int)file.Length), prng.Next(8));
+            _rotten.Add(name);
+        }
+    }
+
+    /// <summary>The history files that were damaged and are still there.</summary>
+    public IEnumerable<string> RottenFiles => _rotten.Count == 0 ? [] : _disk.List().Where(name => _rotten.Contains(name) && !IsWhole(name));
+
+    private bool IsWhole(string history)
+    {
+        using var file = _disk.Open(history);
+        return HistoryFormat.IsWhole(file, HistoryFile.NumberOf(history)!.Value);
     }
 
     private static bool IsState(string name) =>

@@ -12,13 +12,13 @@ internal sealed class SimProcess
     private readonly NodeClock _clock;
 
     /// <summary>Prepares the life of this <paramref name="number"/> from what is on the disk.</summary>
-    public SimProcess(NodeSetup setup, MachineClock machine, ulong number, SimWorld world, SimDisk disk, bool acceptsDamage)
+    public SimProcess(NodeSetup setup, MachineClock machine, ulong number, SimWorld world, SimStorage storage)
     {
-        _disk = disk;
+        _disk = storage.Disk;
         var originTicks = (long)(StableHash.Of(setup.Id.Value, (ulong)world.Timeline.Ticks, world.Seed) >> 20);
         var clock = _clock = new NodeClock(world.Timeline, machine, originTicks);
-        Membership = new MembershipHost(setup, number, Life, clock, world, disk);
-        State = new StateHost(setup, number, Life, clock, world, disk, acceptsDamage);
+        Membership = new MembershipHost(setup, number, Life, clock, world, _disk);
+        State = new StateHost(setup, number, Life, clock, world, storage);
         State.Replica.WatchWrites((cell, now) => world.Observers.OnWriting(setup.Index, cell, now));
         Membership.OnMembers = State.OnMembers;
         Membership.OnRoundTrip = State.Replica.OnRoundTrip;

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
 using Swim.Core.Execution.Workers;
@@ -29,6 +30,7 @@ internal sealed class StateHost
     private readonly StateKernel _kernel;
     private readonly DiskLog _log;
     private readonly TaskRunner _tasks;
+    private readonly HistoryHost _history;
     private readonly TurnLengths? _turns;
     private readonly SortedDictionary<long, Action<Reply>> _asked = [];
     private readonly List<Action<WorkerOutput>> _workers = [];
@@ -38,14 +40,21 @@ internal sealed class StateHost
     private MembersSnapshot _members = MembersSnapshot.Empty;
 
     /// <summary>Prepares a life: recovers from the log on the node's disk.</summary>
-    public StateHost(NodeSetup setup, ulong number, ProcessLife life, NodeClock clock, SimWorld world, SimDisk disk, bool acceptsDamage)
+    public StateHost(NodeSetup setup, ulong number, ProcessLife life, NodeClock clock, SimWorld world, SimStorage storage)
     {
+        var (disk, copies, acceptsDamage) = storage;
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
         _prng = new Prng(StableHash.Of(world.Seed, setup.Id.Value, seed: number + 1_000));
         Replica = KernelFactory.Replica(setup, world, new Prng(_prng.NextUInt64()));
         Scheduler = KernelFactory.Scheduler(setup);
         _kernel = new StateKernel(setup.Id, Replica, Scheduler) { HasLongTurns = world.HasLongTurns };
         _tasks = new TaskRunner(setup, life, clock, world, new Prng(_prng.NextUInt64()), OnTaskEnd);
+        _history = new HistoryHost(setup.Index, life, world, disk, copies, new Prng(StableHash.Of(world.Seed, setup.Id.Value, ~number)))
+        {
+            OnDone = OnHistoryDone,
+        };
+        if (world.Sealing is not null) Replica.WithPacks = copies.WithPacks;
+        Replica.ReadHistoryFrom(disk);
         _log = new DiskLog(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage)
         {
             OnFullChanged = OnFullChanged,
@@ -156,6 +165,7 @@ internal sealed class StateHost
     /// <summary>The process ends.</summary>
     public void End(SimDisk disk, bool losesPower)
     {
+        if (losesPower) _history.CutPower();
         if (losesPower) _log.CutPower(disk);
         else _log.Kill(disk);
     }
@@ -163,6 +173,12 @@ internal sealed class StateHost
     private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome)
     {
         _kernel.OnTaskFinished(_clock.Now, attempt, outcome);
+        AfterInput();
+    }
+
+    private void OnHistoryDone(HistoryDone done)
+    {
+        _kernel.OnHistoryDone(_clock.Now, done);
         AfterInput();
     }
 
@@ -215,6 +231,9 @@ internal sealed class StateHost
         {
             case Persist persist:
                 _log.Append(persist);
+                break;
+            case HistoryJob job:
+                _history.Start(job);
                 break;
             case SendToPeer send:
                 Send(send);
@@ -276,3 +295,6 @@ internal sealed class StateHost
         _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, frame);
     }
 }
+
+/// <summary>What a life finds of the lives before it. Only where the medium has decayed may something durable be missing.</summary>
+internal sealed record SimStorage(SimDisk Disk, PackCopies Copies, bool AcceptsDamage);

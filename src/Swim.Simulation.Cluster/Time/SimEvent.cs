@@ -47,6 +47,9 @@ public enum EventKind : byte
 
     /// <summary>A turn of the state kernel ends.</summary>
     TurnEnd,
+
+    /// <summary>A job on history files runs, or its result comes.</summary>
+    History,
 }
 
 /// <summary>

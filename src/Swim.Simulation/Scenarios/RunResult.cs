@@ -83,6 +83,13 @@ public sealed record RunResult
             ["slot_wait_ms_p99"] = cluster.Notices.SlotWaitMs(990),
             ["slot_wait_ms_max"] = cluster.Notices.SlotWaitMs(1_000),
         };
+        if (plan.Sealing is not null)
+        {
+            metrics["sealed"] = cluster.UpNodes.Sum(static node => node.Replica!.History.Workflows);
+            metrics["packs_read"] = cluster.UpNodes.Sum(static node => node.Replica!.History.PacksRead);
+            metrics["packs_lost"] = cluster.UpNodes.Sum(static node => node.Replica!.History.PacksLost);
+        }
+
         if (work is null) return metrics;
         metrics["submitted"] = work.Submissions.Count;
         metrics["acked"] = work.Acked.Count();

@@ -57,8 +57,10 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         WorkersScenario.Moves,
         MixedScenario.Scenario,
         MixedScenario.WithDiskLoss,
+        .. SealedScenarios.All,
     ];
 
     /// <summary>The scenario of that name; null when there is none.</summary>
-    public static Scenario? Find(string name) => All.FirstOrDefault(scenario => scenario.Name == name);
+    public static Scenario? Find(string name) => All.FirstOrDefault(scenario => scenario.Name == name)
+        ?? (All.FirstOrDefault(scenario => SealedScenarios.Prefix + scenario.Name == name) is { } plain ? SealedScenarios.Of(plain) : null);
 }

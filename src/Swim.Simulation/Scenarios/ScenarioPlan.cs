@@ -1,4 +1,5 @@
 using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Writers;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
@@ -43,6 +44,9 @@ public sealed record ScenarioPlan
 
     /// <summary>How long workflows are kept; by default longer than any run.</summary>
     public ForgettingOptions Forgetting { get; init; } = new();
+
+    /// <summary>When nodes write history files. Default never.</summary>
+    public SealingOptions? Sealing { get; init; }
 
     /// <summary>Writers of a context with which it is full, on every node. Default as on real ones.</summary>
     public int WritersFull { get; init; } = WriterCap.Full;

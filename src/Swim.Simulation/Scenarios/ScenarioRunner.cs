@@ -25,6 +25,8 @@ public static class ScenarioRunner
         cluster.World.Replicas = plan.Replicas;
         cluster.World.WritersFull = plan.WritersFull;
         cluster.World.HasLongTurns = true;
+        cluster.World.Sealing = plan.Sealing;
+        cluster.World.HasShakyHistory = plan.Sealing is not null;
         cluster.LookEvery = plan.LookEvery;
         var work = plan.Work is null ? null : new Workload(cluster, plan.Work);
         if (work is not null) plan.Clients?.Invoke(work);

@@ -19,11 +19,15 @@ internal sealed class GarbageCollector(
     /// <summary>Workflows collected in one call, which makes one record of the log.</summary>
     public const int CollectsMax = 128;
 
+    // The same for the buckets that were hastened: ten calls a second delete more than a node can run.
+    private const int HastenedCollectsMax = 1_024;
+
     private const int RoundsPerRetention = 64;
     private static readonly TimeSpan RoundMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(10);
 
     private readonly Horizon _horizon = new(call);
+    private readonly SortedSet<int> _hastened = [];
     private long _startedMs;
     private long _lastTicks;
     private int _next;
@@ -33,7 +37,15 @@ internal sealed class GarbageCollector(
     public long CollectedCount { get; private set; }
 
     /// <summary>Tombstones held.</summary>
-    public int TombstoneCount => store.Buckets.Sum(static bucket => bucket.Forgotten.TombstoneCount);
+    public int TombstoneCount => store.Buckets.Sum(static bucket => bucket.TombstoneCount);
+
+    public Horizon Horizon => _horizon;
+
+    /// <summary>How long it takes to go round all buckets.</summary>
+    public TimeSpan RoundTime => new(Math.Clamp(call.Settings.Forgetting.Retention.Ticks / RoundsPerRetention, RoundMin.Ticks, RoundMax.Ticks));
+
+    /// <summary>True until it has looked at all buckets that were hastened.</summary>
+    public bool IsHastened => _hastened.Count > 0;
 
     /// <summary>
     /// How far that up to which this node has heard everything lies behind now: G at best. Counts from the start until everybody was heard once.
@@ -52,18 +64,29 @@ internal sealed class GarbageCollector(
     /// <summary>An exchange has brought all that the peer held then.</summary>
     public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
 
+    /// <summary>Something of the bucket may be due, and is in memory only for a moment.</summary>
+    public void Hasten(int bucket) => _hastened.Add(bucket);
+
     /// <summary>Time has passed: looks at the next few buckets.</summary>
     public void Tend(Func<int, bool> isComplete)
     {
         if (!readiness.IsReady) return;
         var horizon = store.Writers.Horizon = _horizon.Value;
         Watch(horizon);
+        if (IsHastened)
+        {
+            TendHastened(horizon, isComplete);
+            // Nothing may be written in a bucket after what was forgotten there in this record.
+            store.Cut?.Invoke();
+        }
+
         var left = CollectsMax;
         for (var looks = Looks(); looks > 0 && left > 0; looks--)
         {
             if (store.Find(_next) is { } bucket)
             {
                 if (call.PlansSomeOf(_next, store.System.Level.Value) && isComplete(_next)) left -= Collect(bucket, horizon, left);
+                if (left == 0) Hasten(_next);
                 Drop(bucket, horizon);
                 retirement.Tend(bucket);
             }
@@ -73,11 +96,25 @@ internal sealed class GarbageCollector(
         }
     }
 
+    // It stays on a bucket until nothing is due there: children become due with the tombstones of their parents.
+    private void TendHastened(HlcTimestamp horizon, Func<int, bool> isComplete)
+    {
+        for (var left = HastenedCollectsMax; left > 0 && IsHastened;)
+        {
+            var number = _hastened.Min;
+            store.CutIfWide();
+            var (bucket, plans) = (store.Find(number), call.PlansSomeOf(number, store.System.Level.Value) && isComplete(number));
+            var collected = bucket is not null && plans ? Collect(bucket, horizon, left) : 0;
+            left -= collected;
+            if (collected > 0) continue;
+            _hastened.Remove(number);
+            if (bucket is not null) Drop(bucket, horizon);
+        }
+    }
+
     private int Looks()
     {
-        var round = call.Settings.Forgetting.Retention / RoundsPerRetention;
-        round = round < RoundMin ? RoundMin : round > RoundMax ? RoundMax : round;
-        var looks = (long)Buckets.Count * call.Now.Since(_lastTicks).Ticks / round.Ticks;
+        var looks = (long)Buckets.Count * call.Now.Since(_lastTicks).Ticks / RoundTime.Ticks;
         if (looks > 0) _lastTicks = call.Now.Ticks;
         return (int)Math.Min(looks, Buckets.Count);
     }
@@ -117,6 +154,7 @@ internal sealed class GarbageCollector(
         if (run.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires)) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
         if (nowMs - last.PhysicalMs <= (run.Definition.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds) return false;
+        if (InjectedBugs.Is(Mutant.SealedCountsAsEverywhere) && cells.Home!.IsLoaded(cells.Id.Place)) return true;
         return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));
     }
 

@@ -21,6 +21,9 @@ internal sealed class Horizon(ReplicaCall call)
         _heardMs.Clear();
     }
 
+    /// <summary>This node has lost some of what it had heard.</summary>
+    public void Forget() => _heardMs.Clear();
+
     /// <summary>An exchange ended in which this node merged all that the peer held at <paramref name="heardMs"/>, both on that ring.</summary>
     public void OnExchanged(NodeId peer, ulong ring, long heardMs)
     {

@@ -38,7 +38,7 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
             if (!call.Gossips(rumour.Frame.Bucket) || rumour.Origin == call.Self) continue;
             if (!intake.TryMerge(from, rumour.Frame, () => new GossipCells([rumour]))) continue;
             var isNews = intake.WasNews;
-            if (isNews) _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
+            if (isNews && !HasSealed(rumour.Frame)) _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
             if (isNews || from == rumour.Origin) Acknowledge(rumour);
         }
     }
@@ -66,6 +66,10 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
         foreach (var (to, rumours) in round.Messages) call.Send(to, new GossipCells(rumours));
         if (round.Sync is { } sync) repairer.Mend(sync.Peer, sync.Bucket);
     }
+
+    // How such cells stand is not known without a read, so they are left to repair.
+    private bool HasSealed(DeltaFrame frame) =>
+        store.Find(frame.Bucket) is { HasSealed: true } bucket && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
 
     // A write that was overwritten here goes on as the cell that stands in its place: whoever takes the frame in must hold what its context tells.
     private DeltaFrame AsItStands(DeltaFrame frame)

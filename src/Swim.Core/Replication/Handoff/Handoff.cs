@@ -118,6 +118,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     // names does not learn it: its writer was given up.
     private static bool Covers(HandoffAnswer answer, Bucket bucket, bool hasGiven)
     {
+        if (bucket.Sealed?.Sums.IsWithin(answer.Context) == false && !InjectedBugs.Is(Mutant.HandoffSkipsSealed)) return false;
         if (!bucket.CellsAndTombstones.All(cell => answer.Context.Contains(cell.Dot))) return false;
         return answer.Context.Covers(bucket.Context) || (hasGiven && Unlearned(answer, bucket));
     }
@@ -165,7 +166,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
 
     private bool IsWithAll(Bucket bucket)
     {
-        if (bucket.CellCount == 0 && bucket.Forgotten.TombstoneCount == 0) return true;
+        if (bucket.CellCount == 0 && bucket.TombstoneCount == 0) return true;
         // On a ring without members there is nobody to have it.
         var homes = call.Placement.Map.HomeOwners(bucket.Number).Length;
         var unacked = Unacked(bucket).Count;

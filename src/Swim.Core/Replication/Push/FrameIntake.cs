@@ -3,6 +3,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Writers;
 
 namespace Swim.Core.Replication.Push;
@@ -12,7 +13,7 @@ namespace Swim.Core.Replication.Push;
 /// <see cref="HybridLogicalClock.AcceptAheadMs"/> ahead a frame is merged, up to <see cref="HybridLogicalClock.HoldAheadMs"/> it is
 /// held until due, beyond that it is refused; no such stamp moves the clock.
 /// </summary>
-internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonitor clock)
+internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
 
@@ -46,18 +47,29 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
     public bool TryTakeDue(out NodeId from, out PeerMessage message) => _held.TryTakeDue(clock.SharedNow, out from, out message);
 
     /// <summary>Merges a frame; false when it was refused, or held: then <paramref name="again"/> is what comes back when it is due, or a push of the frame.</summary>
-    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null)
+    /// <remarks>One that <paramref name="mendsLoss"/> may have cells that the context has seen and this node has lost.</remarks>
+    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null, bool mendsLoss = false)
     {
         var (cells, latest) = WellFormed(frame.Cells, frame.Bucket);
         var verdict = store.Clock.Witness(clock.SharedNow, latest);
         if (verdict == SkewVerdict.Hold) _held.Hold(from, again?.Invoke() ?? new PushCells([frame]), frame, latest);
         if (verdict == SkewVerdict.Refuse) Refuse(cells.MaxBy(static cell => cell.Timestamp)!);
         if (verdict != SkewVerdict.Accept) return false;
-        MalformedCount += frame.Cells.Count - cells.Count;
+        var malformed = frame.Cells.Count - cells.Count;
+        if (store.Find(frame.Bucket) is { HasSealed: true })
+        {
+            if (PassSealed(from, frame, cells, again, mendsLoss) is not { } passed) return false;
+            cells = passed;
+        }
+
+        MalformedCount += malformed;
         // Writers first: a tombstone that is not taken again names one all the same.
         WasNews = store.Merge(_guard.Pass(from, _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells })));
         return true;
     }
+
+    private IReadOnlyList<Cell>? PassSealed(NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? again, bool mendsLoss) =>
+        arrivals.Pass(from, frame.Bucket, cells, isTrusted: !mendsLoss, again ?? (() => new PushCells([frame])));
 
     // Its writer is to know: whoever passes it on is not to blame.
     private void Refuse(Cell cell)

@@ -33,7 +33,12 @@ internal static class PushCodec
                 to.Write(report.Bytes);
                 to.Write(report.HeldBytes);
             },
-            static (ref from) => new(from.ReadCount(MemoryShares.Unbounded), from.ReadCount(MemoryShares.Unbounded))));
+            static (ref from) => new(from.ReadCount(MemoryShares.Unbounded), from.ReadCount(MemoryShares.Unbounded)))
+            .Then(
+                MemoryReport.Level,
+                static report => report.IsDiskShort,
+                static (ref to, report) => to.Write(report.IsDiskShort),
+                static (ref from, report) => report with { IsDiskShort = from.ReadBoolean() }));
 
         table.Add(MessageType.GossipCells, new WireForm<GossipCells>(
             1,

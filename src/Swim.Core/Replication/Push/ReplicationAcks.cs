@@ -103,11 +103,15 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     {
         foreach (var home in call.Placement.Map.HomeOwners(bucket))
         {
-            if (home != call.Self && !(_progress.TryGetValue((bucket, home), out var progress) && progress.EqualAt >= version)) return false;
+            if (home != call.Self && !IsWith(home, bucket, version)) return false;
         }
 
         return true;
     }
+
+    /// <summary>The same for one other member.</summary>
+    public bool IsWith(NodeId peer, int bucket, long version) =>
+        _progress.TryGetValue((bucket, peer), out var progress) && progress.EqualAt >= version;
 
     /// <summary>The level that all writes in a workflow have reached.</summary>
     public AckLevel LevelOf(WorkflowCells cells) => LevelOf(cells.Bucket, cells.LastWrites);

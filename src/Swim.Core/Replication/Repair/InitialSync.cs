@@ -28,6 +28,26 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
     /// <summary>True while this node may lack writes of the bucket that others hold.</summary>
     public bool IsUnderWay(int bucket) => _buckets.TryGetValue(bucket, out var progress) && progress.Left > 0;
 
+    /// <summary>All buckets for which that is so.</summary>
+    public BucketSet UnderWay
+    {
+        get
+        {
+            var set = new BucketSet();
+            foreach (var bucket in _buckets.Keys.Where(IsUnderWay)) set.Add(bucket);
+            return set;
+        }
+    }
+
+    /// <summary>This node has lost some of a bucket that it owns. Gives the members of whom something new is awaited.</summary>
+    public SortedSet<NodeId> BeginAgain(int bucket)
+    {
+        var asked = new SortedSet<NodeId>();
+        if (call.Placement.Map.IsHomeOwner(bucket, call.Self)) Begin(bucket, call.Placement, asked);
+        foreach (var peer in asked) Heard(peer);
+        return asked;
+    }
+
     /// <summary>The buckets to be exchanged with a member; null for none.</summary>
     public BucketSet? AskedOf(NodeId peer) => _waits.TryGetValue(peer, out var wait) ? wait.Buckets.Clone() : null;
 

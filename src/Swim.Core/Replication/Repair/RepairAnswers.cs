@@ -1,6 +1,8 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Packs;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -8,7 +10,7 @@ namespace Swim.Core.Replication.Repair;
 /// The side of repair that is asked. It keeps nothing of an exchange but the sets that coded symbols are made of, so that those of one
 /// exchange are of one set though cells change meanwhile; a set that was dropped is made anew.
 /// </summary>
-internal sealed class RepairAnswers(ReplicaCall call, CellStore store)
+internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads loads, Action<NodeId, int> onToldAll)
 {
     /// <summary>Sets kept for coded symbols: a window of buckets for each of a few peers.</summary>
     public const int SketchesMax = 8 * Repairer.Window;
@@ -20,8 +22,18 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store)
     private readonly SortedDictionary<(NodeId Peer, int Bucket), Sketch> _sketches = [];
     private long _snapshots;
 
-    /// <summary>Answers with the next page of what the asker has not seen, or wants. True when the asker has everything with it.</summary>
-    public bool OnAsk(NodeId from, RepairAsk ask)
+    private SealedPages SealedPages => field ??= new SealedPages(call, store, loads, TryAnswer);
+
+    /// <summary>Answers with the next page of what the asker has not seen, or wants; later where packs have to be read.</summary>
+    public void OnAsk(NodeId from, RepairAsk ask)
+    {
+        var hasAllSealed = store.Find(ask.Bucket)?.Sealed?.Sums.IsWithin(ask.Context) != false || InjectedBugs.Is(Mutant.RepairSkipsSealed);
+        if (hasAllSealed) TryAnswer(from, ask, IndexEntry.PrefixEnd);
+        else SealedPages.OnAsk(from, ask);
+    }
+
+    // From memory, as far as that has all. A page that is not the last must have a cell, by which the asker goes on.
+    private bool TryAnswer(NodeId from, RepairAsk ask, int prefixEnd)
     {
         var bucket = store.Find(ask.Bucket);
         var wants = ask.Wants.ToHashSet();
@@ -30,6 +42,7 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store)
         var isLast = true;
         foreach (var cell in bucket?.CellsAndTombstones ?? [])
         {
+            if (IndexEntry.PrefixOf(cell.Key.Workflow.Place) >= prefixEnd) break;
             if (ask.After is { } after && cell.Key <= after) continue;
             if (!InjectedBugs.Is(Mutant.RepairSendsAll) && ask.Context.Contains(cell.Dot) && (wants.Count == 0 || !wants.Contains(cell.Digest))) continue;
             isLast = bytes < DeltaFrame.CellsBytesMax;
@@ -38,11 +51,14 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store)
             bytes += DeltaFrame.BytesOf(cell);
         }
 
+        isLast &= prefixEnd == IndexEntry.PrefixEnd;
+        if (page.Count == 0 && !isLast) return false;
         if (InjectedBugs.Is(Mutant.RepairSendsNothing)) page.Clear();
         if (InjectedBugs.Is(Mutant.RepairContextFirst)) call.Send(from, new RepairCells(0, DeltaFrame.Repair(ask.Bucket, [], bucket?.Context.Clone()), 0, true));
         var frame = DeltaFrame.Repair(ask.Bucket, page, bucket?.Context.Clone() ?? new DotContext());
         call.Send(from, new RepairCells(ask.Request, frame, bucket?.Digest ?? 0, isLast));
-        return isLast && ask.After is null && wants.Count == 0;
+        if (isLast && ask.After is null && wants.Count == 0) onToldAll(from, ask.Bucket);
+        return true;
     }
 
     /// <summary>Answers with the next coded symbols of the set asked for, or the first ones of the set as it is now.</summary>
@@ -69,8 +85,9 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store)
     {
         _sketches.Remove((peer, bucket));
         var held = store.Find(bucket);
-        MakeRoomFor(held?.CellCount ?? 0);
-        var items = (held?.Cells ?? []).Select(static cell => cell.Digest);
+        // Without what is sealed: a node that has some compares everything when it opens an exchange itself.
+        var items = (held?.Cells ?? []).Select(static cell => cell.Digest).ToList();
+        MakeRoomFor(items.Count);
         return _sketches[(peer, bucket)] = new Sketch(++_snapshots, new SymbolEncoder(items));
     }
 

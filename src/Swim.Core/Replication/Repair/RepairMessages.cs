@@ -55,6 +55,9 @@ public readonly record struct BucketDigest(int Bucket, ulong Digest);
 /// <param name="Wants">Digests of cells that the asker lacks though it has seen their writes.</param>
 public sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
 {
+    /// <summary>True for a cell that is still to come, and whose write the asker has not seen.</summary>
+    internal bool Lacks(Cell cell) => (After is not { } after || cell.Key > after) && !Context.Contains(cell.Dot);
+
     /// <summary>Most of <see cref="Wants"/>.</summary>
     public const int WantsMax = 16_384;
 }

@@ -86,6 +86,7 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
         {
             var isDown = call.Placement.IsDown(peer);
             if (!isDown) AskWaiting(peer, exchange);
+            if (!isDown && exchange is { Pending.Count: 0, Queue.Count: > 0 }) Continue(peer, exchange);
             if (!isDown && call.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
             if (isDown) _timeouts.OnDown(peer);
             else _timeouts.OnStalled(peer);
@@ -165,8 +166,13 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
         else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !IsUnexplained(cells, theirs)) Finish(from, exchange, repair, cells, theirs);
+        else if (store.Find(repair.Bucket)!.HasSealed && !InjectedBugs.Is(Mutant.SealedLossIsNotSought)) AskWhole(from, repair);
         else AskSymbols(from, repair, 0, FirstSymbols);
     }
+
+    /// <summary>True where the cells may be some that this node has seen and lost: they were not chosen by its context alone.</summary>
+    public bool MendsLoss(NodeId from, RepairCells cells) =>
+        cells.Request == 0 || Under(from, cells.Frame.Bucket, cells.Request)?.IsExhausted == true;
 
     /// <summary>The other asked for the bucket as well, or was given it, and was sent all of it: nothing is to be sent back when its own answer is here.</summary>
     public void OnToldAll(NodeId peer, int bucket) => _open.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(bucket)?.Tell();
@@ -310,7 +316,7 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
     private void Continue(NodeId peer, RepairExchange exchange)
     {
         exchange.ProgressTicks = call.Now.Ticks;
-        while (exchange.Pending.Count < Window && exchange.Queue.Count > 0)
+        while (exchange.Pending.Count < Window && exchange.Queue.Count > 0 && !store.History.IsBehind)
         {
             // Where each asks the other they begin at both ends: what one has dealt with the other need not ask for.
             var at = call.Self < peer ? 0 : exchange.Queue.Count - 1;
@@ -321,7 +327,7 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
             AskNext(peer, repair);
         }
 
-        if (exchange.Pending.Count > 0) return;
+        if (exchange.Pending.Count > 0 || exchange.Queue.Count > 0) return;
         _open.Remove(peer);
         _timeouts.OnCompleted(peer);
         _ended.Enqueue(new EndedExchange(peer, exchange, HasAll: exchange.IsOnOneRing));

@@ -9,13 +9,14 @@ internal sealed class Supplier(ReplicaCall call)
 {
     /// <summary>
     /// Sends the cells whose writes are not in <paramref name="theirs"/>, and those with the digests <paramref name="found"/>. False where they are more than
-    /// one message holds: then the other is told to ask.
+    /// one message holds, or some may be sealed: then the other is told to ask.
     /// </summary>
     public bool TrySupply(NodeId to, Bucket bucket, DotContext theirs, IReadOnlyCollection<ulong> found)
     {
         var digests = found.ToHashSet();
         var cells = bucket.CellsAndTombstones.Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest))).ToList();
-        if (cells.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) > DeltaFrame.CellsBytesMax)
+        var lacksSealed = bucket.Sealed?.Sums.IsWithin(theirs) == false;
+        if (lacksSealed || cells.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) > DeltaFrame.CellsBytesMax)
         {
             call.Send(to, new RepairNudge(bucket.Number, digests.Count > 0));
             return false;

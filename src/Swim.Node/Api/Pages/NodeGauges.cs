@@ -71,6 +71,7 @@ internal sealed class NodeGauges
         meter.CreateObservableCounter("swim_buckets_handed_over_total", () => OfLook(static look => look.BucketsHandedOver), description: "Buckets moved to their owners and deleted here.");
         OfState(meter, "swim_log_bytes", static look => look.LogBytes, "Size of the log.");
         OfState(meter, "swim_checkpoint_bytes", static look => look.CheckpointBytes, "Size of the newest checkpoint.");
+        AddHistory(meter);
     }
 
     /// <summary>Looks into both loops for the scrape to come. One that does not answer in 2 s leaves its gauges out: an old value would lie.</summary>
@@ -87,6 +88,21 @@ internal sealed class NodeGauges
         {
             // The missing gauges say it.
         }
+    }
+
+    private void AddHistory(Meter meter)
+    {
+        OfState(meter, "swim_history_workflows", static look => look.History.Workflows, "Ended workflows in history files.");
+        OfState(meter, "swim_history_bytes", static look => look.History.Bytes, "Size of the history files.");
+        OfState(meter, "swim_history_files", static look => look.History.Files, "History files.");
+        meter.CreateObservableCounter("swim_history_reads_total", () => OfLook(static look => look.History.PacksRead),
+            description: "Workflows and tombstones that were read from history files.");
+        meter.CreateObservableCounter("swim_history_damaged_files_total", () => OfLook(static look => look.History.DamagedFiles),
+            description: "History files that were found damaged.");
+        OfState(meter, "swim_disk_short", static look => look.IsDiskShort ? 1 : 0, "1 while new workflows are refused for want of space.");
+        OfState(meter, "swim_disk_free_bytes", static look => look.DiskFreeBytes ?? -1, "Free space of the data directory; -1 if unknown.");
+        OfState(meter, "swim_disk_lasts_seconds", static look => (long?)look.DiskLasts?.TotalSeconds ?? -1,
+            "Time until new workflows are refused, if the history grows as in the last day; -1 if it does not grow.");
     }
 
     private IEnumerable<Measurement<long>> Inputs() => _parts() is not { } parts ? [] :

@@ -1,0 +1,47 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Api;
+
+/// <summary>Lets a command about a sealed workflow, or about its key, wait until that is in memory.</summary>
+internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
+{
+    private const string Code = "HISTORY_UNREADABLE";
+
+    private static readonly Refused Busy = new(
+        RefusalReason.ResourceExhausted, "BUSY", "Too many requests wait for this node's history files. Try again later.");
+
+    private static readonly Refused AskAnother = new(
+        RefusalReason.Unavailable, Code, "This node cannot read the workflow from its history files. Try again, or use another node.");
+
+    private static readonly Refused Lost = new(
+        RefusalReason.FailedPrecondition, Code,
+        "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken.");
+
+    public bool MustWait(BucketCommand command) => PlaceOf(command) is { } place && loads.MustLoad(place)
+        && !(command is SubmitCommand && InjectedBugs.Is(Mutant.SealedKeyIsFree));
+
+    /// <summary>Gives a refusal, or null: then <paramref name="serve"/> is called later, and its reply is sent.</summary>
+    public Refused? Wait(Origin asker, BucketCommand command, Func<Reply?> serve)
+    {
+        var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
+        if (loads.TryLoad([PlaceOf(command)!.Value], bytes, isRead => asker.Answer(call, WhyNot(command, isRead) ?? serve()))) return null;
+        // The asker tries the next owner only after Unavailable.
+        return call.Placement.ActingOwners(command.Bucket).Length > 1 ? Busy with { Reason = RefusalReason.Unavailable } : Busy;
+    }
+
+    private static ulong? PlaceOf(BucketCommand command) => command switch
+    {
+        WorkflowCommand one => one.Id.Place,
+        FindCommand find => find.Place,
+        _ => null,
+    };
+
+    private Refused? WhyNot(BucketCommand command, bool isRead)
+    {
+        if (!isRead) return call.Placement.Map.HomeOwners(command.Bucket) is [var only] && only == call.Self ? Lost : AskAnother;
+        return call.IsDiskFull ? DiskFull.WhyNot(call, command) : null;
+    }
+}

@@ -1,0 +1,58 @@
+namespace Swim.Core.Cells.Packs;
+
+/// <summary>The history files of a node, and what all buckets have to tell about them.</summary>
+internal sealed class HistoryFiles
+{
+    private readonly SortedDictionary<int, HistoryFile> _files = [];
+    private int _lastNumber;
+
+    /// <summary>Ascending by number; also those that are dead and wait for a checkpoint.</summary>
+    public IReadOnlyCollection<HistoryFile> All => _files.Values;
+
+    /// <summary>The packs that are loaded, oldest first. Some of them may have thawed or left since.</summary>
+    public Queue<LoadedPack> Loaded { get; } = [];
+
+    /// <summary>The buckets whose index is not in the newest checkpoint.</summary>
+    public HashSet<int> ChangedBuckets { get; } = [];
+
+    /// <summary>The buckets of which a pack could not be read.</summary>
+    public SortedSet<int> SuspectedBuckets { get; } = [];
+
+    /// <summary>True while more ended workflows wait to be sealed than memory should hold: repair then begins no further bucket.</summary>
+    public bool IsBehind { get; set; }
+
+    /// <summary>The memory that sealing has freed since the last checkpoint began. A start would need it again for the replay.</summary>
+    public long FreedBytes { get; set; }
+
+    public bool IsCheckpointUnderWay { get; set; }
+
+    /// <summary>The files that no checkpoint names any more.</summary>
+    public List<HistoryFile> Unnamed { get; } = [];
+
+    public bool HasAlive => _files.Values.Any(static file => file.AliveCount > 0);
+
+    public long Bytes => _files.Values.Sum(static file => file.Table?.FileBytes ?? 0);
+
+    /// <summary>The file of that number. One that an index names and the disk lacks is there without a table.</summary>
+    public HistoryFile Named(int number) => _files.TryGetValue(number, out var file) ? file : Add(new HistoryFile(number, null));
+
+    public HistoryFile Add(HistoryFile file)
+    {
+        _lastNumber = Math.Max(_lastNumber, file.Number);
+        return _files[file.Number] = file;
+    }
+
+    public void Remove(HistoryFile file) => _files.Remove(file.Number);
+
+    /// <summary>Numbers go round, so that none is used again soon.</summary>
+    public int TakeNumber()
+    {
+        do _lastNumber = (_lastNumber + 1) % IndexEntry.NumbersMax;
+        while (_files.ContainsKey(_lastNumber));
+        return _lastNumber;
+    }
+
+    /// <summary>The files that can be searched, as they are now.</summary>
+    public List<FileSnapshot> Snapshot() =>
+        [.. _files.Values.Where(static file => file is { AliveCount: > 0, Table: not null }).Select(static file => file.Snapshot())];
+}

@@ -1,0 +1,44 @@
+namespace Swim.Core.Cells.Packs;
+
+/// <summary>Where a pack lies: in which file, and as which of its packs, counted from 0.</summary>
+internal readonly record struct PackAddress(int Bucket, HistoryFile File, int Ordinal)
+{
+    /// <summary>True while the bucket's index names it. A pack that has died never lives again.</summary>
+    public bool IsAlive => File.IsAlive(Ordinal);
+}
+
+/// <summary>What the index needs of a pack: the places of its workflows and tombstones, ascending, and its sums.</summary>
+internal sealed record PackOutline(IReadOnlyList<ulong> Places, PackSums Sums)
+{
+    /// <summary>Of cells that ascend by key.</summary>
+    public static PackOutline Of(IReadOnlyList<Cell> cells)
+    {
+        var places = new List<ulong>(1);
+        foreach (var cell in cells)
+        {
+            if (places.Count == 0 || places[^1] != cell.Key.Workflow.Place) places.Add(cell.Key.Workflow.Place);
+        }
+
+        return new PackOutline(places, PackSums.Of(cells));
+    }
+}
+
+/// <summary>
+/// The cells of an ended workflow with its children and with the rivals for its key, or a tombstone, as they were read from a history
+/// file. <paramref name="Bytes"/> is their size without compression. Design: docs/internals/history.md.
+/// </summary>
+internal sealed record Pack(PackAddress Address, IReadOnlyList<Cell> Cells, int Bytes)
+{
+    public PackOutline Outline { get; } = PackOutline.Of(Cells);
+}
+
+/// <summary>A pack whose cells are in its bucket for a moment. The index still names it, and it leaves again unless it changes.</summary>
+internal sealed class LoadedPack(PackAddress address, PackOutline outline)
+{
+    public PackAddress Address => address;
+
+    public PackOutline Outline => outline;
+
+    /// <summary>The memory that its cells took when they came.</summary>
+    public long HeldBytes { get; init; }
+}

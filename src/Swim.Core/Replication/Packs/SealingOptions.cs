@@ -1,0 +1,38 @@
+using Swim.Core.Cells;
+
+namespace Swim.Core.Replication.Packs;
+
+/// <summary>When ended workflows go into history files, and how those are kept. Design: docs/internals/history.md.</summary>
+public sealed record SealingOptions
+{
+    /// <summary>The default of <see cref="BeginBytes"/>: 256 MiB.</summary>
+    public const long UsualBeginBytes = 256 << 20;
+
+    /// <summary>The first file is written once ended workflows take so much memory, or a quarter of the node's.</summary>
+    public long BeginBytes { get; init; } = UsualBeginBytes;
+
+    /// <summary>A further one whenever they take so much, or an eighth of the node's: 64 MiB.</summary>
+    public long BatchBytes { get; init; } = 64 << 20;
+
+    /// <summary>A workflow stays in memory for so long after its end, or for a tenth of it where memory is short: 10 s.</summary>
+    public TimeSpan Quiet { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Every file is checked once in this time: a day.</summary>
+    public TimeSpan ScrubPeriod { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>A dead pack leaves the disk within about this time: 20 hours. A file that is half dead waits a twentieth of it.</summary>
+    public TimeSpan RewriteAfter { get; init; } = TimeSpan.FromHours(20);
+
+    /// <summary>A pack that was read stays in memory for so long: 2 s.</summary>
+    internal TimeSpan LoadedLife { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>What is read at once in the background, and packed in one turn: 128 KiB.</summary>
+    internal int StepBytes { get; init; } = 128 << 10;
+
+    /// <summary>Commands and messages that may wait for a read: 1,024.</summary>
+    internal int WaitingMax { get; init; } = 1_024;
+
+    internal long BeginBytesOf(MemoryShares shares) => Math.Min(BeginBytes, shares.Bytes / 4);
+
+    internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.Bytes / 8);
+}

@@ -1,0 +1,83 @@
+using Swim.Core.Contract;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Repair;
+
+/// <summary>The sender owns these buckets and has not copied them yet: the next owner is to plan them. Said each second.</summary>
+public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
+{
+    /// <summary>The language level of nodes that read it.</summary>
+    public const int Level = 3;
+
+    internal static WireForm<BucketsLacked> Form =>
+        new(1, static (ref to, lacked) => to.Write(lacked.Buckets.Bytes), static (ref from) => new(from.ReadBuckets()));
+}
+
+/// <summary>
+/// Which buckets each member is still copying. With a long history that takes minutes, in which nobody would plan them otherwise. Design:
+/// docs/internals/history.md.
+/// </summary>
+internal sealed class LackedBuckets(ReplicaCall call, InitialSync initialSync)
+{
+    // Also how long copying may take before it is worth a word.
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
+
+    // This node goes by its own word a little later than the others, so that two do not plan at once.
+    private static readonly TimeSpan OwnDelay = TimeSpan.FromMilliseconds(300);
+
+    private readonly SortedDictionary<NodeId, long> _untilTicks = [];
+    private (BucketSet Buckets, long DueTicks)? _own;
+    private long? _tellTicks;
+    private bool _hasTold;
+
+    /// <summary>By member, this node among them. A change gives another object.</summary>
+    public IReadOnlyDictionary<NodeId, BucketSet> All { get; private set; } = Placement.NoneLacking;
+
+    /// <summary>True where that has changed <see cref="All"/>.</summary>
+    public bool OnTold(NodeId member, BucketSet buckets)
+    {
+        if (buckets.IsEmpty) _untilTicks.Remove(member);
+        else _untilTicks[member] = call.Now.After(Life);
+        if (All.TryGetValue(member, out var known) ? known.Bytes.SequenceEqual(buckets.Bytes) : buckets.IsEmpty) return false;
+        var all = All.Where(one => one.Key != member).ToDictionary();
+        if (!buckets.IsEmpty) all[member] = buckets;
+        All = all.Count == 0 ? Placement.NoneLacking : all;
+        return true;
+    }
+
+    /// <summary>Time has passed. True where <see cref="All"/> has changed.</summary>
+    public bool Tend()
+    {
+        if (call.Settings.Sealing is not null && !InjectedBugs.Is(Mutant.NobodyPlansForNewOwner)) Tell();
+        var hasChanged = false;
+        if (_own is var (buckets, dueTicks) && dueTicks <= call.Now.Ticks)
+        {
+            hasChanged = OnTold(call.Self, buckets);
+            _own = null;
+        }
+
+        if (_untilTicks.Count == 0) return hasChanged;
+        foreach (var (member, _) in _untilTicks.Where(one => one.Value <= call.Now.Ticks).ToList())
+            hasChanged |= OnTold(member, new BucketSet());
+        return hasChanged;
+    }
+
+    private void Tell()
+    {
+        if (initialSync.Count == 0 && !_hasTold)
+        {
+            _tellTicks = null;
+            return;
+        }
+
+        if (call.Now.Ticks < (_tellTicks ??= call.Now.After(Period))) return;
+        var lacked = new BucketsLacked(initialSync.UnderWay);
+        foreach (var peer in call.Placement.LivePeers.Where(peer => call.Placement.LevelOf(peer) >= BucketsLacked.Level))
+            call.Send(peer, lacked);
+        _tellTicks = call.Now.After(Period);
+        _own = (lacked.Buckets, call.Now.After(OwnDelay));
+        _hasTold = !lacked.Buckets.IsEmpty;
+    }
+}

@@ -1,0 +1,75 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Has the collector look at sealed workflows and tombstones whose time is over. The rows of a file say which may be, their packs are
+/// loaded a few at a time, and the collector decides as it does for all others.
+/// </summary>
+internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector collector, HistoryJobs jobs, PackLoads loads)
+{
+    private const int PacksAtOnce = 1_024;
+
+    private readonly Queue<HistoryFile> _files = [];
+    private readonly Queue<PackAddress> _due = [];
+    private long _roundTicks;
+    private bool _isBusy;
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        if (_isBusy || collector.IsHastened) return;
+        if (_due.Count > 0) LoadDue();
+        else if (_files.Count > 0) SearchNextFile();
+        else if (call.Now.Ticks >= _roundTicks) BeginRound();
+    }
+
+    private void BeginRound()
+    {
+        // Until every member was heard nothing is due, and after a start that takes only seconds.
+        if (store.History.All.Count == 0 || collector.Horizon.Value == default) return;
+        _roundTicks = call.Now.After(collector.RoundTime);
+        foreach (var file in store.History.All) _files.Enqueue(file);
+    }
+
+    private void SearchNextFile()
+    {
+        var limits = new DueLimits(collector.Horizon.SlowestMs, collector.Horizon.Value.PhysicalMs, call.Settings.Forgetting);
+        while (_files.TryDequeue(out var file))
+        {
+            if (file is not { AliveCount: > 0, Table: { } table } || !limits.MayHaveDue(table)) continue;
+            var planned = BucketsWhere(bucket => call.Placement.PlannerOf(bucket, call.Settings.Level) == call.Self);
+            var owned = BucketsWhere(bucket => call.Placement.Map.IsHomeOwner(bucket, call.Self));
+            _isBusy = true;
+            jobs.Start(new FindDue(file.Snapshot(), limits, planned, owned), due =>
+            {
+                _isBusy = false;
+                foreach (var address in due ?? []) _due.Enqueue(address);
+            });
+            return;
+        }
+    }
+
+    private void LoadDue()
+    {
+        _isBusy = true;
+        var job = new ReadPacks([.. _due.Take(PacksAtOnce)], 4L * loads.Options.StepBytes);
+        loads.LoadInBackground(() => job, read =>
+        {
+            _isBusy = false;
+            for (var left = read?.Count ?? job.Addresses.Count; left > 0; left--) collector.Hasten(_due.Dequeue().Bucket);
+        });
+    }
+
+    private static BucketSet BucketsWhere(Func<int, bool> holds)
+    {
+        var set = new BucketSet();
+        foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(holds)) set.Add(bucket);
+        return set;
+    }
+}

@@ -1,0 +1,98 @@
+using Swim.Core.Cells;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// What goes into one pack: a tree of workflows, with all that shares a place with one of them. Each of these can change what is derived of
+/// the others, so they are in memory together or not at all.
+/// </summary>
+internal sealed class Family(Bucket bucket, ulong firstPlace)
+{
+    public Bucket Bucket => bucket;
+
+    /// <summary>The least place of its members.</summary>
+    public ulong FirstPlace => firstPlace;
+
+    /// <summary>Ascending by ID.</summary>
+    public List<WorkflowCells> Workflows { get; } = new(1);
+
+    public List<Cell> Tombstones { get; } = [];
+
+    /// <summary>The <see cref="Bucket.Version"/> of its last change.</summary>
+    public long Version { get; private set; }
+
+    public long HeldBytes { get; private set; }
+
+    /// <summary>The families of a bucket that are not loaded, and whose members may all be sealed, by their first places.</summary>
+    public static Dictionary<ulong, Family> Of(Bucket bucket, Predicate<WorkflowCells> maySeal, Predicate<Cell> maySealTombstone)
+    {
+        var links = LinksOf(bucket);
+        var (families, barred) = (new Dictionary<ulong, Family>(), new HashSet<ulong>());
+        foreach (var workflow in bucket.Workflows)
+        {
+            var family = Join(workflow.Id.Place, () => maySeal(workflow));
+            family?.Workflows.Add(workflow);
+            family?.Count(workflow.Version, workflow.HeldBytes);
+        }
+
+        foreach (var (tombstone, version) in bucket.Forgotten.Tombstones)
+        {
+            var family = Join(tombstone.Key.Workflow.Place, () => maySealTombstone(tombstone));
+            family?.Tombstones.Add(tombstone);
+            family?.Count(version, HeldMemory.OfTombstone);
+        }
+
+        return families;
+
+        Family? Join(ulong place, Func<bool> mayJoin)
+        {
+            var first = FirstOf(links, place);
+            if (barred.Contains(first) || bucket.IsLoaded(place) || !mayJoin())
+            {
+                barred.Add(first);
+                families.Remove(first);
+                return null;
+            }
+
+            return families.TryGetValue(first, out var known) ? known : families[first] = new Family(bucket, first);
+        }
+    }
+
+    /// <summary>A change gives a member a higher version, or takes one away.</summary>
+    public bool IsSameAs(Family other) =>
+        (Bucket, Version, Workflows.Count, Tombstones.Count) == (other.Bucket, other.Version, other.Workflows.Count, other.Tombstones.Count);
+
+    // A union-find over places, in which the least one stands for its set.
+    private static Dictionary<ulong, ulong> LinksOf(Bucket bucket)
+    {
+        var links = new Dictionary<ulong, ulong>();
+        foreach (var workflow in bucket.Workflows)
+        {
+            if (workflow.Lineage is not { } lineage) continue;
+            Link(links, workflow.Id.Place, lineage.Parent.Place);
+            Link(links, workflow.Id.Place, lineage.Root.Place);
+        }
+
+        return links;
+    }
+
+    private static void Link(Dictionary<ulong, ulong> links, ulong one, ulong other)
+    {
+        var (first, second) = (FirstOf(links, one), FirstOf(links, other));
+        if (first != second) links[Math.Max(first, second)] = Math.Min(first, second);
+    }
+
+    private static ulong FirstOf(Dictionary<ulong, ulong> links, ulong place)
+    {
+        var first = place;
+        while (links.TryGetValue(first, out var less)) first = less;
+        if (first != place) links[place] = first;
+        return first;
+    }
+
+    private void Count(long version, long bytes)
+    {
+        Version = Math.Max(Version, version);
+        HeldBytes += bytes;
+    }
+}

@@ -1,0 +1,58 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Deletes the files that no checkpoint names. Sealing and thawing are not in the log, so it also asks for checkpoints: to be rid of dead
+/// files, and so that a start need not hold in memory what was sealed since the last one.
+/// </summary>
+internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom room, HistoryJobs jobs, SealingOptions options)
+{
+    private const long FreedBytesMax = 512 << 20;
+    private static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(1);
+
+    private long _lookTicks;
+    private long? _deadSinceTicks;
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        var history = store.History;
+        if (history.All.Count == 0) return;
+        if (InjectedBugs.Is(Mutant.FileDeletedBeforeCheckpoint)) history.Unnamed.AddRange(history.All.Where(static file => file.IsDead));
+        if (history.Unnamed.Count > 0) DeleteUnnamed();
+        if (call.Now.Ticks < _lookTicks) return;
+        _lookTicks = call.Now.After(AskPeriod);
+        _deadSinceTicks = history.All.Any(static file => file.IsDead) ? _deadSinceTicks ?? call.Now.Ticks : null;
+        var patience = room.IsDiskShort ? 5 * AskPeriod : options.RewriteAfter / 120;
+        var hasFreedMuch = history.FreedBytes >= Math.Min(store.Commons.Shares.Bytes / 8, FreedBytesMax);
+        if (!history.IsCheckpointUnderWay && (hasFreedMuch || call.Now.Since(_deadSinceTicks ?? call.Now.Ticks) >= patience))
+        {
+            store.AskForCheckpoint();
+            _deadSinceTicks = null;
+        }
+    }
+
+    private void DeleteUnnamed()
+    {
+        jobs.Start(new DeleteFiles([.. store.History.Unnamed.Select(static file => file.Name)]), static _ => { });
+        store.History.Unnamed.ForEach(store.History.Remove);
+        store.History.Unnamed.Clear();
+    }
+}
+
+/// <summary>Deletes those of the files that are there. One that stays is found dead again at the next start.</summary>
+internal sealed record DeleteFiles(IReadOnlyList<string> Names) : HistoryJob<IReadOnlyList<string>>
+{
+    public override HistoryLane Lane => HistoryLane.Upkeep;
+
+    protected override IReadOnlyList<string> Work(HistoryDisk disk)
+    {
+        foreach (var name in disk.Disk.List().Intersect(Names)) disk.Disk.Delete(name);
+        return Names;
+    }
+}

@@ -1,0 +1,79 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Gives up packs that cannot be read, so that repair brings them from the other owners. Without another owner that is up it leaves them in
+/// the index: their workflows then count as unreadable, not as unknown, and keep their keys.
+/// </summary>
+internal sealed class Mender(ReplicaCall call, CellStore store, Replicator replicator, HistoryJobs jobs)
+{
+    private bool _isBusy;
+
+    /// <summary>How many packs were given up since the start.</summary>
+    public long LostCount { get; private set; }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        var suspected = store.History.SuspectedBuckets;
+        if (_isBusy || suspected.Count == 0 || call.IsDiskFull || !replicator.Readiness.IsReady) return;
+        var number = suspected.FirstOrDefault(HasOtherOwner, -1);
+        if (!suspected.Remove(number) || store.Find(number) is not { Sealed: { } part } bucket) return;
+        _isBusy = true;
+        var changes = part.Changes;
+        jobs.Start(new Recount([.. part.All]), counted =>
+        {
+            _isBusy = false;
+            if (store.Find(number) != bucket) return;
+            if (counted is null || part.Changes != changes || call.IsDiskFull || !HasOtherOwner(number)) suspected.Add(number);
+            else if (counted.Unreadable.Count > 0) GiveUp(bucket, counted);
+            if (counted is not null) Tend();
+        });
+    }
+
+    private bool HasOtherOwner(int bucket) =>
+        call.Placement.Map.HomeOwners(bucket).ToArray().Any(owner => owner != call.Self && !call.Placement.IsDown(owner));
+
+    private void GiveUp(Bucket bucket, Counted counted)
+    {
+        foreach (var file in counted.Unreadable.Select(static address => address.File).Distinct()) jobs.OnDamaged(file);
+        // What is in memory is not lost.
+        if (counted.Unreadable.Any(bucket.IsLoaded))
+        {
+            bucket.Thaw(counted.Unreadable.Contains);
+            store.History.SuspectedBuckets.Add(bucket.Number);
+            return;
+        }
+
+        bucket.LosePacks(counted.Unreadable, counted.Sums);
+        LostCount += counted.Unreadable.Count;
+        call.Outbox.Notify(new HistoryLost(bucket.Number, counted.Unreadable.Count));
+        if (!InjectedBugs.Is(Mutant.LostPacksStaySeen)) replicator.CopyAgain(bucket);
+    }
+}
+
+/// <summary>Reads all packs of a bucket. What an unreadable one held is known only by adding up the others.</summary>
+internal sealed record Recount(IReadOnlyList<PackAddress> Addresses) : HistoryJob<Counted>
+{
+    public override HistoryLane Lane => HistoryLane.Upkeep;
+
+    protected override Counted Work(HistoryDisk disk)
+    {
+        var counted = new Counted(new PackSums(), []);
+        foreach (var address in Addresses.OrderBy(static address => (address.File.Number, address.Ordinal)))
+        {
+            if (disk.ReadPack(address) is { } pack) counted.Sums.Add(pack.Outline.Sums);
+            else counted.Unreadable.Add(address);
+        }
+
+        return counted;
+    }
+}
+
+/// <summary>The sums of the packs that can be read, and the others.</summary>
+internal sealed record Counted(PackSums Sums, HashSet<PackAddress> Unreadable);

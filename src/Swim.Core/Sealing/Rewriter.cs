@@ -1,0 +1,96 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Empties files that are damaged or have dead packs. It thaws their living packs, a few at a time, and those are sealed again with the
+/// next file.
+/// </summary>
+internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom room, PackLoads loads)
+{
+    private const int BucketsAtOnce = 256;
+    private const int PacksAtOnce = 1_024;
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    // When each file is to be emptied, by its number.
+    private readonly SortedDictionary<int, long> _dueTicks = [];
+    private readonly HashSet<int> _tried = [];
+    private readonly Queue<PackAddress> _left = [];
+    private HistoryFile? _file;
+    private int _nextBucket;
+    private long? _lookTicks;
+    private bool _isBusy;
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        if (_isBusy || store.History.IsBehind || store.Commons.IsTight) return;
+        if (_file is null) ChooseFile();
+        if (_file is null) return;
+        for (var end = Math.Min(_nextBucket + BucketsAtOnce, Buckets.Count); _nextBucket < end && _left.Count < PacksAtOnce; _nextBucket++)
+        {
+            foreach (var address in store.Find(_nextBucket)?.Sealed?.In(_file) ?? []) _left.Enqueue(address);
+        }
+
+        if (_left.Count > 0) ThawSome();
+        else if (_nextBucket == Buckets.Count) EndFile();
+    }
+
+    private void ChooseFile()
+    {
+        if (call.Now.Ticks < _lookTicks) return;
+        var isFirstLook = _lookTicks is null;
+        _lookTicks = call.Now.After(LookPeriod);
+        foreach (var file in store.History.All)
+        {
+            if (file is { AliveCount: > 0, IsFilling: false } && PatienceWith(file, isFirstLook) is { } patience)
+                _dueTicks[file.Number] = Math.Min(_dueTicks.GetValueOrDefault(file.Number, long.MaxValue), call.Now.After(patience));
+            if (file.IsDead) Forget(file);
+            else if (_dueTicks.GetValueOrDefault(file.Number, long.MaxValue) <= call.Now.Ticks) _file ??= file;
+        }
+
+        _nextBucket = 0;
+    }
+
+    // Packs of one file mostly expire together, so waiting saves most rewrites. How long one was dead before a start is not known.
+    private TimeSpan? PatienceWith(HistoryFile file, bool isFirstLook)
+    {
+        var (whole, brief) = (loads.Options.RewriteAfter, loads.Options.RewriteAfter / 20);
+        if (_tried.Contains(file.Number)) return brief;
+        if (file is not { IsDamaged: false, Table: { } table }) return TimeSpan.Zero;
+        if (file.AliveCount == table.Packs) return null;
+        if (file.AliveCount <= table.Packs / 2) return room.IsDiskShort ? TimeSpan.Zero : brief;
+        return isFirstLook ? brief : whole;
+    }
+
+    private void ThawSome()
+    {
+        _isBusy = true;
+        var (file, job) = (_file!, new ReadPacks([.. _left.Take(PacksAtOnce)], loads.Options.StepBytes));
+        loads.LoadInBackground(() => job, read =>
+        {
+            _isBusy = false;
+            var buckets = new SortedSet<int>();
+            for (var left = read?.Count ?? job.Addresses.Count; left > 0; left--) buckets.Add(_left.Dequeue().Bucket);
+            foreach (var bucket in buckets) store.Find(bucket)?.Thaw(address => address.File == file);
+        });
+    }
+
+    // What is left cannot be read. It may be mended meanwhile.
+    private void EndFile()
+    {
+        Forget(_file!);
+        if (!_file!.IsDead) _tried.Add(_file.Number);
+        (_file, _lookTicks) = (null, 0);
+    }
+
+    private void Forget(HistoryFile file)
+    {
+        _dueTicks.Remove(file.Number);
+        _tried.Remove(file.Number);
+    }
+}

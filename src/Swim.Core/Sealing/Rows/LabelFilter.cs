@@ -1,0 +1,33 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Sealing.Rows;
+
+/// <summary>A Bloom filter of the labels in a section, and of their names. It is wrong for about one label in 400 that is not there.</summary>
+internal static class LabelFilter
+{
+    private const int BytesPerKey = 2;
+    private const int Probes = 4;
+
+    /// <summary>Of labels that are <c>name=value</c>.</summary>
+    public static byte[] Of(IEnumerable<string> labels)
+    {
+        var keys = new HashSet<ulong>();
+        foreach (var label in labels)
+        {
+            keys.Add(StableHash.Of(label));
+            if (label.IndexOf('=') is >= 0 and var nameLength) keys.Add(StableHash.Of(label[..nameLength]));
+        }
+
+        var filter = new byte[Math.Max(1, keys.Count) * BytesPerKey];
+        foreach (var bit in keys.SelectMany(key => BitsOf(key, filter.Length))) filter[bit >> 3] |= (byte)(1 << (int)(bit & 7));
+        return filter;
+    }
+
+    /// <summary>For a label, or for a name with any value.</summary>
+    public static bool MayHave(byte[] filter, string wanted) =>
+        BitsOf(StableHash.Of(wanted), filter.Length).All(bit => (filter[bit >> 3] & (1 << (int)(bit & 7))) != 0);
+
+    // Double hashing (Kirsch, Mitzenmacher 2006).
+    private static IEnumerable<long> BitsOf(ulong key, int bytes) =>
+        Enumerable.Range(0, Probes).Select(probe => ((uint)key + (probe * (long)(key >> 32))) % (8L * bytes));
+}

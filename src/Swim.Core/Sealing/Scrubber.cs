@@ -1,0 +1,48 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+using Swim.Core.Storage;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>Checks one file after the other, so that damage is found while the other owners still have good copies.</summary>
+internal sealed class Scrubber(ReplicaCall call, CellStore store, HistoryJobs jobs, SealingOptions options)
+{
+    private long? _lastTicks;
+    private int? _lastNumber;
+    private bool _isBusy;
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        var files = store.History.All;
+        if (_isBusy || files.Count == 0 || call.Now.Since(_lastTicks ??= call.Now.Ticks) < options.ScrubPeriod / files.Count) return;
+        // A node that is restarted often must not check only the first files.
+        _lastNumber ??= files.ElementAt(call.Prng.Next(files.Count)).Number;
+        var file = files.FirstOrDefault(one => one.Number > _lastNumber, files.First());
+        (_lastTicks, _lastNumber) = (call.Now.Ticks, file.Number);
+        if (file.IsDead || file.IsDamaged) return;
+        _isBusy = true;
+        jobs.Start(new CheckFile(file), _ => _isBusy = false);
+    }
+}
+
+/// <summary>Reads all of a file, and fails where it is not whole.</summary>
+internal sealed record CheckFile(HistoryFile File) : HistoryJob<HistoryFile>
+{
+    public override HistoryLane Lane => HistoryLane.Upkeep;
+
+    protected override HistoryFile Work(HistoryDisk disk)
+    {
+        try
+        {
+            using var file = disk.Disk.Open(File.Name);
+            return HistoryFormat.IsWhole(file, File.Number) ? File : throw new DiskException($"{File.Name} has a bad checksum.");
+        }
+        catch (DiskException failure)
+        {
+            throw new UnreadableHistoryException(File, failure);
+        }
+    }
+}

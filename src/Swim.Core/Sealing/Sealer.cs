@@ -1,0 +1,172 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Moves ended workflows and tombstones into history files, one file in each round: it chooses them, packs them, has the file written, and
+/// then indexes those that have not changed meanwhile. Each turn does a little of that. Design: docs/internals/history.md.
+/// </summary>
+internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rules, HistoryJobs jobs, PackLoads loads)
+{
+    public static readonly NodeTimer Timer = new(4, 0, 0);
+
+    // What it costs to look at a workflow, in the bytes by which a step is measured.
+    private const int LookBytes = 32;
+
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RestPerLook = TimeSpan.FromMicroseconds(20);
+
+    private readonly SealingOptions _options = loads.Options;
+    private IEnumerator<Step>? _round;
+    private Predicate<WorkflowId> _isInUse = static _ => true;
+    private (long UntilTicks, long HeldBytes) _rest;
+    private long _spentBytes;
+    private int _nextBucket;
+
+    private enum Step
+    {
+        GoesOn,
+        WaitsForDisk,
+    }
+
+    private long HeldBytes => store.Commons.Memory.Bytes;
+
+    private long BatchBytes => _options.BatchBytesOf(store.Commons.Shares);
+
+    private long BeginBytes => _options.BeginBytesOf(store.Commons.Shares);
+
+    private bool IsShort => HeldBytes >= store.Commons.Shares.Bytes / 8 * 3;
+
+    // Less is not worth a file. The first one ends the way back to release 0.3, so it is never written early.
+    private long LeastBytes => store.History.All.Count == 0 ? BeginBytes : IsShort ? BatchBytes / 4 : BatchBytes;
+
+    private TimeSpan Quiet => HeldBytes >= store.Commons.Shares.Bytes / 4 ? _options.Quiet / 10 : _options.Quiet;
+
+    /// <summary>Time has passed, or memory has filled: begins a round if one may be worth it.</summary>
+    public void Tend()
+    {
+        if (call.Settings.Sealing is null) return;
+        var hasRested = call.Now.Ticks >= _rest.UntilTicks || HeldBytes >= _rest.HeldBytes + (BatchBytes / 2);
+        if (_round is null && hasRested && HeldBytes >= LeastBytes)
+        {
+            _round = Round().GetEnumerator();
+            GoOnSoon();
+        }
+
+        store.History.IsBehind = _round is not null && (IsShort || HeldBytes >= _rest.HeldBytes + BeginBytes + (2 * BatchBytes));
+    }
+
+    public void OnTimer()
+    {
+        (_spentBytes, _isInUse) = (0, loads.FindInUse());
+        if (!_round!.MoveNext()) _round = null;
+        else if (_round.Current == Step.GoesOn) GoOnSoon();
+        Tend();
+    }
+
+    private void GoOnSoon() => call.Outbox.SetTimer(Timer, call.Now.After(StepPause));
+
+    private bool Spends(long bytes) => (_spentBytes += bytes) >= _options.StepBytes;
+
+    private void Rest(TimeSpan time) => _rest = (call.Now.After(time), HeldBytes);
+
+    private IEnumerable<Step> Round()
+    {
+        var chosen = new List<Family>();
+        foreach (var step in Choose(chosen)) yield return step;
+        var (content, packed) = (new FileContent(), new List<PackedFamily>());
+        foreach (var step in Pack(chosen, content, packed)) yield return step;
+        if (packed.Count == 0) yield break;
+        var number = store.History.TakeNumber();
+        HistoryTable? table = null;
+        jobs.Start(new WriteFile(number, content), written =>
+        {
+            table = written;
+            GoOnSoon();
+        });
+        content = null;
+        yield return Step.WaitsForDisk;
+        if (table is null)
+        {
+            Rest(10 * RestMin);
+            yield break;
+        }
+
+        foreach (var step in Index(packed, store.History.Add(new HistoryFile(number, table) { IsFilling = true }))) yield return step;
+    }
+
+    // Chooses nothing where too little has ended.
+    private IEnumerable<Step> Choose(List<Family> chosen)
+    {
+        var (bytes, looks, least, first) = (0L, 0L, LeastBytes, _nextBucket);
+        for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(least, BatchBytes); offset++)
+        {
+            if (store.Find((first + offset) % Buckets.Count) is not { } bucket) continue;
+            foreach (var family in rules.FamiliesOf(bucket, Quiet, _isInUse).Values)
+            {
+                if (bytes < BatchBytes) chosen.Add(family);
+                bytes += family.HeldBytes;
+            }
+
+            var count = bucket.WorkflowCount + bucket.Forgotten.TombstoneCount + 1;
+            looks += count;
+            if (Spends((long)count * LookBytes)) yield return Step.GoesOn;
+        }
+
+        if (bytes >= least && chosen.Count > 0)
+        {
+            _nextBucket = (chosen[^1].Bucket.Number + 1) % Buckets.Count;
+            yield break;
+        }
+
+        chosen.Clear();
+        Rest(RestMin + (looks * RestPerLook));
+    }
+
+    private IEnumerable<Step> Pack(List<Family> chosen, FileContent content, List<PackedFamily> packed)
+    {
+        foreach (var ofBucket in chosen.GroupBy(static family => family.Bucket))
+        {
+            var spends = false;
+            foreach (var family in Unchanged(ofBucket, static family => family))
+            {
+                var (outline, bytes) = content.Add(family);
+                packed.Add(new PackedFamily(family, packed.Count, outline));
+                spends = Spends(bytes);
+            }
+
+            if (spends) yield return Step.GoesOn;
+        }
+    }
+
+    private IEnumerable<Step> Index(List<PackedFamily> packed, HistoryFile file)
+    {
+        foreach (var ofBucket in packed.GroupBy(static one => one.Family.Bucket))
+        {
+            var (bucket, before) = (ofBucket.Key, HeldBytes);
+            var sealable = InjectedBugs.Is(Mutant.ChangedFamilyIsIndexed) ? [.. ofBucket] : Unchanged(ofBucket, static one => one.Family);
+            foreach (var one in sealable) bucket.Seal(new PackAddress(bucket.Number, file, one.Ordinal), one.Outline, one.Family.Version);
+            store.History.FreedBytes += before - HeldBytes;
+            if (Spends((before - HeldBytes) / 4)) yield return Step.GoesOn;
+        }
+
+        file.IsFilling = false;
+        Rest(TimeSpan.Zero);
+    }
+
+    // Those that are still as they were chosen, and may still leave.
+    private List<T> Unchanged<T>(IGrouping<Bucket, T> ofBucket, Func<T, Family> familyOf)
+    {
+        if (store.Find(ofBucket.Key.Number) != ofBucket.Key) return [];
+        var now = rules.FamiliesOf(ofBucket.Key, TimeSpan.Zero, _isInUse);
+        return [.. ofBucket.Where(one => now.GetValueOrDefault(familyOf(one).FirstPlace)?.IsSameAs(familyOf(one)) == true)];
+    }
+
+    private sealed record PackedFamily(Family Family, int Ordinal, PackOutline Outline);
+}

@@ -1,0 +1,56 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+using Swim.Core.Runs;
+using Swim.Core.Schedules;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>Says what may leave the memory: what has ended, and has nothing left for a planner to do.</summary>
+internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationAcks acks, DuePlans due)
+{
+    /// <summary>The families of a bucket that have ended at least so long ago, by their first places.</summary>
+    public Dictionary<ulong, Family> FamiliesOf(Bucket bucket, TimeSpan quiet, Predicate<WorkflowId> isInUse)
+    {
+        var endedByMs = call.Now.WallMs - (long)quiet.TotalMilliseconds;
+        var isToPlan = false;
+        var families = Family.Of(bucket, MaySeal, MaySealTombstone);
+        if (isToPlan) due.AddBucket(bucket.Number);
+        return families;
+
+        bool MaySeal(WorkflowCells cells)
+        {
+            if (!HasEnded(cells, endedByMs) || isInUse(cells.Id) || !HasAncestors(cells, bucket) || !IsSeen(cells, bucket)) return false;
+            if (!runs.MayHaveWork(cells.Id) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
+            // Only its planner can settle that, and does so as soon as it has the cells.
+            var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);
+            isToPlan |= planner == call.Self;
+            return planner != call.Self && acks.IsWith(planner, cells.Bucket, cells.Version);
+        }
+
+        bool MaySealTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= endedByMs && !isInUse(tombstone.Key.Workflow)
+            && tombstone.Dot.Seq <= bucket.Context.SeenUpTo(tombstone.Dot.Writer);
+    }
+
+    // A failed undo is a debt, which is never deleted and which every overview counts.
+    private static bool HasEnded(WorkflowCells cells, long byMs) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside
+        && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= byMs
+        && run.Facts?.Rollback is not { Failed: > 0 };
+
+    // Otherwise its parent could come later, and would not find it.
+    private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>
+        cells.Lineage is not { } lineage || (bucket.Find(lineage.Parent) is not null && bucket.Find(lineage.Root) is not null);
+
+    // So the highest sealed write of each writer tells whether another node has them all.
+    private static bool IsSeen(WorkflowCells cells, Bucket bucket)
+    {
+        foreach (var write in cells.LastWrites)
+        {
+            if (write.Seq > bucket.Context.SeenUpTo(write.Writer)) return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,81 @@
+using Swim.Core.Api;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Sealing.Rows;
+
+namespace Swim.Core.Sealing.Search;
+
+/// <summary>
+/// Finds the first sealed workflows of a list, and one more. It goes through the sections from the newest on, and passes over those whose
+/// times, buckets, kinds or labels rule them out.
+/// </summary>
+internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnlyList<FileSnapshot> Files) : HistoryJob<Searched>
+{
+    /// <summary>A job gives up after so many rows, which take about as long as a list may.</summary>
+    public const int RowsMax = 6_000_000;
+
+    public override HistoryLane Lane => HistoryLane.Searches;
+
+    /// <summary>The sections that can have a workflow of the list: none where it asks for open ones.</summary>
+    public static SectionKind[] SectionsFor(ListCommand list)
+    {
+        var concerns = list.Focus?.Concerns ?? Concerns.None;
+        if (list.Search?.OnlyPaused == true || (concerns & ~Concerns.Failed) != 0) return [];
+        var needsFailure = concerns != Concerns.None || list.Search?.Error.Length > 0 || list.Focus?.Admits(null) == false;
+        var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Admits(state));
+        return
+        [
+            .. states.Where(state => state != WorkflowState.Succeeded || !needsFailure)
+                .Select(static state => state == WorkflowState.Succeeded ? SectionKind.Succeeded : SectionKind.Unsuccessful).Distinct(),
+        ];
+    }
+
+    protected override Searched Work(HistoryDisk disk)
+    {
+        var untilMs = List.Search?.UntilUnixMs ?? 0;
+        var newest = untilMs > 0 && untilMs <= List.After.Created.PhysicalMs ? HlcTimestamp.From(untilMs, 0) : List.After.Created;
+        var readers = Files.Where(file => file.File.Table!.Buckets.Overlaps(Served))
+            .SelectMany(_ => SectionsFor(List), (file, kind) => new RowReader(disk, file, kind))
+            .Where(reader => !reader.IsEmpty && reader.Section.Oldest <= newest)
+            .OrderByDescending(static reader => reader.Section.Newest[0]);
+        var (found, rows) = (new SortedList<ListPlace, WorkflowSummary>(), 0L);
+        foreach (var reader in readers.TakeWhile(reader => !IsBehindPage(new ListPlace(reader.Section.Newest[0], default), found)))
+        {
+            if (rows > RowsMax) return new Searched(null);
+            if (!reader.Kinds.Any(kind => List.Admits(kind)) || !reader.MayHaveLabels(List.Search?.Labels ?? [])) continue;
+            foreach (var row in reader.Rows(Served, newest).TakeWhile(row => !IsBehindPage(row.Place, found))) Take(row, found);
+            rows += reader.RowsRead;
+        }
+
+        return new Searched([.. found.Values]);
+    }
+
+    private bool IsBehindPage(ListPlace place, SortedList<ListPlace, WorkflowSummary> found) =>
+        place.Created.PhysicalMs < List.Search?.SinceUnixMs || (found.Count > List.Limit && place > found.GetKeyAtIndex(List.Limit));
+
+    private void Take(in HistoryRow row, SortedList<ListPlace, WorkflowSummary> found)
+    {
+        if (row.Place <= List.After || !List.Admits(row.Kind) || !List.Admits(row.Place)) return;
+        var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfEnd(row.Kind.State));
+        if (!Admits(details, concerns)) return;
+        found[row.Place] = new WorkflowSummary(
+            row.Place, row.Kind.Name, row.Kind.State, details.Tasks, details.Ended, details.Failed, row.FinishedMs)
+        {
+            Facts = details.Facts,
+            Merges = List.MergedSinceUnixMs >= 0 ? details.Merges : null,
+            Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) : null,
+        };
+        if (found.Count > List.Limit + 1) found.RemoveAt(List.Limit + 1);
+    }
+
+    private bool Admits(RowDetails details, Concerns concerns) =>
+        (List.MergedSinceUnixMs < 0 || details.Merges?.LatestUnixMs >= List.MergedSinceUnixMs)
+        && (List.Focus is not { } focus || (focus.Admits(details.Failure) && (concerns & focus.Concerns) == focus.Concerns))
+        && (List.Search is not { } search || (search.Admits(details.Facts)
+            && (search.Error.Length == 0 || details.Errors.Any(error => search.IsError(error.Code, error.Message)))));
+}
+
+/// <summary>In the order of lists. Null where the search has given up.</summary>
+internal sealed record Searched(IReadOnlyList<WorkflowSummary>? Workflows);

@@ -1,0 +1,73 @@
+using System.Collections.Concurrent;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Storage;
+
+namespace Swim.Node.Disk;
+
+/// <summary>
+/// Carries out the core's jobs on history files, with a thread for each lane that begins with its first job. The core bounds how many
+/// wait.
+/// </summary>
+internal sealed class HistoryThreads(IDisk disk, long cacheBytes, Action<HistoryDone> onDone, Action<Exception> onFatal) : IDisposable
+{
+    private readonly Dictionary<HistoryLane, (BlockingCollection<HistoryJob> Jobs, Thread Thread)> _lanes = [];
+    private readonly Lock _gate = new();
+    private volatile bool _isStopping;
+
+    public void Start(HistoryJob job)
+    {
+        lock (_gate)
+        {
+            if (_isStopping) return;
+            if (!_lanes.TryGetValue(job.Lane, out var lane)) lane = _lanes[job.Lane] = Begin(job.Lane);
+            lane.Jobs.Add(job);
+        }
+    }
+
+    /// <summary>Waits for the jobs that run, so that nothing is written in a directory that was given up. The others are dropped.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            if (_isStopping) return;
+            _isStopping = true;
+        }
+
+        foreach (var (jobs, thread) in _lanes.Values)
+        {
+            jobs.CompleteAdding();
+            if (thread != Thread.CurrentThread) thread.Join();
+        }
+    }
+
+    private (BlockingCollection<HistoryJob>, Thread) Begin(HistoryLane lane)
+    {
+        var jobs = new BlockingCollection<HistoryJob>();
+        var thread = new Thread(() => Run(jobs)) { IsBackground = true, Name = $"swim-{lane}" };
+        thread.UnsafeStart();
+        return (jobs, thread);
+    }
+
+    private void Run(BlockingCollection<HistoryJob> jobs)
+    {
+        var files = new HistoryDisk(disk, cacheBytes);
+        try
+        {
+            while (TryRunNext(jobs, files)) continue;
+        }
+#pragma warning disable CA1031 // Whatever ends this thread must end the process: the core would wait for the job for ever.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            if (!_isStopping) onFatal(failure);
+        }
+    }
+
+    // A method of its own, so that nothing refers to a job and its packs while the thread waits.
+    private bool TryRunNext(BlockingCollection<HistoryJob> jobs, HistoryDisk files)
+    {
+        if (!jobs.TryTake(out var job, Timeout.Infinite) || _isStopping) return false;
+        onDone(job.Run(files));
+        return true;
+    }
+}

@@ -1,0 +1,23 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The lines of the node's log about its history files.</summary>
+internal sealed partial class HistoryLog(ILogger logger)
+{
+    [LoggerMessage(1050, LogLevel.Warning, "A history file could not be written, read or deleted. The node tries again later: {Reason}")]
+    public partial void Failed(string reason);
+
+    [LoggerMessage(1051, LogLevel.Error, "The history file {File} is damaged. What can be read moves to another file. Check the disk")]
+    public partial void Damaged(string file);
+
+    [LoggerMessage(1052, LogLevel.Warning, "{Count} ended workflows of bucket {Bucket} cannot be read, and are copied from the other owners")]
+    public partial void Lost(int count, int bucket);
+
+    [LoggerMessage(1053, LogLevel.Error, "The disk has only {FreeMib} MiB left: new workflows are refused. Delete ended ones, lower the "
+        + "retention, or add space")]
+    public partial void DiskShort(long freeMib);
+
+    [LoggerMessage(1054, LogLevel.Information, "The disk has {FreeMib} MiB left: new workflows are accepted again")]
+    public partial void DiskHasRoom(long freeMib);
+}

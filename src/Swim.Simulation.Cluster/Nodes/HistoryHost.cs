@@ -1,0 +1,65 @@
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Sealing;
+using Swim.Simulation.Disk;
+using Swim.Simulation.Time;
+
+namespace Swim.Simulation.Nodes;
+
+/// <summary>
+/// Carries out one life's jobs on history files. A job runs some time after it was given, and its result comes later again, so that
+/// changes overtake it at both moments. Where the world says so, some take long and some fail.
+/// </summary>
+internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, SimDisk disk, PackCopies copies, Prng prng)
+{
+    private const int CacheBytes = 2 << 10;
+    private static readonly TimeSpan UsualMax = TimeSpan.FromMilliseconds(2), SlowMax = TimeSpan.FromMilliseconds(400);
+
+    private readonly HistoryDisk _files = new(disk, CacheBytes);
+    private readonly long[] _freeTicks = new long[Enum.GetValues<HistoryLane>().Length];
+    private WriteFile? _writing;
+
+    public required Action<HistoryDone> OnDone { get; init; }
+
+    public void Start(HistoryJob job)
+    {
+        if (job is WriteFile write) _writing = write;
+        var runTicks = Math.Max(_freeTicks[(int)job.Lane], world.Timeline.Ticks) + Delay();
+        var doneTicks = _freeTicks[(int)job.Lane] = runTicks + Delay();
+        At(runTicks, () =>
+        {
+            var done = Run(job);
+            At(Math.Max(doneTicks, world.Timeline.Ticks), () => OnDone(done));
+        });
+    }
+
+    /// <summary>The power is about to fail, perhaps in the middle of a file.</summary>
+    public void CutPower()
+    {
+        if (_writing is null) return;
+        disk.FailPowerAfter(prng.Next(12));
+        try
+        {
+            _writing.Run(_files);
+        }
+        catch (PowerFailedException)
+        {
+            // As asked for: a part of the file may be on the medium.
+        }
+    }
+
+    private long Delay() => prng.Between(TimeSpan.Zero, world.HasShakyHistory && prng.Chance(100) ? SlowMax : UsualMax).Ticks;
+
+    private void At(long ticks, Action happen) => world.Timeline.At(ticks, new SimEvent(EventKind.History, node, life, default, happen));
+
+    private HistoryDone Run(HistoryJob job)
+    {
+        if (job is WriteFile write)
+        {
+            _writing = null;
+            if (world.Sealing is not null) copies.Add(write);
+        }
+
+        return world.HasShakyHistory && prng.Chance(20) ? job.Fail("the medium has failed.") : job.Run(_files);
+    }
+}

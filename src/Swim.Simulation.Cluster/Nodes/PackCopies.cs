@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Sealing;
+
+namespace Swim.Simulation.Nodes;
+
+/// <summary>
+/// What a machine has written into its history files, kept where no fault reaches it. With that, checkers see a bucket as if nothing were
+/// sealed: its cells in memory, and those of the packs that its index names.
+/// </summary>
+internal sealed class PackCopies
+{
+    private readonly Dictionary<int, (Bucket Of, (long, long, long, ulong) Stand, Bucket Whole)> _wholes = [];
+
+    /// <summary>The cells of each pack, by the file's number and then by ordinal. A backup keeps it with the disk.</summary>
+    public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
+
+    public void Add(WriteFile write)
+    {
+        var packs = new List<IReadOnlyList<Cell>>();
+        foreach (var block in write.Content.Blocks)
+        {
+            var reader = new MessagePackReader(block.WrittenMemory);
+            while (!reader.End)
+            {
+                var pack = new MessagePackReader(reader.ReadBytes()!.Value);
+                packs.Add(DeltaFrameCodec.Read(ref pack).Cells);
+            }
+        }
+
+        Files = Files.SetItem(write.File, packs);
+    }
+
+    public Bucket WithPacks(Bucket bucket)
+    {
+        var stand = (bucket.Version, bucket.Context.Version, bucket.Sealed!.Changes, bucket.Forgotten.Floor.Value);
+        if (_wholes.TryGetValue(bucket.Number, out var known) && known.Of == bucket && known.Stand == stand) return known.Whole;
+        var whole = new Bucket(bucket.Number);
+        foreach (var cell in bucket.Sealed.All.SelectMany(pack => Files[pack.File.Number][pack.Ordinal]).Concat(bucket.Unsealed))
+            whole.Merge(cell);
+        whole.Context.Merge(bucket.Context);
+        whole.Forgotten.Raise(bucket.Forgotten.Floor);
+        whole.Forgotten.SetAside(bucket.Forgotten.Aside);
+        _wholes[bucket.Number] = (bucket, stand, whole);
+        return whole;
+    }
+}
