@@ -17,6 +17,7 @@
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
+#   scripts/bench.sh history [JOBS, default 10000000] [PART...]  a node with so many ended jobs; parts: large, heap, join
 #   scripts/bench.sh gossip                                      rounds and messages until everybody has a write; starts no node
 #   scripts/bench.sh membership                                  5 and 32 nodes as processes beside as many of Debian's serf: joining, finding the dead, cost at rest
 # The last line of standard output is one JSON object. Exits 1 if a target is missed, 2 for an unknown name.
@@ -26,7 +27,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|page|adapt|state|gossip|ring|membership'
+readonly NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|history|page|adapt|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -59,6 +60,10 @@ if [[ $NAME == peers ]]; then
   older="$(tests/peers/build.sh 76652d5)"
   dotnet build-server shutdown >/dev/null
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$older" tests/peers/serve.sh "${@:2}"
+  exit
+fi
+if [[ $NAME == history ]]; then
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll history "$COMMIT" "$WORK" "${2:-10000000}" "${@:3}"
   exit
 fi
 if [[ $NAME == adapt ]]; then

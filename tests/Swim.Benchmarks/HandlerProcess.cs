@@ -16,9 +16,16 @@ internal sealed class HandlerProcess : IDisposable
     private readonly Process _process;
 
     private HandlerProcess(params string[] args)
+        : this(null, args)
+    {
+    }
+
+    private HandlerProcess(int? heapMib, string[] args)
     {
         string[] all = [typeof(HandlerProcess).Assembly.Location, "serve", .. args];
-        _process = Process.Start(new ProcessStartInfo("dotnet", all) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo("dotnet", all) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        if (heapMib is { } mib) start.Environment["DOTNET_GCHeapHardLimit"] = $"{(long)mib << 20:x}";
+        _process = Process.Start(start)!;
         Server = ServerAddress.Parse(_process.StandardOutput.ReadLine()!);
     }
 
@@ -34,8 +41,9 @@ internal sealed class HandlerProcess : IDisposable
         }
     }
 
-    /// <summary>A node that is alone. Disposing it kills it.</summary>
-    public static HandlerProcess StartNode(string data) => new("handler", "", data);
+    /// <summary>A node that is alone, or joins the <paramref name="seed"/>. Disposing it kills it.</summary>
+    public static HandlerProcess StartNode(string data, ServerAddress? seed = null, int? heapMib = null) =>
+        new(heapMib, ["handler", $"{seed}", data]);
 
     /// <summary>Measures so many nodes, through the first, with a worker at the last.</summary>
     public static async Task<T> WithClusterAsync<T>(int nodes, string directory, Func<SwimClient, Task<T>> measure)

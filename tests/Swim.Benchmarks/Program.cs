@@ -49,6 +49,21 @@ if (args is ["peers", var ofToday, var scratch, var newLoad, var oldLoad, var pe
     return peers.NotRun.Count == 0 && ratios.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+if (args is ["history", var ofBuild, var home, var size, .. var wanted] && int.TryParse(size, out var ended))
+{
+    if (wanted.Except(HistoryBenchmark.Parts).FirstOrDefault() is { } odd)
+    {
+        await Console.Error.WriteLineAsync($"There is no part {odd}: {string.Join(", ", HistoryBenchmark.Parts)}.");
+        return 2;
+    }
+
+    var history = new List<Measure>();
+    foreach (var part in wanted.Length > 0 ? wanted : HistoryBenchmark.Parts)
+        history.AddRange(await new HistoryBenchmark(home, ended).RunAsync(part));
+    Report.Write(Console.Out, "history", ofBuild, history);
+    return history.All(measure => measure.IsReached) ? 0 : 1;
+}
+
 if (args is ["gossip", var compiled])
 {
     var gossip = GossipBenchmark.Run();

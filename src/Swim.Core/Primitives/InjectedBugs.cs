@@ -477,8 +477,8 @@ internal enum Mutant : byte
     /// <summary>A writer that only sealed cells name counts as unused.</summary>
     SealedWritersUnnamed,
 
-    /// <summary>A sealed workflow is deleted without asking whether all owners have it.</summary>
-    SealedCountsAsEverywhere,
+    /// <summary>A sealed workflow that is due is deleted only if the collector happens to come by.</summary>
+    DueHistoryWaitsForRound,
 
     /// <summary>A pack is indexed although its workflow has changed while the file was written.</summary>
     ChangedFamilyIsIndexed,
@@ -513,6 +513,10 @@ internal static class InjectedBugs
         Mutant.OutputsBeforeEndOfTurn, Mutant.CheckpointWithinTurn, Mutant.FullDiskWithinTurn, Mutant.OwnAnswerLeavesFullDisk,
         Mutant.ForgettingWithinTurn, Mutant.RollbackWaitsForTurn, Mutant.TurnWithoutBudget, Mutant.RecordOfAnyWidth,
     ];
+
+    /// <summary>One for each rule of history files. <c>HistoryRuleTests</c> sets up the moment that each needs.</summary>
+    public static IReadOnlyList<Mutant> OfHistory { get; } =
+        [.. Enum.GetValues<Mutant>().Where(static bug => bug is >= Mutant.SealedKeyIsFree and <= Mutant.NobodyPlansForNewOwner)];
 
     /// <summary>True when that bug is planted.</summary>
     public static bool Is(Mutant mutant) => _mutant == mutant;

@@ -26,18 +26,25 @@ internal sealed class FileContent
     /// <summary>Adds the next pack. Gives its outline and its size.</summary>
     public (PackOutline Outline, int Bytes) Add(Family family)
     {
-        var cells = new List<Cell>();
+        var (cells, rows) = (new List<Cell>(), new List<HistoryRow>(1));
         foreach (var workflow in family.Workflows)
         {
             var first = cells.Count;
             cells.AddRange(workflow.All);
-            Rows.Add(HistoryRow.Of(workflow, Packs, cells.Skip(first).Max(static cell => cell.Timestamp.PhysicalMs)));
+            rows.Add(HistoryRow.Of(workflow, Packs, cells.Skip(first).Max(static cell => cell.Timestamp.PhysicalMs)));
         }
 
-        Rows.AddRange(family.Tombstones.Select(tombstone => HistoryRow.Of(tombstone, Packs)));
+        rows.AddRange(family.Tombstones.Select(tombstone => HistoryRow.Of(tombstone, Packs)));
         cells.AddRange(family.Tombstones);
         if (family.Tombstones.Count > 0) cells.Sort(static (one, other) => one.Key.CompareTo(other.Key));
-        AddFrame(DeltaFrame.Repair(family.Bucket.Number, cells, null));
+        return Add(cells, rows);
+    }
+
+    /// <summary>The same for cells that ascend by key, and their rows.</summary>
+    public (PackOutline Outline, int Bytes) Add(List<Cell> cells, IReadOnlyList<HistoryRow> rows)
+    {
+        Rows.AddRange(rows);
+        AddFrame(DeltaFrame.Repair(rows[0].Bucket, cells, null));
         return (PackOutline.Of(cells), _frame.WrittenCount);
     }
 

@@ -33,7 +33,8 @@ public static class Unsealing
         return workflows;
     }
 
-    private static void WriteCheckpoint(CellStore store, CellLog log)
+    /// <summary>Saves all that has changed in a store, at once.</summary>
+    internal static void WriteCheckpoint(CellStore store, CellLog log)
     {
         // A checkpoint must stand behind a later record than the last one did.
         var outbox = new Outbox();

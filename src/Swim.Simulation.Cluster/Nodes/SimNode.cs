@@ -73,6 +73,9 @@ public sealed class SimNode : IReceiver
     /// <summary>True while its process runs, paused or not.</summary>
     public bool IsUp => _process is not null;
 
+    /// <summary>For tests that look at its files, or damage one.</summary>
+    internal SimDisk Disk => _disk;
+
     /// <summary>Its process; null while it is down.</summary>
     internal SimProcess? Process => _process;
 

@@ -10,7 +10,8 @@ internal static class MutantHunt
     public const int RunsMax = 500;
 
     /// <summary>All bugs that need a stored seed, in the order of the list.</summary>
-    public static IReadOnlyList<Mutant> All { get; } = [.. Enum.GetValues<Mutant>().Except([Mutant.None, .. InjectedBugs.OfTurns])];
+    public static IReadOnlyList<Mutant> All { get; } =
+        [.. Enum.GetValues<Mutant>().Except([Mutant.None, .. InjectedBugs.OfTurns, .. InjectedBugs.OfHistory])];
 
     /// <summary>The bug of that name, or null.</summary>
     public static Mutant? Find(string name)

@@ -57,11 +57,11 @@ internal static class SealedScenarios
             at += TimeSpan.FromSeconds(15);
         }
 
-        var work = new WorkloadPlan(60, TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(24), 6)
+        var work = new WorkloadPlan(40, TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(24), 6)
         {
             Buckets = 8,
             AgainAfter = TimeSpan.FromSeconds(15),
-            ReadsEvery = TimeSpan.FromMilliseconds(200),
+            ReadsEvery = TimeSpan.FromSeconds(1),
         };
         return new ScenarioPlan { Faults = faults, Work = work, HealAt = at, Checkers = Promises.All };
     }

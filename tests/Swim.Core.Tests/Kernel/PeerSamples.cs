@@ -162,6 +162,9 @@ internal static class PeerSamples
     [
         new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true }),
         new MemoryReport(1L << 36, 1L << 35),
+        new MemoryReport(1L << 36, 1) { IsDiskShort = true },
+        new BucketsLacked(BucketSet.All()),
+        new ListUnderWay(long.MaxValue),
         new Forward(1, new RollbackCommand("default", Workflow, "orders.1")),
         new Forward(1, new WaiveCommand("default", Workflow, "charge") { Reason = "paid in cash" }),
         new Forward(1, new KeepEffectsCommand("default", Workflow)),

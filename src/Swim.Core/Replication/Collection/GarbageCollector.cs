@@ -65,7 +65,10 @@ internal sealed class GarbageCollector(
     public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
 
     /// <summary>Something of the bucket may be due, and is in memory only for a moment.</summary>
-    public void Hasten(int bucket) => _hastened.Add(bucket);
+    public void Hasten(int bucket)
+    {
+        if (!InjectedBugs.Is(Mutant.DueHistoryWaitsForRound)) _hastened.Add(bucket);
+    }
 
     /// <summary>Time has passed: looks at the next few buckets.</summary>
     public void Tend(Func<int, bool> isComplete)
@@ -154,7 +157,6 @@ internal sealed class GarbageCollector(
         if (run.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires)) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
         if (nowMs - last.PhysicalMs <= (run.Definition.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds) return false;
-        if (InjectedBugs.Is(Mutant.SealedCountsAsEverywhere) && cells.Home!.IsLoaded(cells.Id.Place)) return true;
         return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));
     }
 

@@ -1,0 +1,211 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Swim.Client;
+using Swim.Client.Jobs;
+using Swim.Core.Primitives;
+using Swim.Node.Disk;
+using Swim.Simulation.Workloads;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+using WorkflowState = Swim.V1.WorkflowState;
+
+namespace Swim.Benchmarks;
+
+/// <summary>What a long history costs an application that is a node. A wrong answer ends the benchmark with an exception.</summary>
+/// <param name="directory">Has the nodes' data.</param>
+/// <param name="jobs">The size of the large history. The other parts are smaller in proportion.</param>
+internal sealed class HistoryBenchmark(string directory, int jobs)
+{
+    private const int FailedOneIn = 100;
+    private const int SmallHeapMib = 128;
+    private const string Task1 = "tasks: [{ id: t, tool: 'handler:echo', arguments: { value: 1 } }]";
+
+    private static readonly TimeSpan Age = TimeSpan.FromDays(6);
+    private static readonly ParallelOptions Calls = new() { MaxDegreeOfParallelism = 64 };
+
+    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join"];
+
+    public Task<Measure[]> RunAsync(string part) => part switch
+    {
+        "large" => LargeAsync(),
+        "heap" => SmallHeapAsync(jobs / 25),
+        _ => JoinAsync(jobs / 10),
+    };
+
+    private static SwimClient ClientOf(HandlerProcess node) =>
+        new(new SwimClientOptions { Servers = [node.Server], CallTimeout = TimeSpan.FromMinutes(2) });
+
+    private static void Expect(bool holds, string what)
+    {
+        if (!holds) throw new InvalidOperationException($"Expected that {what}.");
+    }
+
+    private static async Task<TimeSpan> TimeAsync(Func<Task> act)
+    {
+        var watch = Stopwatch.StartNew();
+        await act();
+        return watch.Elapsed;
+    }
+
+    private static async ValueTask RunJobAsync(SwimClient client, CancellationToken cancel = default) =>
+        Expect((await client.RunAsync(new() { Document = Task1 }, cancel)).State == WorkflowState.Succeeded, "a job succeeds");
+
+    private static async Task<double> RateAsync(SwimClient client, int count) =>
+        count / (await TimeAsync(() => Parallel.ForAsync(0, count, Calls, (_, cancel) => RunJobAsync(client, cancel)))).TotalSeconds;
+
+    // The oldest job has a name and a label of its own, and one in a hundred has failed.
+    private async Task<string> ForgeAsync(string name, int count)
+    {
+        var data = Path.Combine(directory, name);
+        string[] documents =
+        [
+            $"name: mail\n{Task1}",
+            $"name: rare\nlabels: {{ customer: '42' }}\n{Task1}",
+            "name: mail\ntasks: [{ id: t, tool: 'builtin:fail', arguments: { message: bounced } }]",
+        ];
+        var ids = new WorkflowId[documents.Length];
+        using (var node = HandlerProcess.StartNode(data))
+        using (var client = ClientOf(node))
+        {
+            foreach (var (at, document) in documents.Index())
+                Expect(WorkflowId.TryParse((await client.RunAsync(new() { Document = document })).WorkflowId, out ids[at]), "it has an ID");
+        }
+
+        using var disk = LinuxDisk.OpenDirectory(data);
+        new HistoryForge(disk).Add(count, Age, job => job == 0 ? ids[1] : job % FailedOneIn == 1 ? ids[2] : ids[0]);
+        return data;
+    }
+
+    private async Task<Measure[]> LargeAsync()
+    {
+        var data = await ForgeAsync("large", jobs);
+        var watch = Stopwatch.StartNew();
+        using var node = HandlerProcess.StartNode(data);
+        using var client = ClientOf(node);
+        Expect(await client.FindAsync(HistoryForge.KeyOf(0)) is not null, "the oldest job is found");
+        var restart = watch.Elapsed;
+        var history = (await client.StatusAsync()).History;
+        Expect(history.Workflows == jobs, "all jobs are counted");
+        return
+        [
+            new("large/jobs", jobs, "", Better.Higher),
+            new("large/disk_per_job", (double)history.Bytes / jobs, "bytes", Better.Lower),
+            new("large/restart", restart.TotalSeconds, "s", Better.Lower, 30),
+            .. await GetAsync(client),
+            .. await SearchAsync(client),
+            new("large/rate_to_empty", await CompareRatesAsync(client), "", Better.Higher, 0.9),
+            new("large/peak_memory", node.PeakMiB, "MiB", Better.Lower, 1_024),
+        ];
+    }
+
+    private async Task<Measure[]> GetAsync(SwimClient client)
+    {
+        const int Count = 500;
+        var (byKey, byId, ids) = (new List<TimeSpan>(), new List<TimeSpan>(), new List<string>());
+        foreach (var key in Enumerable.Range(0, Count).Select(at => HistoryForge.KeyOf((int)((long)at * jobs / Count))))
+            byKey.Add(await TimeAsync(async () => ids.Add((await client.FindAsync(key))!.Id)));
+        // Until their packs have left the memory again.
+        await Task.Delay(TimeSpan.FromSeconds(3));
+        foreach (var id in ids) byId.Add(await TimeAsync(async () => Expect((await client.GetAsync(id)).State.HasEnded(), "it has ended")));
+        return
+        [
+            new("large/by_key/p50", new Distribution(byKey).At(0.5), "ms", Better.Lower),
+            new("large/by_key/p99", new Distribution(byKey).At(0.99), "ms", Better.Lower, 20),
+            new("large/by_id/p50", new Distribution(byId).At(0.5), "ms", Better.Lower),
+            new("large/by_id/p99", new Distribution(byId).At(0.99), "ms", Better.Lower, 20),
+        ];
+    }
+
+    // Each original is found beside its copies.
+    private static async Task<List<Measure>> SearchAsync(SwimClient client)
+    {
+        const int Page = 100;
+        var longAgo = TimeProvider.System.GetUtcNow() - (Age / 2);
+        (string Name, ListWorkflowsRequest Request, int Found)[] searches =
+        [
+            ("newest", new(), Page),
+            ("name", new() { NamePrefix = "rare" }, 2),
+            ("state", new() { States = { WorkflowState.Failed } }, Page),
+            ("label", new() { Labels = { "customer=42" } }, 2),
+            ("time", new() { UntilUnixMs = longAgo.ToUnixTimeMilliseconds() }, Page),
+            ("absent_error", new() { Error = "no such text" }, 0),
+        ];
+        var measures = new List<Measure>();
+        foreach (var (name, request, found) in searches)
+        {
+            var time = await TimeAsync(async () => Expect(
+                await client.ListAsync(request) is { Incomplete: false } page && page.Workflows.Count == found, $"{name} finds {found}"));
+            measures.Add(new Measure($"large/search/{name}", time.TotalMilliseconds, "ms", Better.Lower, 1_000));
+        }
+
+        return measures;
+    }
+
+    // Both run until they have stopped compiling, and then take turns. The rounds together fill a history file.
+    private async Task<double> CompareRatesAsync(SwimClient full)
+    {
+        using var node = HandlerProcess.StartNode(Path.Combine(directory, "empty"));
+        using var empty = ClientOf(node);
+        var (count, ratios) = (Math.Max(200, jobs / 1_000), new List<double>());
+        for (var round = 0; round < 9; round++) ratios.Add(await RateAsync(full, count) / await RateAsync(empty, count));
+        return ratios.Skip(2).Average();
+    }
+
+    private async Task<Measure[]> SmallHeapAsync(int count)
+    {
+        var data = Path.Combine(directory, "heap");
+        Measure[] running;
+        using (var node = HandlerProcess.StartNode(data, heapMib: SmallHeapMib))
+        using (var client = ClientOf(node))
+        {
+            var rate = await RateAsync(client, count);
+            running =
+            [
+                new("heap/jobs", count, "", Better.Higher),
+                new("heap/rate", rate, "1/s", Better.Higher),
+                new("heap/peak_memory", node.PeakMiB, "MiB", Better.Lower),
+            ];
+        }
+
+        var watch = Stopwatch.StartNew();
+        using var again = HandlerProcess.StartNode(data, heapMib: SmallHeapMib);
+        using var asker = ClientOf(again);
+        await RunJobAsync(asker);
+        Expect((await asker.StatusAsync()).Workflows == count + 1, "all jobs are there after the node was killed");
+        return [.. running, new("heap/restart", watch.Elapsed.TotalSeconds, "s", Better.Lower)];
+    }
+
+    private async Task<Measure[]> JoinAsync(int count)
+    {
+        using var old = HandlerProcess.StartNode(await ForgeAsync("old", count));
+        using var client = ClientOf(old);
+        await RateAsync(client, 1_000);
+        var (times, watch) = (new ConcurrentBag<TimeSpan>(), Stopwatch.StartNew());
+        using var joined = new CancellationTokenSource();
+        var load = Task.WhenAll(Enumerable.Range(0, 8).Select(_ => KeepRunningAsync(client, times, joined.Token)));
+        using var joiner = HandlerProcess.StartNode(Path.Combine(directory, "new"), old.Server, 2 * SmallHeapMib);
+        using var its = ClientOf(joiner);
+        while (!load.IsCompleted && (await its.StatusAsync()).Workflows < count + times.Count) await Task.Delay(500);
+        var copied = watch.Elapsed;
+        await joined.CancelAsync();
+        await load;
+        return
+        [
+            new("join/jobs", count, "", Better.Higher),
+            new("join/time", copied.TotalSeconds, "s", Better.Lower),
+            new("join/peak_memory", joiner.PeakMiB, "MiB", Better.Lower),
+            new("join/jobs_meanwhile", times.Count, "", Better.Higher),
+            new("join/job/p99", new Distribution([.. times]).At(0.99), "ms", Better.Lower),
+            new("join/job/max", new Distribution([.. times]).At(1), "ms", Better.Lower, 5_000),
+        ];
+    }
+
+    private static async Task KeepRunningAsync(SwimClient client, ConcurrentBag<TimeSpan> times, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            times.Add(await TimeAsync(() => RunJobAsync(client, CancellationToken.None).AsTask()));
+            await Task.Delay(50, CancellationToken.None);
+        }
+    }
+}
