@@ -4,10 +4,10 @@
 #   chaos/run.sh SCENARIO [--seconds N] [--seed N] [--without-sync]
 #   chaos/run.sh --all [--seconds N]    all of them; exits 0 only if each was run and held
 #   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER [--seconds N] [--seed N]
-# SCENARIO: kill | kill-loop | restart-all | pause | power-loss | disk-full | partition-symmetric | partition-majority | payments
+# SCENARIO: kill | kill-loop | restart-all | pause | power-loss | disk-full | disk-short | partition-symmetric | partition-majority | payments
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). kill-loop and power-loss go
 # through few rounds below 4 and through many above. --seed: of what is chosen at random. --without-sync: from the start of the
-# load on no sync of a node does anything (strace): power-loss, alone, must fail. It needs root, ext4 and loop devices, disk-full root
+# load on no sync of a node does anything (strace): power-loss, alone, must fail. It needs root, ext4 and loop devices, disk-* root
 # and tmpfs, partition-* and payments root and `ip`: what they make of that they remove again. --older: an earlier version, as a commit to build or
 # a folder with its swim.dll; `upgrade` goes from it to this one node by node, and back. The last line of standard output is one JSON object.
 set -euo pipefail
@@ -17,12 +17,13 @@ for scenario in "$ROOT"/chaos/scenarios/*.sh; do source "$scenario"; done
 cd "$ROOT"
 
 readonly CHAOS="$ROOT/chaos/Swim.Chaos/bin/Release/net10.0/swim-chaos.dll"
-readonly SCENARIOS=(kill kill-loop restart-all pause power-loss disk-full partition-symmetric partition-majority payments)
+readonly SCENARIOS=(kill kill-loop restart-all pause power-loss disk-full disk-short partition-symmetric partition-majority payments)
 readonly NODES=(n0 n1 n2 n3 n4) RATE=15
 # Two private networks: one on which the nodes talk, which is cut, and one on which their clients reach them.
 readonly PEER_NET=10.213.1 CLIENT_NET=10.213.0
 PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) CHOSEN=() WORK='' LOAD_PID='' NETWORK='' CONSISTENCY=any
-NODE_ARGS=() NEEDS='' WITHOUT_SYNC=0 OLDER='' HAS_BRIDGES=0
+# SEALING: the nodes that write history files within seconds.
+NODE_ARGS=() SEALING=() NEEDS='' WITHOUT_SYNC=0 OLDER='' HAS_BRIDGES=0
 
 usage() { sed -n '2,12s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 say() { echo "[$SECONDS s] $*" >&2; }
@@ -97,14 +98,15 @@ has_network() {
 
 # --- The cluster.
 start_member() {
-  local name="$1" i="${1#n}"
+  local name="$1" i="${1#n}" own=()
+  if [[ " ${SEALING[*]} " == *" $name "* ]]; then own=(--history-after-mib 0); fi
   if [[ -n $NETWORK ]]; then
     NODE_PREFIX=(ip netns exec "$NETWORK-$i")
-    start_node "$name" "${NODE_ARGS[@]}" --bind 0.0.0.0 --advertise "$PEER_NET.$((i + 1))" --seeds "$PEER_NET.1:7400,$PEER_NET.2:7400"
+    start_node "$name" "${NODE_ARGS[@]}" "${own[@]}" --bind 0.0.0.0 --advertise "$PEER_NET.$((i + 1))" --seeds "$PEER_NET.1:7400,$PEER_NET.2:7400"
     NODE_PREFIX=()
   else
-    start_node "$name" "${NODE_ARGS[@]}" --bind 127.0.0.1 --grpc-port $((BASE + 10 * i)) --http-port $((BASE + 10 * i + 1)) \
-      --udp-port $((BASE + 10 * i + 2)) --seeds "127.0.0.1:$BASE,127.0.0.1:$((BASE + 10))"
+    start_node "$name" "${NODE_ARGS[@]}" "${own[@]}" --bind 127.0.0.1 --grpc-port $((BASE + 10 * i)) \
+      --http-port $((BASE + 10 * i + 1)) --udp-port $((BASE + 10 * i + 2)) --seeds "127.0.0.1:$BASE,127.0.0.1:$((BASE + 10))"
   fi
 }
 
@@ -219,6 +221,8 @@ shuffle() {
   done
 }
 
+prepare_kill_loop() { SEALING=("${NODES[@]}"); }
+
 # Kills without end: one node, two at once, one that is killed again while it starts, all at once.
 fault_kill_loop() {
   local round kind victims name rounds=$((PHASE < 4 ? 3 : 2 * PHASE)) kinds=(again two all one)
@@ -271,7 +275,10 @@ cleanup() {
   if [[ -n $WORK ]]; then rm -rf --one-file-system "$WORK"; WORK=''; fi
 }
 
+has_history() { compgen -G "$WORK/$1/history-*" >/dev/null; }
+
 run_scenario() {
+  local name
   WORK="$(mktemp -d)"
   mkdir "$WORK/sink"
   : >"$WORK/history"
@@ -281,6 +288,7 @@ run_scenario() {
   around prepare "$1"
   start_cluster
   start_load
+  for name in "${SEALING[@]}"; do until_holds "$name has a history file" has_history "$name"; done
   "fault_${1//-/_}"
   all_are_alive
   stop_load

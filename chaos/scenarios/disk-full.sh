@@ -14,6 +14,8 @@ means_disk_full() {
 }
 
 prepare_disk_full() {
+  # With history files, so small a disk would count as nearly full from the start: see disk-short.
+  SEALING=(n0 n1 n3 n4)
   mkdir "$WORK/$FULL"
   mount -t tmpfs -o "size=${FULL_MIB}m" tmpfs "$WORK/$FULL"
   # So large that few of them fill what the log has reserved.

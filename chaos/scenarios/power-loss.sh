@@ -23,6 +23,7 @@ means_power_loss() {
 }
 
 prepare_power_loss() {
+  SEALING=("${NODES[@]}")
   local name
   for name in "${NODES[@]}"; do
     truncate -s "${DISK_MIB}M" "$WORK/$name.image"

@@ -78,7 +78,8 @@ internal sealed class HandlerProcess : IDisposable
         using var host = builder.Build();
         await host.StartAsync();
         Console.WriteLine(host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]);
-        await Console.In.ReadToEndAsync();
+        // A node that has failed stops its application.
+        await Task.WhenAny(Task.Run(Console.In.ReadToEnd), host.WaitForShutdownAsync());
     }
 
     public void Dispose()

@@ -85,7 +85,8 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         var command = new Command(name, what);
         var directory = Directory();
         command.Add(directory);
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson => show(isJson, Look(parsed.GetRequiredValue(directory), StoredBuckets.Verify))));
+        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+            show(isJson, Look(parsed.GetRequiredValue(directory), StoredBuckets.Verify))));
         return command;
     }
 

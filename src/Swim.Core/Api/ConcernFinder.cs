@@ -23,7 +23,8 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
     public long TasksSeen { get; private set; }
 
     /// <summary>Those that follow from a workflow's state alone.</summary>
-    public static Concerns OfEnd(WorkflowState state) => state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
+    public static Concerns OfEnd(WorkflowState state) =>
+        state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
 
     public Concerns Of(WorkflowCells cells, RunSummary run)
     {

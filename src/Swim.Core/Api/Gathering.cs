@@ -66,7 +66,8 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
     /// <summary>The node that was asked is at work on it: the question no longer expires.</summary>
     public void Await(long request, NodeId from)
     {
-        if (_asked.TryGetValue(request, out var question) && question.Node == from) _asked[request] = question with { Ticks = long.MaxValue };
+        if (_asked.TryGetValue(request, out var question) && question.Node == from)
+            _asked[request] = question with { Ticks = long.MaxValue };
     }
 
     /// <summary>Opens again what was asked before <paramref name="ticks"/> without an answer; gives the requests to forget.</summary>

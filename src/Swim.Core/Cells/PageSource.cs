@@ -23,7 +23,12 @@ internal sealed class PageSource(bool isBrief = false)
     public CellPage Take()
     {
         if (_free.TryPop(out var page)) return page;
-        if (_used == _slab.Length) (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(Math.Clamp(_slab.Length * 2, CellPage.Rows, SlabRowsMax), pinned: !isBrief), 0);
+        if (_used == _slab.Length)
+        {
+            var rows = Math.Clamp(_slab.Length * 2, CellPage.Rows, SlabRowsMax);
+            (_slab, _used) = (GC.AllocateUninitializedArray<CellRow>(rows, pinned: !isBrief), 0);
+        }
+
         _used += CellPage.Rows;
         return new CellPage(_slab, _used - CellPage.Rows);
     }

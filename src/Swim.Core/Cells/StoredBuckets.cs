@@ -29,7 +29,9 @@ public static class StoredBuckets
         return (log, [.. store.Buckets.Where(static bucket => bucket.IsInUse).ToList().Select(bucket => TakeOut(store, bucket))]);
     }
 
-    /// <summary>What is wrong with the log, the checkpoint, and the history files that it needs. Throws as <see cref="Of(IDisk)"/>.</summary>
+    /// <summary>
+    /// What is wrong with the log, the checkpoint, and the history files that it needs. Throws as <see cref="Of(IDisk)"/>.
+    /// </summary>
     public static LogInspection Verify(IDisk disk)
     {
         var log = LogInspection.Of(disk);

@@ -87,7 +87,9 @@ public sealed class Placement
         return set.SetEquals(_off) ? this : Copy(set, _flapping);
     }
 
-    /// <summary>The same, but for members that are still copying these buckets: they act for them, behind the home owners that are not.</summary>
+    /// <summary>
+    /// The same, but for members that are still copying these buckets: they act for them, behind the home owners that are not.
+    /// </summary>
     internal Placement WithLacking(IReadOnlyDictionary<NodeId, BucketSet> lacking) =>
         ReferenceEquals(lacking, _lacking) ? this : new(Self, _members, Map) { _off = _off, _flapping = _flapping, _lacking = lacking };
 

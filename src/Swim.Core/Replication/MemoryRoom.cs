@@ -53,8 +53,8 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>Why new work of that size is refused; null where there is room.</summary>
     public Refused? WhyNotTake(int bucket, long bytes)
     {
-        var full = Find(
-            bucket, owner => owner.IsDiskShort || owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt);
+        var full = Find(bucket, owner =>
+            owner.IsDiskShort || owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt);
         if (full is not (var node, { IsDiskShort: true })) return Refusal(full);
         return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : new Refused(
             RefusalReason.ResourceExhausted, "DISK_FULL",

@@ -89,7 +89,9 @@ internal sealed class Replicator
     /// <summary>The placement with what members have said of their clocks, disks and buckets.</summary>
     public Placement Adjust(Placement placement) => placement.WithOff(Clock.Off).WithLacking(_lacked.All);
 
-    /// <summary>Some cells of the bucket are lost. This node copies it as a new owner would, and refuses nothing there as too old.</summary>
+    /// <summary>
+    /// Some cells of the bucket are lost. This node copies it as a new owner would, and refuses nothing there as too old.
+    /// </summary>
     public void CopyAgain(Bucket bucket)
     {
         // Its further writes would lie beyond a gap for good if no other owner had seen the earlier ones.
@@ -101,7 +103,8 @@ internal sealed class Replicator
         Acks.Forget(bucket.Number);
         var asked = InitialSync.BeginAgain(bucket.Number);
         // An exchange that is under way has compared the bucket as it was.
-        foreach (var peer in owners.Where(owner => owner != _call.Self && !_call.Placement.IsDown(owner)).Union(asked)) Repairer.OpenAnew(peer);
+        foreach (var peer in owners.Where(owner => owner != _call.Self && !_call.Placement.IsDown(owner)).Union(asked))
+            Repairer.OpenAnew(peer);
         Repairer.Forget(bucket.Number);
     }
 

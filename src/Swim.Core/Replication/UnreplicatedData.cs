@@ -55,7 +55,8 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
     /// <summary>All logs were taken in.</summary>
     public void Begin()
     {
-        foreach (var bucket in _store.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0)) Of(bucket.Number).Cells.AddRange(bucket.Cells);
+        foreach (var bucket in _store.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0))
+            Of(bucket.Number).Cells.AddRange(bucket.Cells);
         // It would keep each cell a second time, and for good.
         _store = new CellStore(new HybridLogicalClock());
     }
@@ -127,6 +128,7 @@ internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
         public List<Cell> Cells { get; } = [];
         public List<PackSums> Sealed { get; } = [];
         public SortedSet<NodeId> Told { get; } = [];
-        public int Workflows => Cells.Select(static cell => cell.Key.Workflow).Distinct().Count() + Sealed.Sum(static sums => sums.Workflows);
+        public int Workflows =>
+            Cells.Select(static cell => cell.Key.Workflow).Distinct().Count() + Sealed.Sum(static sums => sums.Workflows);
     }
 }

@@ -7,8 +7,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// The runs of all workflows that are not sealed: the newest first for lists, and those that have something to plan. Follows the cells, so that nobody
-/// has to go through all that is held. What is derived of a run that has ended is dropped soon after.
+/// The runs of all workflows that are not sealed: the newest first for lists, and those that have something to plan. Follows the cells, so
+/// that nobody has to go through all that is held. What is derived of a run that has ended is dropped soon after.
 /// </summary>
 internal sealed class RunTable
 {

@@ -8,10 +8,7 @@ namespace Swim.Core.Sealing;
 /// </summary>
 internal sealed class Family(Bucket bucket, ulong firstPlace)
 {
-    public Bucket Bucket => bucket;
-
-    /// <summary>The least place of its members.</summary>
-    public ulong FirstPlace => firstPlace;
+    public FamilyMark Mark => new(bucket, firstPlace, Version, Workflows.Count + Tombstones.Count);
 
     /// <summary>Ascending by ID.</summary>
     public List<WorkflowCells> Workflows { get; } = new(1);
@@ -58,10 +55,6 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
         }
     }
 
-    /// <summary>A change gives a member a higher version, or takes one away.</summary>
-    public bool IsSameAs(Family other) =>
-        (Bucket, Version, Workflows.Count, Tombstones.Count) == (other.Bucket, other.Version, other.Workflows.Count, other.Tombstones.Count);
-
     // A union-find over places, in which the least one stands for its set.
     private static Dictionary<ulong, ulong> LinksOf(Bucket bucket)
     {
@@ -96,3 +89,8 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
         HeldBytes += bytes;
     }
 }
+
+/// <summary>
+/// Tells whether a family is as it was, and keeps none of its cells alive. A change gives a member a higher version, or takes one away.
+/// </summary>
+internal readonly record struct FamilyMark(Bucket Bucket, ulong FirstPlace, long Version, int Members);

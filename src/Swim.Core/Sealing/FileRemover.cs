@@ -12,7 +12,7 @@ namespace Swim.Core.Sealing;
 /// </summary>
 internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom room, HistoryJobs jobs, SealingOptions options)
 {
-    private const long FreedBytesMax = 512 << 20;
+    private const int FilesPerCheckpoint = 8;
     private static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(1);
 
     private long _lookTicks;
@@ -29,7 +29,9 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
         _lookTicks = call.Now.After(AskPeriod);
         _deadSinceTicks = history.All.Any(static file => file.IsDead) ? _deadSinceTicks ?? call.Now.Ticks : null;
         var patience = room.IsDiskShort ? 5 * AskPeriod : options.RewriteAfter / 120;
-        var hasFreedMuch = history.FreedBytes >= Math.Min(store.Commons.Shares.Bytes / 8, FreedBytesMax);
+        var shares = store.Commons.Shares;
+        var freedMax = Math.Min(shares.Bytes / 8, FilesPerCheckpoint * options.NextBytesOf(shares, history.All.Count));
+        var hasFreedMuch = history.FreedBytes >= freedMax;
         if (!history.IsCheckpointUnderWay && (hasFreedMuch || call.Now.Since(_deadSinceTicks ?? call.Now.Ticks) >= patience))
         {
             store.AskForCheckpoint();

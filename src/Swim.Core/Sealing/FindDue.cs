@@ -5,7 +5,9 @@ using Swim.Core.Sealing.Rows;
 
 namespace Swim.Core.Sealing;
 
-/// <summary>The times by which the collector goes, as far as a row can answer them. Files have no due times: the retention may change.</summary>
+/// <summary>
+/// The times by which the collector goes, as far as a row can answer them. Files have no due times: the retention may change.
+/// </summary>
 internal sealed record DueLimits(long NowMs, long HorizonMs, ForgettingOptions Forgetting)
 {
     private long RetentionMs => (long)Forgetting.Retention.TotalMilliseconds;

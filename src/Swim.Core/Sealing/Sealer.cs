@@ -18,6 +18,9 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     // What it costs to look at a workflow, in the bytes by which a step is measured.
     private const int LookBytes = 32;
 
+    // A workflow takes about so many times more memory than its pack has bytes.
+    private const int HeldPerPacked = 4;
+
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestPerLook = TimeSpan.FromMicroseconds(20);
@@ -44,7 +47,9 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     private bool IsShort => HeldBytes >= store.Commons.Shares.Bytes / 8 * 3;
 
     // Less is not worth a file. The first one ends the way back to release 0.3, so it is never written early.
-    private long LeastBytes => store.History.All.Count == 0 ? BeginBytes : IsShort ? BatchBytes / 4 : BatchBytes;
+    private long LeastBytes => store.History.All.Count == 0
+        ? BeginBytes
+        : _options.NextBytesOf(store.Commons.Shares, store.History.All.Count) / (IsShort ? 4 : 1);
 
     private TimeSpan Quiet => HeldBytes >= store.Commons.Shares.Bytes / 4 ? _options.Quiet / 10 : _options.Quiet;
 
@@ -59,7 +64,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             GoOnSoon();
         }
 
-        store.History.IsBehind = _round is not null && (IsShort || HeldBytes >= _rest.HeldBytes + BeginBytes + (2 * BatchBytes));
+        store.History.IsBehind = _round is not null && HeldBytes >= 2 * BatchBytes;
     }
 
     public void OnTimer()
@@ -78,7 +83,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
     private IEnumerable<Step> Round()
     {
-        var chosen = new List<Family>();
+        var chosen = new List<FamilyMark>();
         foreach (var step in Choose(chosen)) yield return step;
         var (content, packed) = (new FileContent(), new List<PackedFamily>());
         foreach (var step in Pack(chosen, content, packed)) yield return step;
@@ -102,7 +107,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     }
 
     // Chooses nothing where too little has ended.
-    private IEnumerable<Step> Choose(List<Family> chosen)
+    private IEnumerable<Step> Choose(List<FamilyMark> chosen)
     {
         var (bytes, looks, least, first) = (0L, 0L, LeastBytes, _nextBucket);
         for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(least, BatchBytes); offset++)
@@ -110,7 +115,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
             if (store.Find((first + offset) % Buckets.Count) is not { } bucket) continue;
             foreach (var family in rules.FamiliesOf(bucket, Quiet, _isInUse).Values)
             {
-                if (bytes < BatchBytes) chosen.Add(family);
+                if (bytes < BatchBytes) chosen.Add(family.Mark);
                 bytes += family.HeldBytes;
             }
 
@@ -129,44 +134,56 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         Rest(RestMin + (looks * RestPerLook));
     }
 
-    private IEnumerable<Step> Pack(List<Family> chosen, FileContent content, List<PackedFamily> packed)
+    private IEnumerable<Step> Pack(List<FamilyMark> chosen, FileContent content, List<PackedFamily> packed)
     {
-        foreach (var ofBucket in chosen.GroupBy(static family => family.Bucket))
+        foreach (var ofBucket in chosen.GroupBy(static mark => mark.Bucket))
         {
-            var spends = false;
-            foreach (var family in Unchanged(ofBucket, static family => family))
-            {
-                var (outline, bytes) = content.Add(family);
-                packed.Add(new PackedFamily(family, packed.Count, outline));
-                spends = Spends(bytes);
-            }
-
-            if (spends) yield return Step.GoesOn;
+            if (Spends(PackBucket(ofBucket, content, packed))) yield return Step.GoesOn;
         }
+    }
+
+    // Gives the size of the packs.
+    private long PackBucket(IGrouping<Bucket, FamilyMark> chosen, FileContent content, List<PackedFamily> packed)
+    {
+        var (families, size) = (FamiliesOf(chosen.Key), 0L);
+        foreach (var mark in chosen.Where(mark => IsUnchanged(mark, families)))
+        {
+            var (outline, bytes) = content.Add(families[mark.FirstPlace]);
+            packed.Add(new PackedFamily(mark, packed.Count, outline));
+            size += bytes;
+        }
+
+        return size;
     }
 
     private IEnumerable<Step> Index(List<PackedFamily> packed, HistoryFile file)
     {
-        foreach (var ofBucket in packed.GroupBy(static one => one.Family.Bucket))
+        foreach (var ofBucket in packed.GroupBy(static one => one.Mark.Bucket))
         {
-            var (bucket, before) = (ofBucket.Key, HeldBytes);
-            var sealable = InjectedBugs.Is(Mutant.ChangedFamilyIsIndexed) ? [.. ofBucket] : Unchanged(ofBucket, static one => one.Family);
-            foreach (var one in sealable) bucket.Seal(new PackAddress(bucket.Number, file, one.Ordinal), one.Outline, one.Family.Version);
-            store.History.FreedBytes += before - HeldBytes;
-            if (Spends((before - HeldBytes) / 4)) yield return Step.GoesOn;
+            var freed = IndexBucket(ofBucket, file);
+            store.History.FreedBytes += freed;
+            if (Spends(freed / HeldPerPacked)) yield return Step.GoesOn;
         }
 
         file.IsFilling = false;
         Rest(TimeSpan.Zero);
     }
 
-    // Those that are still as they were chosen, and may still leave.
-    private List<T> Unchanged<T>(IGrouping<Bucket, T> ofBucket, Func<T, Family> familyOf)
+    // Gives the memory that is freed.
+    private long IndexBucket(IGrouping<Bucket, PackedFamily> packed, HistoryFile file)
     {
-        if (store.Find(ofBucket.Key.Number) != ofBucket.Key) return [];
-        var now = rules.FamiliesOf(ofBucket.Key, TimeSpan.Zero, _isInUse);
-        return [.. ofBucket.Where(one => now.GetValueOrDefault(familyOf(one).FirstPlace)?.IsSameAs(familyOf(one)) == true)];
+        var (bucket, families, before) = (packed.Key, FamiliesOf(packed.Key), HeldBytes);
+        foreach (var one in packed.Where(one => IsUnchanged(one.Mark, families) || InjectedBugs.Is(Mutant.ChangedFamilyIsIndexed)))
+            bucket.Seal(new PackAddress(bucket.Number, file, one.Ordinal), one.Outline, one.Mark.Version);
+        return before - HeldBytes;
     }
 
-    private sealed record PackedFamily(Family Family, int Ordinal, PackOutline Outline);
+    // Those that may still leave; none where the bucket was dropped meanwhile.
+    private Dictionary<ulong, Family> FamiliesOf(Bucket bucket) =>
+        store.Find(bucket.Number) == bucket ? rules.FamiliesOf(bucket, TimeSpan.Zero, _isInUse) : [];
+
+    private static bool IsUnchanged(FamilyMark mark, Dictionary<ulong, Family> families) =>
+        families.GetValueOrDefault(mark.FirstPlace)?.Mark == mark;
+
+    private readonly record struct PackedFamily(FamilyMark Mark, int Ordinal, PackOutline Outline);
 }

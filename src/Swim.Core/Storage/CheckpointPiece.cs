@@ -22,7 +22,9 @@ public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOn
     /// <summary>What the checkpoint says of the node as a whole; in the last piece.</summary>
     public ReadOnlyMemory<byte> Meta { get; init; }
 
-    /// <summary>True where a bucket may have a part in history files; in the last piece. Release 0.3 must then refuse the checkpoint.</summary>
+    /// <summary>
+    /// True where a bucket may have a part in history files; in the last piece. Release 0.3 must then refuse the checkpoint.
+    /// </summary>
     public bool NamesHistory { get; init; }
 }
 

@@ -98,7 +98,8 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         if (_manifest is null) return null;
         _owner = _manifest.Owner;
         receiver.OnMeta(_manifest.Meta);
-        return new CheckpointSnapshot(_manifest.Base, _manifest.Through, [.. _manifest.Shards.Select(entry => LookAt(entry.Key, entry.Value))])
+        return new CheckpointSnapshot(
+            _manifest.Base, _manifest.Through, [.. _manifest.Shards.Select(entry => LookAt(entry.Key, entry.Value))])
         {
             NamesHistory = _manifest.NamesHistory,
         };

@@ -165,10 +165,10 @@ public sealed record NodeOptions
     public int CheckpointMib { get; init; } = 64;
 
     /// <summary>
-    /// Ended workflows go into history files once they take so many MiB of memory, or a quarter of the node's. 0 means within seconds.
-    /// Default 256.
+    /// The first history file is written once ended workflows take so many MiB of memory; 0 means within seconds. Null, the default: 256,
+    /// or a quarter of the node's memory if that is less.
     /// </summary>
-    public int HistoryAfterMib { get; init; } = (int)(SealingOptions.UsualBeginBytes >> 20);
+    public int? HistoryAfterMib { get; init; }
 
     /// <summary>
     /// Whether a node that has no other to ask starts although a part of what was on its disk cannot be read; it goes on without that. Default false.
@@ -204,16 +204,9 @@ public sealed record NodeOptions
 
     internal int SegmentBytes => Math.Min(CheckpointMib << 20, LogSegmentBytes);
 
-    private SealingOptions Sealing
-    {
-        get
-        {
-            const long BytesMin = 64 << 10;
-            var (usual, bytes) = (new SealingOptions(), Math.Max((long)HistoryAfterMib << 20, BytesMin));
-            var quiet = HistoryAfterMib == 0 ? TimeSpan.FromSeconds(1) : usual.Quiet;
-            return usual with { BeginBytes = bytes, BatchBytes = Math.Min(usual.BatchBytes, bytes), Quiet = quiet };
-        }
-    }
+    private SealingOptions Sealing => HistoryAfterMib == 0
+        ? new() { BeginBytes = 16 << 10, Quiet = TimeSpan.FromSeconds(1) }
+        : new() { BeginBytes = (long?)HistoryAfterMib << 20 };
 
     internal StallTimes StallTimes { get; init; } = new();
 

@@ -11,7 +11,7 @@ internal sealed partial class HistoryLog(ILogger logger)
     [LoggerMessage(1051, LogLevel.Error, "The history file {File} is damaged. What can be read moves to another file. Check the disk")]
     public partial void Damaged(string file);
 
-    [LoggerMessage(1052, LogLevel.Warning, "{Count} ended workflows of bucket {Bucket} cannot be read, and are copied from the other owners")]
+    [LoggerMessage(1052, LogLevel.Warning, "{Count} ended workflows of bucket {Bucket} cannot be read. Other owners restore them")]
     public partial void Lost(int count, int bucket);
 
     [LoggerMessage(1053, LogLevel.Error, "The disk has only {FreeMib} MiB left: new workflows are refused. Delete ended ones, lower the "

@@ -265,7 +265,8 @@ public sealed class SimNode : IReceiver
     }
 
     /// <summary>The history files that were damaged and are still there.</summary>
-    public IEnumerable<string> RottenFiles => _rotten.Count == 0 ? [] : _disk.List().Where(name => _rotten.Contains(name) && !IsWhole(name));
+    public IEnumerable<string> RottenFiles =>
+        _rotten.Count == 0 ? [] : _disk.List().Where(name => _rotten.Contains(name) && !IsWhole(name));
 
     private bool IsWhole(string history)
     {

@@ -1,6 +1,8 @@
 namespace Swim.Simulation.Checkers;
 
-/// <summary>The digest of a bucket is that of its cells in memory together with those of its packs, and no pack that it names is damaged.</summary>
+/// <summary>
+/// The digest of a bucket is that of its cells in memory together with those of its packs, and no pack that it names is damaged.
+/// </summary>
 internal sealed class SumsMatchPacksChecker : IChecker
 {
     /// <inheritdoc/>

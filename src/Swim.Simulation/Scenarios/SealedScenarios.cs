@@ -35,7 +35,7 @@ internal static class SealedScenarios
 
     private static SealingOptions DrawOptions(Prng prng) => new()
     {
-        BeginBytes = 1,
+        BeginBytes = 1 + prng.Next(10_000),
         BatchBytes = prng.Chance(500) ? 1_000 + prng.Next(5_000) : 5_000 + prng.Next(40_000),
         Quiet = prng.Chance(500) ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)),
         ScrubPeriod = TimeSpan.FromSeconds(5 + prng.Next(20)),
@@ -53,7 +53,8 @@ internal static class SealedScenarios
         {
             var crashAt = at + prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(4));
             faults.Add(at, new RotFault(node));
-            if (prng.Chance(500)) faults.Add((crashAt, new CrashFault(node, prng.Chance(500))), (crashAt + TimeSpan.FromSeconds(1), new RestartFault(node)));
+            if (prng.Chance(500))
+                faults.Add((crashAt, new CrashFault(node, prng.Chance(500))), (crashAt + TimeSpan.FromSeconds(1), new RestartFault(node)));
             at += TimeSpan.FromSeconds(15);
         }
 

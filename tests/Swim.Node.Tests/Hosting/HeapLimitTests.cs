@@ -18,6 +18,7 @@ public sealed class HeapLimitTests : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     private readonly TemporaryDirectory _directory = new();
+    private bool _hasHistoryFiles = true;
     private Process? _node;
     private SwimClient _client = null!;
 
@@ -44,12 +45,34 @@ public sealed class HeapLimitTests : IDisposable
         Assert.Equal(WorkflowState.Succeeded, (await (await _client.StartAsync(Echo)).EndAsync()).State);
     }
 
+    [Fact]
+    public async Task Ended_workflows_that_would_fill_the_heap_go_to_the_disk_and_are_there_after_a_restart()
+    {
+        const string Document = "tasks: [{ id: t, foreach: '${{ range(4) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }]";
+        await StartAsync();
+        var ids = new List<string>();
+        while (ids.Count < 400)
+        {
+            var run = await _client.StartAsync(Document, new string('x', 40_000));
+            Assert.Equal(WorkflowState.Succeeded, (await run.EndAsync().WaitAsync(Patience)).State);
+            ids.Add(run.Id);
+        }
+
+        await StartAsync();
+
+        Assert.InRange((await _client.StatusAsync()).History.Workflows, 200, long.MaxValue);
+        var listed = await _client.ListAsync(new() { PageSize = 1_000 });
+        Assert.Equal(ids.Order(), listed.Workflows.Select(static one => one.WorkflowId).Order());
+        Assert.Equal(WorkflowState.Succeeded, (await _client.GetAsync(ids[0])).State);
+    }
+
     [Theory]
     [InlineData("{ id: t, foreach: '${{ range(40) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }", 3_000)]
     [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'flow:fail', arguments: { message: $INPUT } }", 10)]
     [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'nobody:serves', arguments: { value: $INPUT } }", 10)]
     public async Task A_full_node_refuses_new_work_serves_reads_and_deletes_and_opens_again(string task, int inputLength)
     {
+        _hasHistoryFiles = false;
         await StartAsync();
         var stored = new List<string>();
 
@@ -102,6 +125,7 @@ public sealed class HeapLimitTests : IDisposable
             RedirectStandardOutput = true,
         };
         foreach (var port in new[] { "GRPC", "HTTP", "UDP" }) start.Environment[$"SWIM_{port}_PORT"] = "0";
+        if (!_hasHistoryFiles) start.Environment["SWIM_HISTORY_AFTER_MIB"] = "1000";
         _node = Process.Start(start)!;
         var ready = await _node.StandardOutput.ReadLineAsync().WaitAsync(Patience);
         var grpc = int.Parse(Regex.Match(ready ?? "", @"grpc=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);

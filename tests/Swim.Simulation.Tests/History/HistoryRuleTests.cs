@@ -122,9 +122,11 @@ public sealed class HistoryRuleTests
     private static bool HistoryIsDroppedOnlyOnceTheOwnerHasSeenIt()
     {
         var cluster = new SealingCluster(3, joining: 1, static world => world.Replicas = 1);
-        foreach (var id in cluster.Seal(Keys().Take(30)).Where(id => cluster[0].Find(id) is not null)) cluster.OwnBucket(id).LoseKnowledge();
+        foreach (var id in cluster.Seal(Keys().Take(30)).Where(id => cluster[0].Find(id) is not null))
+            cluster.OwnBucket(id).LoseKnowledge();
         cluster.Join();
         cluster.Run(5);
+        Assert.Fail($"{cluster[0].Handoff} {cluster[0].History}");
         return cluster[0].Handoff is { Left: > 0, Dropped: 0 };
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -34,7 +35,7 @@ internal sealed class SealingCluster
     }
 
     public static SealingOptions AtOnce { get; } =
-        new() { BeginBytes = 1, BatchBytes = 300, Quiet = TimeSpan.Zero, LoadedLife = TimeSpan.FromSeconds(0.3) };
+        new() { BeginBytes = 300, BatchBytes = 300, Quiet = TimeSpan.Zero, LoadedLife = TimeSpan.FromSeconds(0.3) };
 
     public Simulator Simulator { get; }
 
@@ -92,7 +93,8 @@ internal sealed class SealingCluster
         new CellKey(id, (CellKind)250, new Subkey((ulong)number)), HlcTimestamp.From(Simulator.TrueMs - 1_000, 0), new NodeId(Stranger),
         new Dot(Stranger, (ulong)number), new byte[] { 1 });
 
-    public void Push(Cell cell) => Give(new DeltaFrame(BucketOf(cell.Key.Workflow), cell.Dot.Writer, cell.Dot.Seq, cell.Dot.Seq, [cell], null));
+    public void Push(Cell cell) =>
+        Give(new DeltaFrame(BucketOf(cell.Key.Workflow), cell.Dot.Writer, cell.Dot.Seq, cell.Dot.Seq, [cell], null));
 
     public void Give(DeltaFrame frame) => Nodes[0].Process!.State.OnFrame(new NodeId(Stranger), PeerCodec.Encode(new PushCells([frame])));
 
@@ -114,12 +116,11 @@ internal sealed class SealingCluster
     /// <summary>Flips a bit in the first block of each file.</summary>
     public void DamagePacks(int node = 0)
     {
-        foreach (var file in OwnFiles(node)) Nodes[node].Disk.FlipBit(file.Name, file.Table!.BlocksOffset + 10, 0);
+        var disk = Nodes[node].Disk;
+        foreach (var file in new HistoryDisk(disk, 0).ReadTables().ToList()) disk.FlipBit(file.Name, file.Table!.BlocksOffset + 10, 0);
     }
 
     /// <summary>Keeps a workflow for so long, and its tombstone for two seconds.</summary>
     public static ForgettingOptions Keeping(double seconds) =>
         new() { Retention = TimeSpan.FromSeconds(seconds), Grace = TimeSpan.FromSeconds(2), HintTtl = TimeSpan.FromSeconds(1) };
-
-    private List<Core.Cells.Packs.HistoryFile> OwnFiles(int node) => [.. new Core.Cells.Packs.HistoryDisk(Nodes[node].Disk, 0).ReadTables()];
 }

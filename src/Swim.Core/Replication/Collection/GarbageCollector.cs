@@ -42,7 +42,8 @@ internal sealed class GarbageCollector(
     public Horizon Horizon => _horizon;
 
     /// <summary>How long it takes to go round all buckets.</summary>
-    public TimeSpan RoundTime => new(Math.Clamp(call.Settings.Forgetting.Retention.Ticks / RoundsPerRetention, RoundMin.Ticks, RoundMax.Ticks));
+    public TimeSpan RoundTime =>
+        new(Math.Clamp(call.Settings.Forgetting.Retention.Ticks / RoundsPerRetention, RoundMin.Ticks, RoundMax.Ticks));
 
     /// <summary>True until it has looked at all buckets that were hastened.</summary>
     public bool IsHastened => _hastened.Count > 0;

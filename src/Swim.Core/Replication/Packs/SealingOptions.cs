@@ -5,13 +5,12 @@ namespace Swim.Core.Replication.Packs;
 /// <summary>When ended workflows go into history files, and how those are kept. Design: docs/internals/history.md.</summary>
 public sealed record SealingOptions
 {
-    /// <summary>The default of <see cref="BeginBytes"/>: 256 MiB.</summary>
-    public const long UsualBeginBytes = 256 << 20;
+    private const long UsualBeginBytes = 256 << 20;
 
-    /// <summary>The first file is written once ended workflows take so much memory, or a quarter of the node's.</summary>
-    public long BeginBytes { get; init; } = UsualBeginBytes;
+    /// <summary>The first file is written once ended workflows take so much memory. Null: 256 MiB, or a quarter of the node's.</summary>
+    public long? BeginBytes { get; init; }
 
-    /// <summary>A further one whenever they take so much, or an eighth of the node's: 64 MiB.</summary>
+    /// <summary>One file takes workflows of so much memory, or an eighth of the node's: 64 MiB.</summary>
     public long BatchBytes { get; init; } = 64 << 20;
 
     /// <summary>A workflow stays in memory for so long after its end, or for a tenth of it where memory is short: 10 s.</summary>
@@ -32,7 +31,11 @@ public sealed record SealingOptions
     /// <summary>Commands and messages that may wait for a read: 1,024.</summary>
     internal int WaitingMax { get; init; } = 1_024;
 
-    internal long BeginBytesOf(MemoryShares shares) => Math.Min(BeginBytes, shares.Bytes / 4);
+    internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(UsualBeginBytes, shares.Bytes / 4);
 
     internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.Bytes / 8);
+
+    /// <summary>What is worth a further file. After a small first one they grow, so that there are never very many.</summary>
+    internal long NextBytesOf(MemoryShares shares, int files) =>
+        (long)Math.Min(BatchBytesOf(shares), (double)BeginBytesOf(shares) * (files + 1));
 }

@@ -68,7 +68,8 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
         return true;
     }
 
-    private IReadOnlyList<Cell>? PassSealed(NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? again, bool mendsLoss) =>
+    private IReadOnlyList<Cell>? PassSealed(
+        NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? again, bool mendsLoss) =>
         arrivals.Pass(from, frame.Bucket, cells, isTrusted: !mendsLoss, again ?? (() => new PushCells([frame])));
 
     // Its writer is to know: whoever passes it on is not to blame.

@@ -2,7 +2,9 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Sealing.Rows;
 
-/// <summary>A Bloom filter of the labels in a section, and of their names. It is wrong for about one label in 400 that is not there.</summary>
+/// <summary>
+/// A Bloom filter of the labels in a section, and of their names. It is wrong for about one label in 400 that is not there.
+/// </summary>
 internal static class LabelFilter
 {
     private const int BytesPerKey = 2;

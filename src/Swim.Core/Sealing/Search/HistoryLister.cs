@@ -37,7 +37,8 @@ internal sealed class HistoryLister(
         var held = lister.List(list, served, missing);
         if (!isSearched) return held;
         var job = new SearchFiles(list, served, store.History.Snapshot());
-        return TrySearch(job, searched => later(searched?.Workflows is { } found ? Joined(list, held, found) : null)) ? null : Missing(list);
+        var isUnderWay = TrySearch(job, searched => later(searched?.Workflows is { } found ? Joined(list, held, found) : null));
+        return isUnderWay ? null : Missing(list);
 
         void ListAgain(bool canList)
         {
