@@ -7,7 +7,6 @@ using Swim.Core.Membership;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
-using Swim.Core.Replication.Push;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication;
@@ -189,7 +188,7 @@ public sealed class ClockMonitorTests
     public void The_writer_of_a_stamp_too_far_ahead_is_told_once_a_second_and_no_other()
     {
         Begin(2);
-        var intake = new FrameIntake(_state.Call, _state.Store, _watch);
+        var intake = Intakes.Of(_state.Call, _state.Store, _watch);
         var id = new WorkflowId(5, 6);
         var cell = new Cell(new CellKey(id, (CellKind)0x9E, new Subkey(0)), HlcTimestamp.From(Wall + 20_000, 0), new NodeId(3), new Dot(9, 1), new byte[] { 1 });
         var frame = DeltaFrame.Repair(Buckets.BucketOf(id.Place), [cell], null);

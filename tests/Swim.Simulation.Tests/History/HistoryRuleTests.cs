@@ -118,15 +118,18 @@ public sealed class HistoryRuleTests
         return cluster.RunUntil(() => cluster[0].Find(id) is not null, 10);
     }
 
-    // Its own context cannot tell that the owner has everything: it has lost that.
+    // Its own context cannot tell that the owner has everything: both former owners have lost theirs.
     private static bool HistoryIsDroppedOnlyOnceTheOwnerHasSeenIt()
     {
-        var cluster = new SealingCluster(3, joining: 1, static world => world.Replicas = 1);
-        foreach (var id in cluster.Seal(Keys().Take(30)).Where(id => cluster[0].Find(id) is not null))
-            cluster.OwnBucket(id).LoseKnowledge();
+        var cluster = new SealingCluster(3, joining: 1, static world => world.Replicas = 2);
+        foreach (var id in cluster.Seal(Keys().Take(30)))
+        {
+            cluster.OwnBucket(id, 0).LoseKnowledge();
+            cluster.OwnBucket(id, 1).LoseKnowledge();
+        }
+
         cluster.Join();
         cluster.Run(5);
-        Assert.Fail($"{cluster[0].Handoff} {cluster[0].History}");
         return cluster[0].Handoff is { Left: > 0, Dropped: 0 };
     }
 
@@ -173,7 +176,7 @@ public sealed class HistoryRuleTests
         var checkpoints = cluster.Nodes[0].Checkpoints;
         foreach (var key in Keys().TakeWhile(_ => cluster.Nodes[0].Checkpoints == checkpoints)) cluster.Seal([key]);
         cluster.Push(cluster.LateCell(id));
-        cluster.Run(1);
+        cluster.Run(0.15);
         cluster.Nodes[0].Disk.SyncDirectory();
         cluster.Restart();
         return cluster.Ask(Get(id)) is Shown;

@@ -5,7 +5,6 @@ using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Sealing;
-using Swim.Simulation.Nodes;
 using Swim.Simulation.Scenarios;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;

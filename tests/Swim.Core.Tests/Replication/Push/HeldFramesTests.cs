@@ -28,7 +28,7 @@ public sealed class HeldFramesTests
 
     public HeldFramesTests()
     {
-        _intake = new FrameIntake(_state.Call, _state.Store, new ClockMonitor(_state.Call));
+        _intake = Intakes.Of(_state.Call, _state.Store, new ClockMonitor(_state.Call));
         At(0);
     }
 

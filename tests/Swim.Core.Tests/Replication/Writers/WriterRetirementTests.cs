@@ -3,7 +3,6 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Writers;
 using Xunit;
 using static Swim.Core.Tests.Replication.Writers.WriterStates;
@@ -142,7 +141,7 @@ public sealed class WriterRetirementTests
         states.State.Store.Forget(new Forgetting(Number, At(80_000), [], []));
         var key = new CellKey(CellOf(_old, 5).Key.Workflow, CellKind.Tombstone, default);
         var tombstone = new Cell(key, At(0), Other, new Dot(_old, 5), CellPayloads.Encode(new TombstoneValue(At(-1_000), WorkflowState.Succeeded)));
-        var intake = new FrameIntake(states.State.Call, states.State.Store, new(states.State.Call));
+        var intake = Intakes.Of(states.State.Call, states.State.Store, new(states.State.Call));
         Assert.True(intake.TryMerge(Other, DeltaFrame.Repair(Number, [tombstone], ContextOf((_old, 5)))));
         Assert.Equal((0, 5UL), (states.Held.Forgotten.TombstoneCount, states.Context.SeenUpTo(_old)));
     }
