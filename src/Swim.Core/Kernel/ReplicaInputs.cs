@@ -81,7 +81,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     /// <summary>Gives a message to its part, within a turn. One about a sealed workflow comes here again when that is in memory.</summary>
     public void Take(NodeId from, PeerMessage message)
     {
-        if (_store.History.All.Count > 0 && _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message))) return;
+        if (_store.History.All.Count > 0 && WaitsForPacks(from, message)) return;
         _replicator.OnMessage(from, message);
         parts.Commands.OnMessage(from, message);
         if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
@@ -196,6 +196,15 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _store.Commons.Decoded.Clear();
         _replicator.TendData(parts.Duties.IsComplete);
         parts.History.Tend();
+    }
+
+    // A heartbeat must not wait for the sake of one of its attempts: the next one finds that workflow in memory.
+    private bool WaitsForPacks(NodeId from, PeerMessage message)
+    {
+        if (message is not (AttemptsRunning or AttemptsHeld)) return _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message));
+        var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.Loads.MustLoad).ToList();
+        if (places.Count > 0) _replicator.Loads.TryLoad(places, 0, static _ => { });
+        return false;
     }
 
     // Frames and commands are looked at where they come in.

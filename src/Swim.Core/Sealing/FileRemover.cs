@@ -28,7 +28,7 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
         if (call.Now.Ticks < _lookTicks) return;
         _lookTicks = call.Now.After(AskPeriod);
         _deadSinceTicks = history.All.Any(static file => file.IsDead) ? _deadSinceTicks ?? call.Now.Ticks : null;
-        var patience = room.IsDiskShort ? 5 * AskPeriod : options.RewriteAfter / 120;
+        var patience = room.IsDiskShort ? 5 * AskPeriod : options.Patience;
         var shares = store.Commons.Shares;
         var freedMax = Math.Min(shares.Bytes / 8, FilesPerCheckpoint * options.NextBytesOf(shares, history.All.Count));
         var hasFreedMuch = history.FreedBytes >= freedMax;
@@ -41,13 +41,18 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
 
     private void DeleteUnnamed()
     {
-        jobs.Start(new DeleteFiles([.. store.History.Unnamed.Select(static file => file.Name)]), static _ => { });
-        store.History.Unnamed.ForEach(store.History.Remove);
+        List<HistoryFile> files = [.. store.History.Unnamed];
         store.History.Unnamed.Clear();
+        files.ForEach(store.History.Remove);
+        // After a failure they are dead files once more, and wait for the next checkpoint.
+        jobs.Start(new DeleteFiles(files.ConvertAll(static file => file.Name)), deleted =>
+        {
+            if (deleted is null) files.ForEach(file => store.History.Add(file));
+        });
     }
 }
 
-/// <summary>Deletes those of the files that are there. One that stays is found dead again at the next start.</summary>
+/// <summary>Deletes those of the files that are there.</summary>
 internal sealed record DeleteFiles(IReadOnlyList<string> Names) : HistoryJob<IReadOnlyList<string>>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;

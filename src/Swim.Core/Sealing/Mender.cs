@@ -12,6 +12,7 @@ namespace Swim.Core.Sealing;
 /// </summary>
 internal sealed class Mender(ReplicaCall call, CellStore store, Replicator replicator, HistoryJobs jobs)
 {
+    private readonly Dictionary<int, long> _doubtedSinceTicks = [];
     private bool _isBusy;
 
     /// <summary>How many packs were given up since the start.</summary>
@@ -22,7 +23,7 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
     {
         var suspected = store.History.SuspectedBuckets;
         if (_isBusy || suspected.Count == 0 || call.IsDiskFull || !replicator.Readiness.IsReady) return;
-        var number = suspected.FirstOrDefault(HasOtherOwner, -1);
+        var number = suspected.FirstOrDefault(MayGiveUp, -1);
         if (!suspected.Remove(number) || store.Find(number) is not { Sealed: { } part } bucket) return;
         _isBusy = true;
         var changes = part.Changes;
@@ -30,14 +31,24 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
         {
             _isBusy = false;
             if (store.Find(number) != bucket) return;
-            if (counted is null || part.Changes != changes || call.IsDiskFull || !HasOtherOwner(number)) suspected.Add(number);
+            if (counted is null || part.Changes != changes || call.IsDiskFull || !MayGiveUp(number)) suspected.Add(number);
             else if (counted.Unreadable.Count > 0) GiveUp(bucket, counted);
+            if (!suspected.Contains(number)) _doubtedSinceTicks.Remove(number);
             if (counted is not null) Tend();
         });
     }
 
-    private bool HasOtherOwner(int bucket) =>
-        call.Placement.Map.HomeOwners(bucket).ToArray().Any(owner => owner != call.Self && !call.Placement.IsDown(owner));
+    private bool MayGiveUp(int bucket)
+    {
+        // The loss is not in the log. Records from before it, replayed over a checkpoint from after it, would bring the context back.
+        if (store.History.IsCheckpointUnderWay) return false;
+        var others = call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
+        if (!others.Any()) return false;
+        if (others.Any(owner => replicator.Acks.IsWith(owner, bucket, store.Find(bucket)?.Sealed?.Version ?? 0))) return true;
+        // This may be the only copy, and the failure may pass. But an owner that lacks the bucket waits for its end.
+        _doubtedSinceTicks.TryAdd(bucket, call.Now.Ticks);
+        return call.Now.Since(_doubtedSinceTicks[bucket]) >= replicator.Loads.Options.Patience;
+    }
 
     private void GiveUp(Bucket bucket, Counted counted)
     {

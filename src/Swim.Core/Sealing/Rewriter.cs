@@ -63,8 +63,8 @@ internal sealed class Rewriter(ReplicaCall call, CellStore store, MemoryRoom roo
         if (_tried.Contains(file.Number)) return brief;
         if (file is not { IsDamaged: false, Table: { } table }) return TimeSpan.Zero;
         if (file.AliveCount == table.Packs) return null;
-        if (file.AliveCount <= table.Packs / 2) return room.IsDiskShort ? TimeSpan.Zero : brief;
-        return isFirstLook ? brief : whole;
+        if (room.IsDiskShort && file.AliveCount <= table.Packs * 0.9) return TimeSpan.Zero;
+        return isFirstLook || file.AliveCount <= table.Packs / 2 ? brief : whole;
     }
 
     private void ThawSome()

@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
-using Swim.Core.Storage;
 
 namespace Swim.Core.Sealing;
 
@@ -33,16 +32,6 @@ internal sealed record CheckFile(HistoryFile File) : HistoryJob<HistoryFile>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
 
-    protected override HistoryFile Work(HistoryDisk disk)
-    {
-        try
-        {
-            using var file = disk.Disk.Open(File.Name);
-            return HistoryFormat.IsWhole(file, File.Number) ? File : throw new DiskException($"{File.Name} has a bad checksum.");
-        }
-        catch (DiskException failure)
-        {
-            throw new UnreadableHistoryException(File, failure);
-        }
-    }
+    protected override HistoryFile Work(HistoryDisk disk) =>
+        disk.Read(File, opened => HistoryFormat.IsWhole(opened, File.Number) ? File : null);
 }

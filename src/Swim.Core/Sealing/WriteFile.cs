@@ -10,7 +10,7 @@ using Swim.Core.Storage;
 
 namespace Swim.Core.Sealing;
 
-/// <summary>Compresses and writes a history file. It is durable when the job is done, and gone where the disk had no room.</summary>
+/// <summary>Compresses and writes a history file. It is durable when the job is done, and gone where it has failed.</summary>
 internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<HistoryTable>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
@@ -27,9 +27,9 @@ internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<His
         {
             return HistoryFormat.Write(disk.Disk, File, table, blocks);
         }
-        catch (DiskFullException) when (disk.Disk.List().Contains(HistoryFile.NameOf(File)))
+        catch (DiskException failure) when (failure is not DiskSyncException)
         {
-            disk.Disk.Delete(HistoryFile.NameOf(File));
+            if (disk.Disk.List().Contains(HistoryFile.NameOf(File))) disk.Disk.Delete(HistoryFile.NameOf(File));
             throw;
         }
     }

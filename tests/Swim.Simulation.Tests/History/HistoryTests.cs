@@ -92,6 +92,23 @@ public sealed class HistoryTests
         Assert.Equal(1, cluster[0].History.DamagedFiles);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_list_gives_what_can_be_read_and_says_that_a_lost_file_leaves_it_incomplete(bool restarts)
+    {
+        var cluster = new SealingCluster();
+        var id = Checkpointed(cluster);
+        var all = cluster[0].History.Workflows;
+        cluster.Nodes[0].Disk.Delete(cluster.FilesOf()[0]);
+        cluster.Nodes[0].Disk.SyncDirectory();
+        if (restarts) cluster.Restart();
+
+        var listed = Assert.IsType<Listed>(cluster.Ask(new ListCommand("default", ListPlace.Start, 100, 0, "", "", BucketSet.All())));
+
+        Assert.Equal(all - 1, listed.Workflows.Count);
+        Assert.True(listed.Missing.Contains(BucketOf(id)));
+        Assert.True(Assert.IsType<Overview>(cluster.Ask(new OverviewCommand("default", BucketSet.All()))).Missing.IsEmpty);
+    }
+
     [Fact]
     public void No_flipped_bit_of_a_file_goes_unnoticed_and_none_in_a_table_loses_anything()
     {

@@ -25,18 +25,32 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         }
     }
 
-    /// <exception cref="UnreadableHistoryException">It cannot be read.</exception>
-    internal byte[] ReadBlock(HistoryFile file, int index)
+    /// <exception cref="UnreadableHistoryException">It is damaged.</exception>
+    internal byte[] ReadBlock(HistoryFile file, int index) =>
+        Read(file, opened => HistoryFormat.Decompress(HistoryFormat.ReadStored(opened, file.Table!, index), file.Number));
+
+    /// <summary>
+    /// The file is damaged if it is missing, if reading it fails, or if <paramref name="read"/> gives null. That it cannot be opened says
+    /// nothing about it: the process may be out of file descriptors.
+    /// </summary>
+    /// <exception cref="UnreadableHistoryException">It is damaged.</exception>
+    internal T Read<T>(HistoryFile file, Func<IDiskFile, T?> read)
+        where T : class
     {
+        IDiskFile? opened = null;
         try
         {
-            using var opened = disk.Open(file.Name);
-            return HistoryFormat.Decompress(HistoryFormat.ReadStored(opened, file.Table!, index), file.Number)
-                ?? throw new DiskException($"{file.Name} has a block with a bad checksum.");
+            opened = disk.Open(file.Name);
+            return read(opened) ?? throw new DiskException($"{file.Name} has a bad checksum.");
         }
         catch (DiskException failure)
         {
+            if (opened is null && disk.List().Contains(file.Name)) throw;
             throw new UnreadableHistoryException(file, failure);
+        }
+        finally
+        {
+            opened?.Dispose();
         }
     }
 

@@ -31,6 +31,9 @@ internal sealed class HistoryFiles
 
     public bool HasAlive => _files.Values.Any(static file => file.AliveCount > 0);
 
+    /// <summary>True while an index names a file that is missing, or whose table cannot be read.</summary>
+    public bool LacksFile => _files.Values.Any(static file => file is { AliveCount: > 0, Table: null });
+
     public long Bytes => _files.Values.Sum(static file => file.Table?.FileBytes ?? 0);
 
     /// <summary>The file of that number. One that an index names and the disk lacks is there without a table.</summary>

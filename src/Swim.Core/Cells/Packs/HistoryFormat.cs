@@ -68,7 +68,7 @@ internal static class HistoryFormat
 
     /// <summary>Null where both copies are damaged.</summary>
     public static HistoryTable? ReadTable(IDiskFile file, int number) =>
-        ReadTable(file, number, isAtEnd: false) ?? ReadTable(file, number, isAtEnd: true);
+        TryReadTable(file, number, isAtEnd: false) ?? TryReadTable(file, number, isAtEnd: true);
 
     /// <summary>A block as it is stored. It is cut short where the file is.</summary>
     public static byte[] ReadStored(IDiskFile file, HistoryTable table, int index)
@@ -86,6 +86,18 @@ internal static class HistoryFormat
 
     private static bool IsWhole(ReadOnlySpan<byte> block, int number) => block.Length > BlockHeadBytes
         && BinaryPrimitives.ReadUInt32LittleEndian(block) == Crc32C.Of(block[NumberBytes..], (uint)number);
+
+    private static HistoryTable? TryReadTable(IDiskFile file, int number, bool isAtEnd)
+    {
+        try
+        {
+            return ReadTable(file, number, isAtEnd);
+        }
+        catch (DiskException)
+        {
+            return null;
+        }
+    }
 
     private static HistoryTable? ReadTable(IDiskFile file, int number, bool isAtEnd)
     {

@@ -22,6 +22,9 @@ public sealed record SealingOptions
     /// <summary>A dead pack leaves the disk within about this time: 20 hours. A file that is half dead waits a twentieth of it.</summary>
     public TimeSpan RewriteAfter { get; init; } = TimeSpan.FromHours(20);
 
+    /// <summary>How long a dead file waits for a checkpoint, and a pack that nobody else may have for its end: 10 minutes.</summary>
+    internal TimeSpan Patience => RewriteAfter / 120;
+
     /// <summary>A pack that was read stays in memory for so long: 2 s.</summary>
     internal TimeSpan LoadedLife { get; init; } = TimeSpan.FromSeconds(2);
 

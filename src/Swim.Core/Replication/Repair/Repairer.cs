@@ -86,7 +86,7 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
         {
             var isDown = call.Placement.IsDown(peer);
             if (!isDown) AskWaiting(peer, exchange);
-            if (!isDown && exchange is { Pending.Count: 0, Queue.Count: > 0 }) Continue(peer, exchange);
+            if (!isDown && exchange is { Pending.Count: 0, Queue.Count: > 0 }) GoOnAfterSealing(peer, exchange);
             if (!isDown && call.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
             if (isDown) _timeouts.OnDown(peer);
             else _timeouts.OnStalled(peer);
@@ -299,6 +299,13 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
             repair.IsWaiting = false;
             AskNext(peer, repair);
         }
+    }
+
+    // The peer is silent only because this node asks nothing.
+    private void GoOnAfterSealing(NodeId peer, RepairExchange exchange)
+    {
+        initialSync.Heard(peer);
+        Continue(peer, exchange);
     }
 
     private int StreamCount() =>

@@ -18,11 +18,24 @@ internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyL
         foreach (var file in Files.Where(file => file.File.Table!.Buckets.Overlaps(Served)))
         {
             if (rows > SearchFiles.RowsMax) return new RowsCounted(null);
-            rows += Count(new RowReader(disk, file, SectionKind.Unsuccessful), countsOld: true);
-            rows += Count(new RowReader(disk, file, SectionKind.Succeeded), countsOld: false);
+            rows += Count(disk, file);
         }
 
         return new RowsCounted(rows);
+    }
+
+    // An overview without one file is of more use than none.
+    private int Count(HistoryDisk disk, FileSnapshot file)
+    {
+        try
+        {
+            return Count(new RowReader(disk, file, SectionKind.Unsuccessful), countsOld: true)
+                + Count(new RowReader(disk, file, SectionKind.Succeeded), countsOld: false);
+        }
+        catch (UnreadableHistoryException)
+        {
+            return 0;
+        }
     }
 
     // Failures count as long as they are kept, and successes only while they are recent.

@@ -15,15 +15,16 @@ namespace Swim.Core.Sealing.Search;
 internal sealed class HistoryLister(
     ReplicaCall call, CellStore store, WorkflowLister lister, Overviews overviews, HistoryJobs jobs, PackLoads loads)
 {
-    // More would not be done before their askers have given up.
-    private const int SearchesMax = 16;
+    private const int WaitingMax = 64;
 
     // For the beginning of an ID that so few packs share, reading them is quicker than a search.
-    private const int PacksMax = 256;
+    private const int PacksMax = 16;
 
     private static readonly TimeSpan LifePerRow = TimeSpan.FromMicroseconds(3);
 
-    private int _searches;
+    // One search runs at a time. Each of these is told whether its asker still waits.
+    private readonly Queue<(long UntilTicks, Action<bool> Begin)> _waiting = [];
+    private bool _isSearching;
 
     public PageReply? List(ListCommand list, BucketSet served, BucketSet missing, Action<PageReply?> later)
     {
@@ -37,7 +38,7 @@ internal sealed class HistoryLister(
         var held = lister.List(list, served, missing);
         if (!isSearched) return held;
         var job = new SearchFiles(list, served, store.History.Snapshot());
-        var isUnderWay = TrySearch(job, searched => later(searched?.Workflows is { } found ? Joined(list, held, found) : null));
+        var isUnderWay = TrySearch(job, searched => later(searched is null ? null : Joined(list, served, held, searched)));
         return isUnderWay ? null : Missing(list);
 
         void ListAgain(bool canList)
@@ -50,7 +51,7 @@ internal sealed class HistoryLister(
     public PageReply? Count(OverviewCommand overview, BucketSet served, BucketSet missing, Action<PageReply?> later)
     {
         if (overviews.Find(overview.Namespace, served) is { } kept) return new Overview([kept], false, missing);
-        if (_searches >= SearchesMax) return Missing(overview);
+        if (_waiting.Count >= WaitingMax) return Missing(overview);
         var (tally, life) = overviews.Count(overview.Namespace, served);
         if (!store.History.HasAlive) return Keep(life);
         var job = new CountFiles(overview.Namespace, served, store.History.Snapshot(), tally);
@@ -62,10 +63,16 @@ internal sealed class HistoryLister(
 
     private static PageReply Missing(PageCommand command) => command.PageOf([], false, command.Buckets);
 
-    private static Listed Joined(ListCommand list, Listed held, IReadOnlyList<WorkflowSummary> found)
+    // What can be read is given all the same, and the buckets of what cannot count as missing.
+    private Listed? Joined(ListCommand list, BucketSet served, Listed held, Searched searched)
     {
+        foreach (var file in searched.Damaged) jobs.OnDamaged(file);
+        if (searched.Workflows is not { } found) return null;
+        var (missing, lacksFile) = (held.Missing.Clone(), store.History.LacksFile);
+        foreach (var bucket in served.Members.Where(one => lacksFile || searched.Damaged.Any(file => file.Table!.Buckets.Contains(one))))
+            missing.Add(bucket);
         var all = held.Workflows.Concat(found).DistinctBy(static one => one.Place).OrderBy(static one => one.Place).ToList();
-        return new Listed([.. all.Take(list.Limit)], held.HasMore || all.Count > list.Limit, held.Missing);
+        return new Listed([.. all.Take(list.Limit)], held.HasMore || all.Count > list.Limit, missing);
     }
 
     private bool IsServed(int bucket) => call.Placement.Acts(bucket) && call.MayTell(bucket);
@@ -83,13 +90,28 @@ internal sealed class HistoryLister(
     private bool TrySearch<T>(HistoryJob<T> job, Action<T?> then)
         where T : class
     {
-        if (_searches >= SearchesMax) return false;
-        _searches++;
-        jobs.Start(job, result =>
-        {
-            _searches--;
-            then(result);
-        });
+        if (_waiting.Count >= WaitingMax) return false;
+        _waiting.Enqueue((call.Now.After(call.Settings.ListTimeout), Begin));
+        BeginNext();
         return true;
+
+        void Begin(bool isAwaited)
+        {
+            _isSearching = isAwaited;
+            if (isAwaited) jobs.Start(job, End);
+            else then(null);
+        }
+
+        void End(T? result)
+        {
+            _isSearching = false;
+            then(result);
+            BeginNext();
+        }
+    }
+
+    private void BeginNext()
+    {
+        while (!_isSearching && _waiting.TryDequeue(out var next)) next.Begin(call.Now.Ticks < next.UntilTicks);
     }
 }

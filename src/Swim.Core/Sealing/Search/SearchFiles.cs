@@ -40,16 +40,29 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
             .SelectMany(_ => SectionsFor(List), (file, kind) => new RowReader(disk, file, kind))
             .Where(reader => !reader.IsEmpty && reader.Section.Oldest <= newest)
             .OrderByDescending(static reader => reader.Section.Newest[0]);
-        var (found, rows) = (new SortedList<ListPlace, WorkflowSummary>(), 0L);
+        var (found, damaged, rows) = (new SortedList<ListPlace, WorkflowSummary>(), new List<HistoryFile>(), 0L);
         foreach (var reader in readers.TakeWhile(reader => !IsBehindPage(new ListPlace(reader.Section.Newest[0], default), found)))
         {
-            if (rows > RowsMax) return new Searched(null);
-            if (!reader.Kinds.Any(kind => List.Admits(kind)) || !reader.MayHaveLabels(List.Search?.Labels ?? [])) continue;
-            foreach (var row in reader.Rows(Served, newest).TakeWhile(row => !IsBehindPage(row.Place, found))) Take(row, found);
+            if (rows > RowsMax) return new Searched(null, damaged);
+            if (!TrySearch(reader, newest, found)) damaged.Add(reader.File);
             rows += reader.RowsRead;
         }
 
-        return new Searched([.. found.Values]);
+        return new Searched([.. found.Values], damaged);
+    }
+
+    private bool TrySearch(RowReader reader, HlcTimestamp newest, SortedList<ListPlace, WorkflowSummary> found)
+    {
+        try
+        {
+            if (!reader.Kinds.Any(kind => List.Admits(kind)) || !reader.MayHaveLabels(List.Search?.Labels ?? [])) return true;
+            foreach (var row in reader.Rows(Served, newest).TakeWhile(row => !IsBehindPage(row.Place, found))) Take(row, found);
+            return true;
+        }
+        catch (UnreadableHistoryException)
+        {
+            return false;
+        }
     }
 
     private bool IsBehindPage(ListPlace place, SortedList<ListPlace, WorkflowSummary> found) =>
@@ -77,5 +90,5 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
             && (search.Error.Length == 0 || details.Errors.Any(error => search.IsError(error.Code, error.Message)))));
 }
 
-/// <summary>In the order of lists. Null where the search has given up.</summary>
-internal sealed record Searched(IReadOnlyList<WorkflowSummary>? Workflows);
+/// <summary>In the order of lists, or null where the search has given up; and the files that it could not read.</summary>
+internal sealed record Searched(IReadOnlyList<WorkflowSummary>? Workflows, IReadOnlyList<HistoryFile> Damaged);
