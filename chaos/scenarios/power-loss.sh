@@ -3,7 +3,8 @@
 # image is what a machine finds after its plug was pulled. Two files beside each directory show that this is so: one was synced, one is
 # written a moment before the copy and not synced.
 
-readonly DISK_MIB=32 COPY_TRIES=20
+# A node with history files takes new work only while some 35 MiB are free.
+readonly DISK_MIB=80 COPY_TRIES=20
 
 means_power_loss() {
   local dir status=1
