@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by chaos/run.sh: a node with history files has a disk that is nearly full. It must refuse new workflows before its log has no
 # room, must go on reading and deleting, and must accept work again once there is space.
 
@@ -7,6 +8,7 @@ readonly SHORT=$FULL SHORT_MIB=64 SHORT_LEFT_MIB=24
 means_disk_short() { means_disk_full; }
 
 prepare_disk_short() {
+  # shellcheck disable=SC2034 # chaos/run.sh reads it.
   SEALING=("${NODES[@]}")
   mkdir "$WORK/$SHORT"
   mount -t tmpfs -o "size=${SHORT_MIB}m" tmpfs "$WORK/$SHORT"
