@@ -1,3 +1,4 @@
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
@@ -7,4 +8,10 @@ namespace Swim.Core.Cells;
 /// <param name="Seq">Its number of the write.</param>
 /// <param name="Node">Whose writer id that is: its disk had the write before anybody heard of it.</param>
 /// <param name="Version">The <see cref="Bucket.Version"/> as of which all its writes that are here were here.</param>
-internal readonly record struct LastWrite(ulong Writer, ulong Seq, NodeId Node, long Version);
+internal readonly record struct LastWrite(ulong Writer, ulong Seq, NodeId Node, long Version)
+{
+    /// <summary>The number of its first write in the workflow.</summary>
+    public ulong FirstSeq { get; init; } = Seq;
+
+    public WriteRange Range => new(FirstSeq, Seq);
+}

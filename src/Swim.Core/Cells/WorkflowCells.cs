@@ -280,6 +280,9 @@ public sealed partial class WorkflowCells
         }
     }
 
+    /// <summary>The number of a writer's first write in it; 0 where it has none.</summary>
+    internal ulong FirstWriteOf(ulong writer) => Array.Find(_lastWrites, write => write.Writer == writer).FirstSeq;
+
     /// <summary>Joins the ring of those at one place.</summary>
     internal void ShareWith(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
 
@@ -289,7 +292,8 @@ public sealed partial class WorkflowCells
         for (var i = 0; i < _lastWrites.Length; i++)
         {
             if (_lastWrites[i].Writer != cell.Dot.Writer) continue;
-            _lastWrites[i] = _lastWrites[i] with { Seq = Math.Max(_lastWrites[i].Seq, cell.Dot.Seq), Version = Version };
+            var (known, seq) = (_lastWrites[i], cell.Dot.Seq);
+            _lastWrites[i] = known with { FirstSeq = Math.Min(known.FirstSeq, seq), Seq = Math.Max(known.Seq, seq), Version = Version };
             return;
         }
 

@@ -65,6 +65,14 @@ public sealed class DotContext
     /// <summary>True when <paramref name="dot"/> was seen.</summary>
     public bool Contains(Dot dot) => dot.Seq <= SeenUpTo(dot.Writer) || _cloud.Contains(dot);
 
+    /// <summary>The writes that were seen without a break up to one beyond a gap, so many at most. None for any other.</summary>
+    internal WriteRange RangeBeyondGap(Dot last, int countMax)
+    {
+        var count = 0UL;
+        while (count < (ulong)countMax && _cloud.Contains(last with { Seq = last.Seq - count })) count++;
+        return count == 0 ? default : new WriteRange(last.Seq - count + 1, last.Seq);
+    }
+
     /// <summary>Takes the next own dot of <paramref name="writerId"/> and marks it seen.</summary>
     public Dot Next(ulong writerId)
     {

@@ -492,6 +492,9 @@ internal enum Mutant : byte
     /// <summary>A node takes new work although its disk has only the room that deleting needs.</summary>
     ShortDiskTakesWork,
 
+    /// <summary>A workflow counts as stored by a new owner that has only its last writes.</summary>
+    GapIsOverlooked,
+
     /// <summary>A new owner does not say which buckets it is still copying.</summary>
     NobodyPlansForNewOwner,
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
@@ -198,7 +199,7 @@ internal sealed class Replicator
                 OnPush(from, push);
                 break;
             case PushAck ack:
-                Acks.OnAck(from, ack.Bucket, ack.Writer, ack.SeenUpTo);
+                Acks.OnAck(from, ack);
                 _listener.OnAcked(ack.Bucket);
                 break;
             case PeerBatch batch:
@@ -355,11 +356,25 @@ internal sealed class Replicator
         {
             var frame = push.Frames[at];
             _store.CutIfWide();
-            if (!Intake.TryMerge(from, frame)) continue;
-            _call.Send(from, new PushAck(frame.Bucket, frame.Writer, _store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
+            if (Intake.TryMerge(from, frame)) Acknowledge(from, frame);
         }
 
         _memory.OnPushed(from);
+    }
+
+    // Copying a history takes minutes. A workflow that began since then is whole here, and one that is not has its bucket copied next.
+    private void Acknowledge(NodeId writer, DeltaFrame frame)
+    {
+        const int BeyondGapMax = 1_024;
+        var bucket = _store.Find(frame.Bucket)!;
+        var ack = new PushAck(frame.Bucket, frame.Writer, bucket.Context.SeenUpTo(frame.Writer));
+        if (ack.SeenUpTo < frame.SeqTo && InitialSync.IsUnderWay(frame.Bucket))
+        {
+            ack = ack with { BeyondGap = bucket.Context.RangeBeyondGap(new Dot(frame.Writer, frame.SeqTo), BeyondGapMax) };
+            if (frame.Cells.Any(cell => bucket.Find(cell.Key.Workflow)?.Submission is null)) Repairer.Hasten(writer, frame.Bucket);
+        }
+
+        _call.Send(writer, ack);
     }
 
     private void OnRepairCells(NodeId from, RepairCells cells)

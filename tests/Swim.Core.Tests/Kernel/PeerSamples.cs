@@ -164,6 +164,7 @@ internal static class PeerSamples
         new MemoryReport(1L << 36, 1L << 35),
         new MemoryReport(1L << 36, 1) { IsDiskShort = true },
         new BucketsLacked(BucketSet.All()),
+        new PushAck(17, 5, 0) { BeyondGap = new WriteRange(12, 15) },
         new ListUnderWay(long.MaxValue),
         new Forward(1, new RollbackCommand("default", Workflow, "orders.1")),
         new Forward(1, new WaiveCommand("default", Workflow, "charge") { Reason = "paid in cash" }),

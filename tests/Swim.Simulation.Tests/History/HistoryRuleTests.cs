@@ -28,6 +28,7 @@ public sealed class HistoryRuleTests
         [Mutant.FileDeletedBeforeCheckpoint] = ACrashAfterAThawLosesNothing,
         [Mutant.LostPacksStaySeen] = ALostPackIsNoLongerSeenAndComesBack,
         [Mutant.ShortDiskTakesWork] = AShortDiskRefusesNewWorkAndGoesOnDeleting,
+        [Mutant.GapIsOverlooked] = AnOlderWorkflowCountsAsCopiedOnlyOnceItIsWhole,
         [Mutant.NobodyPlansForNewOwner] = AWorkflowRunsWhileItsFirstOwnerStillCopies,
     };
 
@@ -208,6 +209,15 @@ public sealed class HistoryRuleTests
         cluster[1].OnDiskShort(false);
         cluster.Run(6);
         return cluster.Ask(Submission("later")) is Submitted;
+    }
+
+    private static bool AnOlderWorkflowCountsAsCopiedOnlyOnceItIsWhole()
+    {
+        var (joining, job) = (new JoiningCluster(), JoiningCluster.Job(JoiningCluster.Sleeps));
+        joining.Cluster.Ask(job);
+        joining.Cluster.Run(2.5);
+        joining.Join();
+        return joining.AwaitEnd(job.Id) is Shown { View.Durable: AckLevel.K } && joining.Cluster[2].Find(job.Id)?.Submission is not null;
     }
 
     private static bool AWorkflowRunsWhileItsFirstOwnerStillCopies()

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
@@ -164,7 +165,7 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
     private void SendDurable(AttemptId attempt)
     {
         var (seq, slot, dispatch) = _undurable[attempt];
-        if (!InjectedBugs.Is(Mutant.ClaimBeforeDurable) && !IsOnMost(Buckets.BucketOf(attempt.Workflow.Place), seq)) return;
+        if (!InjectedBugs.Is(Mutant.ClaimBeforeDurable) && !IsOnMost(attempt.Workflow, seq)) return;
         if (claims.Find(attempt) is not { } claim || call.Now.WallMs >= dispatch.LeaseUntilUnixMs)
         {
             Drop(attempt);
@@ -186,11 +187,13 @@ internal sealed class MajorityClaims(ReplicaCall call, CellStore store, Replicat
     private bool IsUsable(SlotSource slot) =>
         call.Placement.TakesTasks(slot.Executor) && call.Placement.EpochOf(slot.Executor) == slot.Epoch;
 
-    private bool IsOnMost(int bucket, ulong seq)
+    private bool IsOnMost(WorkflowId workflow, ulong seq)
     {
+        var bucket = Buckets.BucketOf(workflow.Place);
+        var writes = new WriteRange(store.Find(workflow)?.FirstWriteOf(store.Writer) ?? 0, seq);
         var homes = call.Placement.Map.HomeOwners(bucket);
         var have = 0;
-        foreach (var home in homes) have += home == call.Self || acks.IsOnDisk(home, bucket, seq) ? 1 : 0;
+        foreach (var home in homes) have += home == call.Self || acks.IsOnDisk(home, bucket, writes) ? 1 : 0;
         return have >= MajorityBallot.NeededOf(homes.Length);
     }
 

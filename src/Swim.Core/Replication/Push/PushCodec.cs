@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Gossip;
 
@@ -24,7 +25,12 @@ internal static class PushCodec
                 to.Write(ack.Writer);
                 to.Write(ack.SeenUpTo);
             },
-            static (ref from) => new(Buckets.Read(ref from), from.ReadUInt64(), from.ReadUInt64())));
+            static (ref from) => new(Buckets.Read(ref from), from.ReadUInt64(), from.ReadUInt64()))
+            .Then(
+                PushAck.BeyondGapLevel,
+                static ack => ack.BeyondGap != default,
+                static (ref to, ack) => WriteRange(ref to, ack.BeyondGap),
+                static (ref from, ack) => ack with { BeyondGap = ReadRange(ref from) }));
 
         table.Add(MessageType.MemoryReport, new WireForm<MemoryReport>(
             2,
@@ -44,6 +50,21 @@ internal static class PushCodec
             1,
             static (ref to, gossip) => to.WritePairs(gossip.Rumours, WriteRumour),
             static (ref from) => new(from.ReadPairs(static (ref inner) => new Rumour(inner.ReadNode(), DeltaFrameCodec.Read(ref inner))))));
+    }
+
+    private static void WriteRange(ref MessagePackWriter writer, WriteRange range)
+    {
+        writer.WriteArrayHeader(2);
+        writer.Write(range.First);
+        writer.Write(range.Last);
+    }
+
+    private static WriteRange ReadRange(ref MessagePackReader reader)
+    {
+        reader.ExpectFields(2);
+        var range = new WriteRange(reader.ReadUInt64(), reader.ReadUInt64());
+        Malformed.Unless(range.First > 0 && range.First <= range.Last, "a range has a write");
+        return range;
     }
 
     private static void WriteRumour(ref MessagePackWriter writer, Rumour rumour)

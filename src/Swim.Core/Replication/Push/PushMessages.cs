@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 
 namespace Swim.Core.Replication.Push;
 
@@ -12,5 +13,11 @@ public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 /// <summary>All writes of <paramref name="Writer"/> up to <paramref name="SeenUpTo"/> in that bucket are on the sender's disk.</summary>
 public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
 {
+    /// <summary>The language level of nodes that read <see cref="BeyondGap"/>.</summary>
+    public const int BeyondGapLevel = 3;
+
+    /// <summary>So are these, on that of a new owner that has not copied the earlier ones yet.</summary>
+    public WriteRange BeyondGap { get; init; }
+
     internal override bool JoinsTurn => true;
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 
@@ -38,7 +39,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
                 }
 
                 var progress = Of(frame.Bucket, peer);
-                if (progress.Sent == progress.Acked) progress.SentTicks = call.Now.Ticks;
+                if (progress.Sent == progress.Answered) progress.SentTicks = call.Now.Ticks;
                 progress.Sent = frame.SeqTo;
                 if (InjectedBugs.Is(Mutant.AckWithoutHolder)) progress.Acked = frame.SeqTo;
                 Note(frame.Bucket, peer, progress);
@@ -77,6 +78,17 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         yield return new PushCells(part);
     }
 
+    /// <summary>An owner has answered a push.</summary>
+    public void OnAck(NodeId peer, PushAck ack)
+    {
+        OnAck(peer, ack.Bucket, ack.Writer, ack.SeenUpTo);
+        if (ack.Writer != store.Writer || ack.BeyondGap == default) return;
+        var progress = Of(ack.Bucket, peer);
+        progress.BeyondGap = ack.BeyondGap;
+        progress.SentTicks = call.Now.Ticks;
+        Note(ack.Bucket, peer, progress);
+    }
+
     /// <summary>An owner has this node's writes of the bucket on disk up to <paramref name="seen"/>.</summary>
     public void OnAck(NodeId peer, int bucket, ulong writerId, ulong seen)
     {
@@ -84,7 +96,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         var progress = Of(bucket, peer);
         if (seen == progress.Acked) return;
         // One that has seen less than before gave the bucket away meanwhile, and holds it no longer.
-        if (seen < progress.Acked) progress.EqualAt = -1;
+        if (seen < progress.Acked) (progress.EqualAt, progress.BeyondGap) = (-1, default);
         progress.Acked = seen;
         progress.SentTicks = call.Now.Ticks;
         Note(bucket, peer, progress);
@@ -187,6 +199,9 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// <summary>True when the owner is known to have this node's write of the bucket on its disk.</summary>
     public bool IsOnDisk(NodeId owner, int bucket, ulong ownSeq) => _progress.TryGetValue((bucket, owner), out var progress) && progress.Acked >= ownSeq;
 
+    /// <summary>The same for these of its writes, whatever became of the earlier ones.</summary>
+    public bool IsOnDisk(NodeId owner, int bucket, WriteRange own) => _progress.GetValueOrDefault((bucket, owner))?.Has(own) == true;
+
     /// <summary>The last own write of the bucket.</summary>
     public ulong Written(int bucket) => _written.GetValueOrDefault(bucket);
 
@@ -227,14 +242,14 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 
     private bool Has(NodeId owner, Progress? progress, in LastWrite write)
     {
-        if (write.Writer == store.Writer) return progress is not null && (progress.Acked >= write.Seq || progress.EqualAt >= write.Version);
+        if (write.Writer == store.Writer) return progress is not null && (progress.Has(write.Range) || progress.EqualAt >= write.Version);
         // What a node wrote came from its disk.
         return progress is null ? write.Node == owner : progress.EqualAt >= write.Version || (write.Node == owner && progress.DoubtedAt < write.Version);
     }
 
     private void Note(int bucket, NodeId peer, Progress progress)
     {
-        if (progress.Acked < progress.Sent) _unanswered.Add((bucket, peer));
+        if (progress.Answered < progress.Sent) _unanswered.Add((bucket, peer));
         else _unanswered.Remove((bucket, peer));
     }
 
@@ -248,8 +263,16 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     {
         public ulong Sent { get; set; }
         public ulong Acked { get; set; }
+        public WriteRange BeyondGap { get; set; }
+
+        // An owner that tells of a gap is about to close it itself.
+        public ulong Answered => Math.Max(Acked, BeyondGap.Last);
+
         public long EqualAt { get; set; } = -1;
         public long DoubtedAt { get; set; } = -1;
         public long SentTicks { get; set; }
+
+        public bool Has(WriteRange writes) =>
+            Acked >= writes.Last || BeyondGap.Covers(writes) || (InjectedBugs.Is(Mutant.GapIsOverlooked) && Answered >= writes.Last);
     }
 }

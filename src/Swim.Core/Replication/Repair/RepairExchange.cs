@@ -5,6 +5,9 @@ namespace Swim.Core.Replication.Repair;
 /// <summary>How far an exchange with one peer has come on the side that opened it: its number, and the root that was sent.</summary>
 internal sealed class RepairExchange(long number, ulong root)
 {
+    private const int WindowBytes = 512 << 10;
+    private const int WindowMin = 2;
+
     private bool? _isOnOneRing;
 
     public long Number => number;
@@ -40,6 +43,31 @@ internal sealed class RepairExchange(long number, ulong root)
     public SortedList<int, BucketRepair> Queue { get; } = [];
 
     public SortedDictionary<int, BucketRepair> Pending { get; } = [];
+
+    /// <summary>Buckets that somebody waits for. Those that are in the queue go first.</summary>
+    public SortedSet<int> Hastened { get; } = [];
+
+    /// <summary>How many buckets are asked for at once.</summary>
+    public int Window { get; private set; } = Repairer.Window;
+
+    /// <summary>A page came. Where pages are large, few are asked for: what else the two nodes say waits behind them.</summary>
+    public void OnPage(int bytes) => Window = Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowMin, Repairer.Window);
+
+    /// <summary>Takes the next out of the queue: one that is hastened, or the first or the last.</summary>
+    public BucketRepair Dequeue(bool isFirst)
+    {
+        while (Hastened.Count > 0)
+        {
+            var bucket = Hastened.Min;
+            Hastened.Remove(bucket);
+            if (Queue.Remove(bucket, out var hastened)) return hastened;
+        }
+
+        var at = isFirst ? 0 : Queue.Count - 1;
+        var repair = Queue.GetValueAtIndex(at);
+        Queue.RemoveAt(at);
+        return repair;
+    }
 
     /// <summary>True where the digest of a bucket is to come.</summary>
     public bool AsksFor(int bucket) => Groups?.Contains(BucketGroups.Of(bucket)) != false;

@@ -13,7 +13,7 @@ namespace Swim.Core.Replication.Repair;
 /// </summary>
 internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier supplier, InitialSync initialSync, ReplicationAcks acks)
 {
-    /// <summary>Buckets exchanged at once with one peer.</summary>
+    /// <summary>Buckets exchanged at once with one peer, at most.</summary>
     public const int Window = 32;
 
     /// <summary>Buckets of which more than one page comes, at once from all peers.</summary>
@@ -75,6 +75,9 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
 
     /// <summary>Exchanges one bucket with a peer, on its own or within the exchange that is under way.</summary>
     public void Mend(NodeId peer, int bucket) => Mend(peer, new BucketRepair(bucket));
+
+    /// <summary>The bucket is the next that is asked of the peer, if it is still to be.</summary>
+    public void Hasten(NodeId peer, int bucket) => _open.GetValueOrDefault(peer)?.Hastened.Add(bucket);
 
     /// <summary>The other has more for this node than one message holds.</summary>
     public void OnNudge(NodeId from, RepairNudge nudge) => Mend(from, new BucketRepair(nudge.Bucket) { IsWhole = nudge.Whole, IsNudged = true });
@@ -138,6 +141,8 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
         if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) FoundAllEqual(from, common);
         var differing = digests.Equal ? [] : Differing(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
+        // Of a bucket that only this node has, nothing is to come.
+        differing.IntersectWith(digests.Buckets.Select(static digest => digest.Bucket));
         initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == call.Placement.Map.Fingerprint);
         Continue(from, exchange);
     }
@@ -163,6 +168,7 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
         if (cells is { Request: 0, Last: true } && NoteIfEqual(from, cells, theirs)) Skip(from, cells.Frame.Bucket);
         if (Under(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
         var exchange = Progress(from, repair);
+        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf));
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
         else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !IsUnexplained(cells, theirs)) Finish(from, exchange, repair, cells, theirs);
@@ -323,12 +329,11 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
     private void Continue(NodeId peer, RepairExchange exchange)
     {
         exchange.ProgressTicks = call.Now.Ticks;
-        while (exchange.Pending.Count < Window && exchange.Queue.Count > 0 && !store.History.IsBehind)
+        while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && !store.History.IsBehind)
         {
             // Where each asks the other they begin at both ends: what one has dealt with the other need not ask for.
-            var at = call.Self < peer ? 0 : exchange.Queue.Count - 1;
-            var (bucket, repair) = (exchange.Queue.GetKeyAtIndex(at), exchange.Queue.GetValueAtIndex(at));
-            exchange.Queue.RemoveAt(at);
+            var repair = exchange.Dequeue(isFirst: call.Self < peer);
+            var bucket = repair.Bucket;
             exchange.Pending.Add(bucket, repair);
             if (_broken.Remove((peer, bucket), out var broken) && (broken.IsWhole || !repair.IsWhole)) repair.Resume(broken);
             AskNext(peer, repair);
