@@ -10,6 +10,8 @@ namespace Swim.Core.Cells;
 /// </summary>
 public sealed partial class Bucket
 {
+    private const int PlacesKept = 8;
+
     private readonly SortedDictionary<WorkflowId, WorkflowCells> _workflows = [];
     private readonly Dictionary<ulong, WorkflowCells> _byPlace = [];
     private CellPages _pages;
@@ -203,6 +205,8 @@ public sealed partial class Bucket
         if (_byPlace[id.Place] == workflow && workflow.LeavePlace() is { } other) _byPlace[id.Place] = other;
         else if (_byPlace[id.Place] == workflow) _byPlace.Remove(id.Place);
         else workflow.LeavePlace();
+        // While a history is copied, all of it passes through here. Room for that in every bucket would grow with the history.
+        if (_byPlace.Capacity > Math.Max(PlacesKept, 4 * _byPlace.Count)) _byPlace.TrimExcess();
         // Its rows are given to others, and whoever has it goes on reading.
         workflow.MoveTo(new CellPages(new PageSource(isBrief: true)));
         if (_pages.IsSparse) MoveTo(_pages.Another());

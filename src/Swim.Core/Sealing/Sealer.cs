@@ -21,6 +21,9 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     // A workflow takes about so many times more memory than its pack has bytes.
     private const int HeldPerPacked = 4;
 
+    // A round needs as much for the row and the outline of a tombstone as for those of a job, which takes so much.
+    private const int FamilyBytesMin = 1_500;
+
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RestPerLook = TimeSpan.FromMicroseconds(20);
@@ -51,6 +54,9 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         ? BeginBytes
         : _options.NextBytesOf(store.Commons.Shares, store.History.All.Count) / (IsShort ? 4 : 1);
 
+    // A start needs memory for all that was sealed since the last checkpoint, and one with a long index takes a while.
+    private bool WaitsForCheckpoint => store.History.IsCheckpointUnderWay && store.History.FreedBytes >= store.Commons.Shares.Bytes / 4;
+
     private TimeSpan Quiet => HeldBytes >= store.Commons.Shares.Bytes / 4 ? _options.Quiet / 10 : _options.Quiet;
 
     /// <summary>Time has passed, or memory has filled: begins a round if one may be worth it.</summary>
@@ -58,13 +64,14 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     {
         if (call.Settings.Sealing is null) return;
         var hasRested = call.Now.Ticks >= _rest.UntilTicks || HeldBytes >= _rest.HeldBytes + (BatchBytes / 2);
-        if (_round is null && hasRested && HeldBytes >= LeastBytes)
+        var waits = WaitsForCheckpoint;
+        if (_round is null && hasRested && !waits && HeldBytes >= LeastBytes)
         {
             _round = Round().GetEnumerator();
             GoOnSoon();
         }
 
-        store.History.IsBehind = _round is not null && HeldBytes >= 2 * BatchBytes;
+        store.History.IsBehind = (_round is not null || waits) && HeldBytes >= 2 * BatchBytes;
     }
 
     public void OnTimer()
@@ -109,13 +116,14 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     // Chooses nothing where too little has ended.
     private IEnumerable<Step> Choose(List<FamilyMark> chosen)
     {
-        var (bytes, looks, least, first) = (0L, 0L, LeastBytes, _nextBucket);
+        var (bytes, batchBytes, looks, least, first) = (0L, 0L, 0L, LeastBytes, _nextBucket);
         for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(least, BatchBytes); offset++)
         {
             if (store.Find((first + offset) % Buckets.Count) is not { } bucket) continue;
             foreach (var family in rules.FamiliesOf(bucket, Quiet, _isInUse).Values)
             {
-                if (bytes < BatchBytes) chosen.Add(family.Mark);
+                if (batchBytes < BatchBytes) chosen.Add(family.Mark);
+                batchBytes += Math.Max(family.HeldBytes, FamilyBytesMin);
                 bytes += family.HeldBytes;
             }
 

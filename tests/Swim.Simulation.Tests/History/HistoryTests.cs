@@ -1,5 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
@@ -58,6 +59,22 @@ public sealed class HistoryTests
 
         Assert.True(cluster.RunUntil(() => cluster.Nodes.All(node => cluster.FilesOf(node.Index).Count == 0), 60));
         Assert.All(cluster.Nodes, static node => Assert.Equal((0, 0), (node.Replica!.CellCount, node.Replica.TombstoneCount)));
+    }
+
+    // Packing needs memory for each of them, however small.
+    [Fact]
+    public void A_file_takes_no_more_tombstones_than_jobs()
+    {
+        var cluster = new SealingCluster(adjust: static world => world.Sealing = AtOnce with { BatchBytes = 15_000 });
+        var jobs = Enumerable.Range(0, 100).Select(static number => Submission($"k{number}")).ToList();
+        jobs.ForEach(job => cluster.Ask(job));
+        cluster.Run(5);
+
+        foreach (var id in jobs.Select(static job => job.Id)) cluster.Nodes[0].Ask(new DeleteCommand("default", id), static _ => { });
+        cluster.Run(5);
+
+        var tables = new HistoryDisk(cluster.Nodes[0].Disk, 0).ReadTables().Select(static file => file.Table!).ToList();
+        Assert.Equal(10, tables.Where(static table => table.Sections[(int)SectionKind.Tombstones].Newest.Count > 0).Max(one => one.Packs));
     }
 
     [Fact]
