@@ -5,7 +5,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>What all buckets of a node share.</summary>
-internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes = MemoryShares.Unbounded)
+internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes = MemoryShares.Unbounded, IndexLimits? index = null)
 {
     public MemoryShares Shares { get; } = new(memoryBytes);
 
@@ -22,7 +22,9 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
 
     public HeldMemory Memory { get; } = new();
 
-    public HistoryFiles History { get; } = new();
+    public HistoryFiles History => field ??= new(Memory);
+
+    public IndexPages Index => field ??= new(Memory, index ?? new IndexLimits(Shares.OfIndex));
 
     /// <summary>True while nothing is to be kept that can be made again.</summary>
     public bool IsTight => Memory.Bytes >= Shares.RefusesAt;

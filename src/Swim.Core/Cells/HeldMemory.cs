@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -24,6 +25,12 @@ internal sealed class HeldMemory
 
     public const int OfTombstone = 350;
 
+    /// <summary>A page of the index of packs, beside its entries.</summary>
+    public const int OfIndexPage = 72;
+
+    // With the set of its buckets, and without its blocks.
+    private const int OfHistoryFile = 1_200;
+
     private const int OfRow = 112;
     private const int OfLongPayload = 72;
 
@@ -33,6 +40,11 @@ internal sealed class HeldMemory
     public long Bytes { get; private set; }
 
     public static int Of(Cell cell) => OfRow + (cell.Payload.Length > CellRow.PayloadBytesMax ? OfLongPayload + cell.Payload.Length : 0);
+
+    /// <summary>A history file's table, and a bit for each pack.</summary>
+    public static int Of(HistoryTable? table) => OfHistoryFile + (table is null ? 0
+        : (table.Packs / 8) + (table.FirstPacks.Length * sizeof(int))
+            + ((table.BlockEnds.Count + table.Sections.Sum(static section => section.Newest.Count)) * sizeof(long)));
 
     /// <summary>What the children of a top-level workflow take, and theirs.</summary>
     public long OfChildren(WorkflowId root) => _ofChildren.GetValueOrDefault(root);

@@ -34,6 +34,9 @@ public readonly record struct MemoryShares(long Bytes)
     /// <summary>What one reader keeps of the history files.</summary>
     public long OfPackCache => Math.Min(Bytes / 128, 8 << 20);
 
+    /// <summary>What stays in memory of the index of history files.</summary>
+    internal long OfIndex => Bytes / 16;
+
     // In canonical bytes, which grow ten to fifty times when they are read.
     internal long OfDefinitions => Math.Min(SharedDefinitions.BytesMax, Bytes / 512);
 

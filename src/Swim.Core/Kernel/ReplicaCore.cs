@@ -86,6 +86,9 @@ public sealed class ReplicaCore : ReplicaView
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);
 
+    /// <summary>Where their index goes beyond its share of the memory; before the log is opened. The host disposes of it last.</summary>
+    public void SwapIndexTo(IndexSwap swap) => Store.Commons.Index.Swap = swap;
+
     /// <summary>A job on history files is done.</summary>
     public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox) => _inputs.OnHistoryDone(now, done, outbox);
 

@@ -15,7 +15,7 @@ internal sealed class ReplicaParts : IReplicationListener
     public ReplicaParts(ReplicaSettings settings, Prng prng)
     {
         Call = new ReplicaCall(settings, prng);
-        Store = new CellStore(new HybridLogicalClock(), new Commons(settings.Level, settings.MemoryBytes));
+        Store = new CellStore(new HybridLogicalClock(), new Commons(settings.Level, settings.MemoryBytes, settings.Sealing?.Index));
         Writes = new RunWriter(Call, Store);
         Replicator = new Replicator(Call, Store, Writes, this);
         Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync);

@@ -29,6 +29,7 @@ public static class Unsealing
             throw new CorruptLogException("history", 0, FormattableString.Invariant($"{lost} ended workflows cannot be read"));
         WriteCheckpoint(store, log);
         foreach (var name in disk.List().Where(static name => HistoryFile.NumberOf(name) is not null)) disk.Delete(name);
+        IndexSwap.DeleteFrom(disk);
         disk.SyncDirectory();
         return workflows;
     }

@@ -49,6 +49,7 @@ internal sealed class StateLoop : IDisposable
     private readonly HistoryWatch _historyWatch;
     private readonly Func<IDisk, HistoryThreads> _newHistoryThreads;
     private HistoryThreads? _history;
+    private IndexSwap? _swap;
     private DiskWriter? _disk;
     private PeerStreams? _peers;
     private long _nextCommand;
@@ -162,6 +163,7 @@ internal sealed class StateLoop : IDisposable
     /// <summary>The node's history files are in this directory; before its log is opened.</summary>
     public void ReadHistoryFrom(IDisk disk)
     {
+        _replica.SwapIndexTo(_swap = new IndexSwap(disk));
         _replica.ReadHistoryFrom(disk);
         _history = _newHistoryThreads(disk);
     }
@@ -339,6 +341,7 @@ internal sealed class StateLoop : IDisposable
         _loop.Dispose();
         _tools.Dispose();
         _history?.Dispose();
+        _swap?.Dispose();
     }
 
     // Nothing is begun for callers that gave up while their command waited.

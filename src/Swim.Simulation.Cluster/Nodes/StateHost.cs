@@ -54,6 +54,8 @@ internal sealed class StateHost
             OnDone = OnHistoryDone,
         };
         if (world.Sealing is not null) Replica.WithPacks = copies.WithPacks;
+        // A medium of its own: it does not outlive the process, and checkers still read it when the power has failed.
+        Replica.SwapIndexTo(new IndexSwap(new SimDisk()));
         Replica.ReadHistoryFrom(disk);
         _log = new DiskLog(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage)
         {

@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Packs;
 using Swim.Simulation.Checkers;
@@ -43,6 +44,7 @@ internal static class SealedScenarios
         LoadedLife = prng.Between(TimeSpan.FromMilliseconds(150), TimeSpan.FromSeconds(2)),
         StepBytes = prng.Chance(500) ? 200 + prng.Next(2_000) : 128 << 10,
         WaitingMax = prng.Chance(200) ? 3 : 1_024,
+        Index = new IndexLimits(Bytes: prng.Next(400), PageEntries: 2 + prng.Next(4)),
     };
 
     // One after the other, and with time to mend: what decays everywhere at once is gone.

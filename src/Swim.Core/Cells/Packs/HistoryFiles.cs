@@ -1,7 +1,7 @@
 namespace Swim.Core.Cells.Packs;
 
 /// <summary>The history files of a node, and what all buckets have to tell about them.</summary>
-internal sealed class HistoryFiles
+internal sealed class HistoryFiles(HeldMemory memory)
 {
     private readonly SortedDictionary<int, HistoryFile> _files = [];
     private int _lastNumber;
@@ -42,10 +42,15 @@ internal sealed class HistoryFiles
     public HistoryFile Add(HistoryFile file)
     {
         _lastNumber = Math.Max(_lastNumber, file.Number);
+        if (_files.TryGetValue(file.Number, out var former)) Remove(former);
+        memory.Add(HeldMemory.Of(file.Table));
         return _files[file.Number] = file;
     }
 
-    public void Remove(HistoryFile file) => _files.Remove(file.Number);
+    public void Remove(HistoryFile file)
+    {
+        if (_files.Remove(file.Number)) memory.Add(-HeldMemory.Of(file.Table));
+    }
 
     /// <summary>Numbers go round, so that none is used again soon.</summary>
     public int TakeNumber()

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -13,8 +12,7 @@ internal sealed class SealedPart(int bucket, Commons commons)
 {
     private const int EntryBytes = sizeof(ulong);
 
-    // Ascending.
-    private readonly List<IndexEntry> _entries = [];
+    private readonly PackIndex _index = new(commons.Index);
 
     public PackSums Sums { get; private set; } = new();
 
@@ -24,9 +22,9 @@ internal sealed class SealedPart(int bucket, Commons commons)
     /// <summary>Counts the changes of the index.</summary>
     public long Changes { get; private set; }
 
-    public bool IsEmpty => _entries.Count == 0;
+    public bool IsEmpty => _index.Count == 0;
 
-    public IEnumerable<PackAddress> All => _entries.Select(AddressOf).Distinct();
+    public IEnumerable<PackAddress> All => From(0).Select(AddressOf).Distinct();
 
     /// <summary>Reads what <see cref="Write"/> wrote.</summary>
     public static SealedPart Read(ref MessagePackReader reader, int bucket, Commons commons)
@@ -35,23 +33,23 @@ internal sealed class SealedPart(int bucket, Commons commons)
         var part = new SealedPart(bucket, commons) { Sums = PackSums.Read(ref reader) };
         var bytes = reader.ReadBinary();
         Malformed.Unless(bytes.Length % EntryBytes == 0, "an index has whole entries");
-        part.Resize(bytes.Length / EntryBytes);
+        var entries = new List<IndexEntry>(bytes.Length / EntryBytes);
         for (var at = 0; at < bytes.Length; at += EntryBytes)
         {
             var entry = new IndexEntry(BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(at)));
-            part._entries.Add(entry);
+            entries.Add(entry);
             commons.History.Named(entry.File).SetAlive(entry.Ordinal, true);
         }
 
+        part._index.Replace(entries);
         return part;
     }
 
     /// <summary>For a checkpoint: <c>[sums, entries]</c>.</summary>
     public void Write(ref MessagePackWriter writer)
     {
-        var bytes = new byte[_entries.Count * EntryBytes];
-        for (var at = 0; at < _entries.Count; at++)
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(at * EntryBytes), _entries[at].Value);
+        var bytes = new byte[_index.Count * EntryBytes];
+        foreach (var (at, entry) in From(0).Index()) BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(at * EntryBytes), entry.Value);
         writer.WriteArrayHeader(2);
         Sums.Write(ref writer);
         writer.Write(bytes);
@@ -61,8 +59,7 @@ internal sealed class SealedPart(int bucket, Commons commons)
     public bool MayHave(ulong place)
     {
         var prefix = IndexEntry.PrefixOf(place);
-        var at = FirstFrom(prefix);
-        return at < _entries.Count && _entries[at].Prefix == prefix;
+        return _index.FirstFrom(new IndexEntry(prefix, 0, 0))?.Prefix == prefix;
     }
 
     /// <summary>The packs that may have something at a place.</summary>
@@ -73,24 +70,16 @@ internal sealed class SealedPart(int bucket, Commons commons)
         From(IndexEntry.PrefixOf(first)).TakeWhile(entry => entry.Prefix <= IndexEntry.PrefixOf(last)).Select(AddressOf);
 
     /// <summary>The entries from a prefix on. The index must not change meanwhile.</summary>
-    public IEnumerable<IndexEntry> From(int prefix) => _entries.Skip(FirstFrom(prefix));
+    public IEnumerable<IndexEntry> From(int prefix) => _index.From(new IndexEntry(prefix, 0, 0));
 
     public IEnumerable<PackAddress> In(HistoryFile file) =>
-        _entries.FindAll(entry => entry.File == file.Number).Select(AddressOf).Distinct();
+        From(0).Where(entry => entry.File == file.Number).Select(AddressOf).Distinct();
 
     public PackAddress AddressOf(IndexEntry entry) => new(bucket, commons.History.Named(entry.File), entry.Ordinal);
 
     public void Add(PackAddress address, PackOutline outline)
     {
-        foreach (var place in outline.Places)
-        {
-            var entry = EntryOf(place, address);
-            var at = CollectionsMarshal.AsSpan(_entries).BinarySearch(entry);
-            if (at >= 0) continue;
-            if (_entries.Count == _entries.Capacity) Resize(_entries.Count + (_entries.Count / 16) + 8);
-            _entries.Insert(~at, entry);
-        }
-
+        foreach (var place in outline.Places) _index.Add(EntryOf(place, address));
         Sums.Add(outline.Sums);
         address.File.SetAlive(address.Ordinal, true);
         OnChanged();
@@ -98,13 +87,7 @@ internal sealed class SealedPart(int bucket, Commons commons)
 
     public void Remove(PackAddress address, PackOutline outline)
     {
-        foreach (var place in outline.Places)
-        {
-            var at = CollectionsMarshal.AsSpan(_entries).BinarySearch(EntryOf(place, address));
-            if (at >= 0) _entries.RemoveAt(at);
-        }
-
-        if (_entries.Count <= _entries.Capacity / 2) Resize(_entries.Count);
+        foreach (var place in outline.Places) _index.Remove(EntryOf(place, address));
         Sums.Subtract(outline.Sums);
         address.File.SetAlive(address.Ordinal, false);
         OnChanged();
@@ -113,9 +96,8 @@ internal sealed class SealedPart(int bucket, Commons commons)
     /// <summary>Gives up packs without knowing what they held. The others have the sums <paramref name="left"/>.</summary>
     public void Lose(IReadOnlySet<PackAddress> lost, PackSums left)
     {
-        _entries.RemoveAll(entry => lost.Contains(AddressOf(entry)));
+        _index.Replace([.. From(0).Where(entry => !lost.Contains(AddressOf(entry)))]);
         foreach (var address in lost) address.File.SetAlive(address.Ordinal, false);
-        Resize(_entries.Count);
         Sums = left;
         OnChanged();
     }
@@ -124,18 +106,6 @@ internal sealed class SealedPart(int bucket, Commons commons)
 
     private static IndexEntry EntryOf(ulong place, PackAddress address) =>
         new(IndexEntry.PrefixOf(place), address.File.Number, address.Ordinal);
-
-    private int FirstFrom(int prefix)
-    {
-        var at = CollectionsMarshal.AsSpan(_entries).BinarySearch(new IndexEntry(prefix, 0, 0));
-        return at >= 0 ? at : ~at;
-    }
-
-    private void Resize(int capacity)
-    {
-        commons.Memory.Add((long)(capacity - _entries.Capacity) * EntryBytes);
-        _entries.Capacity = capacity;
-    }
 
     private void OnChanged()
     {

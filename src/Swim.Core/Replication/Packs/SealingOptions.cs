@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 
 namespace Swim.Core.Replication.Packs;
 
@@ -33,6 +34,9 @@ public sealed record SealingOptions
 
     /// <summary>Commands and messages that may wait for a read: 1,024.</summary>
     internal int WaitingMax { get; init; } = 1_024;
+
+    /// <summary>Null: a sixteenth of the node's memory, in pages of 4 KiB.</summary>
+    internal IndexLimits? Index { get; init; }
 
     internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(UsualBeginBytes, shares.Bytes / 4);
 
