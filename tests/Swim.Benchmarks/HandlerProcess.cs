@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Node;
+using Swim.Node.Configuration;
 
 namespace Swim.Benchmarks;
 
@@ -42,8 +43,8 @@ internal sealed class HandlerProcess : IDisposable
     }
 
     /// <summary>A node that is alone, or joins the <paramref name="seed"/>. Disposing it kills it.</summary>
-    public static HandlerProcess StartNode(string data, ServerAddress? seed = null, int? heapMib = null) =>
-        new(heapMib, ["handler", $"{seed}", data]);
+    public static HandlerProcess StartNode(string data, ServerAddress? seed = null, int? heapMib = null, int? retentionDays = null) =>
+        new(heapMib, ["handler", $"{seed}", data, $"{retentionDays}"]);
 
     /// <summary>Measures so many nodes, through the first, with a worker at the last.</summary>
     public static async Task<T> WithClusterAsync<T>(int nodes, string directory, Func<SwimClient, Task<T>> measure)
@@ -66,12 +67,12 @@ internal sealed class HandlerProcess : IDisposable
     }
 
     /// <summary>The other side: serves until its standard input ends.</summary>
-    public static async Task ServeAsync(string pool, string server, string data)
+    public static async Task ServeAsync(string pool, string server, string data, int? retentionDays)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var swim = pool == "worker"
             ? builder.Services.AddSwimWorker(server)
-            : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (data, 0, [server]));
+            : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds, node.Node) = (data, 0, [server], Keep));
         swim.Configure(static options => options.Slots = 64).AddTask($"{pool}:progress", ReportAsync, timeout: "5m")
             .AddTask($"{pool}:echo", static (Echo echo) => Task.FromResult(echo.Value));
         if (pool == "handler") swim.AddTasks<DelayedBenchmark.Reminders>();
@@ -80,6 +81,10 @@ internal sealed class HandlerProcess : IDisposable
         Console.WriteLine(host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]);
         // A node that has failed stops its application.
         await Task.WhenAny(Task.Run(Console.In.ReadToEnd), host.WaitForShutdownAsync());
+
+        NodeOptions Keep(NodeOptions options) => retentionDays is { } days
+            ? options with { Forgetting = options.Forgetting with { Retention = TimeSpan.FromDays(days) } }
+            : options;
     }
 
     public void Dispose()

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Swim.Client;
 using Swim.Client.Jobs;
@@ -17,19 +16,21 @@ namespace Swim.Benchmarks;
 internal sealed class HistoryBenchmark(string directory, int jobs)
 {
     private const int FailedOneIn = 100;
+    private const int Originals = 3;
     private const int SmallHeapMib = 128;
     private const string Task1 = "tasks: [{ id: t, tool: 'handler:echo', arguments: { value: 1 } }]";
 
     private static readonly TimeSpan Age = TimeSpan.FromDays(6);
     private static readonly ParallelOptions Calls = new() { MaxDegreeOfParallelism = 64 };
 
-    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join"];
+    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join", "expiry"];
 
     public Task<Measure[]> RunAsync(string part) => part switch
     {
         "large" => LargeAsync(),
         "heap" => SmallHeapAsync(jobs / 25),
-        _ => JoinAsync(jobs / 10),
+        "join" => JoinAsync(jobs / 10),
+        _ => ExpiryAsync(jobs / 10),
     };
 
     private static SwimClient ClientOf(HandlerProcess node) =>
@@ -151,9 +152,10 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
         return ratios.Skip(2).Average();
     }
 
+    // Real jobs, on top of the large history.
     private async Task<Measure[]> SmallHeapAsync(int count)
     {
-        var data = Path.Combine(directory, "heap");
+        var data = await ForgeAsync("heap", jobs);
         Measure[] running;
         using (var node = HandlerProcess.StartNode(data, heapMib: SmallHeapMib))
         using (var client = ClientOf(node))
@@ -171,8 +173,8 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
         using var again = HandlerProcess.StartNode(data, heapMib: SmallHeapMib);
         using var asker = ClientOf(again);
         await RunJobAsync(asker);
-        Expect((await asker.StatusAsync()).Workflows == count + 1, "all jobs are there after the node was killed");
-        return [.. running, new("heap/restart", watch.Elapsed.TotalSeconds, "s", Better.Lower)];
+        Expect((await asker.StatusAsync()).Workflows == jobs + Originals + count + 1, "all jobs are there after the node was killed");
+        return [.. running, new("heap/restart", watch.Elapsed.TotalSeconds, "s", Better.Lower, 30)];
     }
 
     private async Task<Measure[]> JoinAsync(int count)
@@ -180,32 +182,22 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
         using var old = HandlerProcess.StartNode(await ForgeAsync("old", count));
         using var client = ClientOf(old);
         await RateAsync(client, 1_000);
-        var (times, watch) = (new ConcurrentBag<TimeSpan>(), Stopwatch.StartNew());
-        using var joined = new CancellationTokenSource();
-        var load = Task.WhenAll(Enumerable.Range(0, 8).Select(_ => KeepRunningAsync(client, times, joined.Token)));
-        using var joiner = HandlerProcess.StartNode(Path.Combine(directory, "new"), old.Server, 2 * SmallHeapMib);
+        using var load = new JobLoad(() => RunJobAsync(client));
+        using var joiner = HandlerProcess.StartNode(Path.Combine(directory, "new"), old.Server, SmallHeapMib);
         using var its = ClientOf(joiner);
-        while (!load.IsCompleted && (await its.StatusAsync()).Workflows < count + times.Count) await Task.Delay(500);
-        var copied = watch.Elapsed;
-        await joined.CancelAsync();
-        await load;
-        return
-        [
-            new("join/jobs", count, "", Better.Higher),
-            new("join/time", copied.TotalSeconds, "s", Better.Lower),
-            new("join/peak_memory", joiner.PeakMiB, "MiB", Better.Lower),
-            new("join/jobs_meanwhile", times.Count, "", Better.Higher),
-            new("join/job/p99", new Distribution([.. times]).At(0.99), "ms", Better.Lower),
-            new("join/job/max", new Distribution([.. times]).At(1), "ms", Better.Lower, 5_000),
-        ];
+        var measures = await load.UntilAsync("join", async () => (await its.StatusAsync()).Workflows >= count + load.Ended);
+        return [new("join/jobs", count, "", Better.Higher), new("join/peak_memory", joiner.PeakMiB, "MiB", Better.Lower), .. measures];
     }
 
-    private static async Task KeepRunningAsync(SwimClient client, ConcurrentBag<TimeSpan> times, CancellationToken stop)
+    // The retention is half of the history's age.
+    private async Task<Measure[]> ExpiryAsync(int count)
     {
-        while (!stop.IsCancellationRequested)
-        {
-            times.Add(await TimeAsync(() => RunJobAsync(client, CancellationToken.None).AsTask()));
-            await Task.Delay(50, CancellationToken.None);
-        }
+        using var node = HandlerProcess.StartNode(await ForgeAsync("expiry", count), heapMib: SmallHeapMib, retentionDays: Age.Days / 2);
+        using var client = ClientOf(node);
+        using var load = new JobLoad(() => RunJobAsync(client));
+        var kept = count / 2;
+        var measures = await load.UntilAsync("expiry", async () => (await client.StatusAsync()).Workflows <= kept + Originals + load.Ended);
+        Expect(await client.FindAsync(HistoryForge.KeyOf(count / 100 * 51)) is not null, "a job that is not due is kept");
+        return [new("expiry/jobs", kept, "", Better.Higher), new("expiry/peak_memory", node.PeakMiB, "MiB", Better.Lower), .. measures];
     }
 }

@@ -78,9 +78,9 @@ if (args is ["membership", var ofCommit, var folder, var dll, .. var serf])
     return membership.All(measure => measure.IsReached) ? 0 : 1;
 }
 
-if (args is ["serve", var served, var joined, var data])
+if (args is ["serve", var served, var joined, var data, .. var retention])
 {
-    await HandlerProcess.ServeAsync(served, joined, data);
+    await HandlerProcess.ServeAsync(served, joined, data, int.TryParse(retention.FirstOrDefault(), out var days) ? days : null);
     return 0;
 }
 
