@@ -371,10 +371,15 @@ internal sealed class Replicator
         if (ack.SeenUpTo < frame.SeqTo && InitialSync.IsUnderWay(frame.Bucket))
         {
             ack = ack with { BeyondGap = bucket.Context.RangeBeyondGap(new Dot(frame.Writer, frame.SeqTo), BeyondGapMax) };
-            if (frame.Cells.Any(cell => bucket.Find(cell.Key.Workflow)?.Submission is null)) Repairer.Hasten(writer, frame.Bucket);
+            if (frame.Cells.Any(MayLackEarlier)) Repairer.Hasten(writer, frame.Bucket);
         }
 
         _call.Send(writer, ack);
+
+        // Nothing is found for a tombstone, which needs no earlier write.
+        bool MayLackEarlier(Cell cell) => bucket.Find(cell.Key.Workflow) is { } cells
+            && (bucket.Find(cells.RootId)?.Submission is null || cells.Submission is null
+                || cells.FirstWriteOf(frame.Writer) < ack.BeyondGap.First);
     }
 
     private void OnRepairCells(NodeId from, RepairCells cells)

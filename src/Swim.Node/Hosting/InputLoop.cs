@@ -1,5 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Storage;
 using Swim.Node.Platform;
 
 namespace Swim.Node.Hosting;
@@ -104,7 +105,7 @@ internal sealed class InputLoop : IDisposable
             }
         }
 #pragma warning disable CA1031 // A core that threw is in no known state: whatever it was must end the process.
-        catch (Exception failure) when (TellOfThrow())
+        catch (Exception failure) when (TellOfThrow(failure))
 #pragma warning restore CA1031
         {
             lock (_gate) _isStopping = true;
@@ -112,9 +113,10 @@ internal sealed class InputLoop : IDisposable
         }
     }
 
-    private bool TellOfThrow()
+    private bool TellOfThrow(Exception failure)
     {
-        OnThrowing?.Invoke();
+        // A failing disk is nobody's fault, and the directory of an abandoned loop may be another node's by now.
+        if (failure is not DiskException && !_isAbandoned) OnThrowing?.Invoke();
         return true;
     }
 

@@ -1,3 +1,4 @@
+using Swim.Core.Storage;
 using Swim.Node.Hosting;
 using Xunit;
 
@@ -18,5 +19,20 @@ public sealed class InputLoopTests
         loop.Post(_ => served.SetResult(ticks));
         loop.Start();
         Assert.InRange(await served.Task.WaitAsync(TimeSpan.FromMinutes(1)), 0, 500_000);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task What_is_in_hand_is_blamed_for_an_exception_unless_the_disk_has_failed(bool isOfDisk)
+    {
+        var ended = new TaskCompletionSource<Exception>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isBlamed = false;
+        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, static (_, _) => { }, ended.SetResult);
+        loop.OnThrowing = () => isBlamed = true;
+        loop.Post(_ => throw (isOfDisk ? new DiskException("damaged") : new InvalidOperationException()));
+
+        loop.Start();
+        await ended.Task.WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(!isOfDisk, isBlamed);
     }
 }

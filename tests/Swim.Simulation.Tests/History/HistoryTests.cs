@@ -61,6 +61,32 @@ public sealed class HistoryTests
         Assert.All(cluster.Nodes, static node => Assert.Equal((0, 0), (node.Replica!.CellCount, node.Replica.TombstoneCount)));
     }
 
+    // Only two streams of pages run at a time. The two members that hold one bucket take them for over a minute here.
+    [Fact]
+    public void A_new_owner_goes_on_waiting_for_members_that_it_keeps_waiting()
+    {
+        var (cluster, later) = (Make(), Make());
+        later.Join();
+        later.Run(5);
+        var moved = Enumerable.Range(0, Buckets.Count).Where(one => later[4].Placement!.Map.IsHomeOwner(one, later.Nodes[4].Id)).ToList();
+        var before = cluster[0].Placement!;
+        int[] both = [moved[0], moved.First(one => !before.ActingOwners(one).Intersect(before.ActingOwners(moved[0])).Any())];
+        cluster.Seal(both.SelectMany(static bucket => KeysIn(bucket).Take(180)));
+
+        cluster.Join();
+        cluster.Nodes[4].SlowLoop(TimeSpan.FromMilliseconds(400));
+        cluster.Run(65);
+
+        Assert.True(cluster.RunUntil(() => !both.Any(cluster[4].IsInInitialSync), 200));
+        Assert.Equal(360, cluster[4].History.Workflows + cluster[4].WorkflowCount);
+
+        static SealingCluster Make() =>
+            new(5, joining: 1, static world => (world.Replicas, world.Sealing) = (1, AtOnce with { StepBytes = 200 }));
+
+        static IEnumerable<string> KeysIn(int bucket) => Enumerable.Range(0, int.MaxValue).Select(static number => $"k{number}")
+            .Where(key => Buckets.BucketOf(WorkflowId.PlaceOf("default", key)) == bucket);
+    }
+
     // Packing needs memory for each of them, however small.
     [Fact]
     public void A_file_takes_no_more_tombstones_than_jobs()

@@ -1,4 +1,3 @@
-using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;

@@ -84,7 +84,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         OnAck(peer, ack.Bucket, ack.Writer, ack.SeenUpTo);
         if (ack.Writer != store.Writer || ack.BeyondGap == default) return;
         var progress = Of(ack.Bucket, peer);
-        progress.BeyondGap = ack.BeyondGap;
+        progress.BeyondGap = progress.BeyondGap.Merge(ack.BeyondGap);
         progress.SentTicks = call.Now.Ticks;
         Note(ack.Bucket, peer, progress);
     }

@@ -300,7 +300,9 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
     {
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
+            // The peer is silent only because other streams go first.
             exchange.ProgressTicks = call.Now.Ticks;
+            initialSync.Heard(peer);
             if (StreamCount() >= StreamsMax) return;
             repair.IsWaiting = false;
             AskNext(peer, repair);
