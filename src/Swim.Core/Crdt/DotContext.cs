@@ -65,7 +65,7 @@ public sealed class DotContext
     /// <summary>True when <paramref name="dot"/> was seen.</summary>
     public bool Contains(Dot dot) => dot.Seq <= SeenUpTo(dot.Writer) || _cloud.Contains(dot);
 
-    /// <summary>The writes that were seen without a break up to one beyond a gap, so many at most. None for any other.</summary>
+    /// <summary>The seen writes in a row that end with <paramref name="last"/>. Empty unless that one lies beyond a gap.</summary>
     internal WriteRange RangeBeyondGap(Dot last, int countMax)
     {
         var count = 0UL;

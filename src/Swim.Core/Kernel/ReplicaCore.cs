@@ -86,7 +86,7 @@ public sealed class ReplicaCore : ReplicaView
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox) => _inputs.OnTimer(now, timer, outbox);
 
-    /// <summary>Where their index goes beyond its share of the memory; before the log is opened. The host disposes of it last.</summary>
+    /// <summary>Gives the index of history files its swap file; before the log is opened. The host disposes of it.</summary>
     public void SwapIndexTo(IndexSwap swap) => Store.Commons.Index.Swap = swap;
 
     /// <summary>A job on history files is done.</summary>

@@ -98,7 +98,7 @@ internal sealed class Replicator
         // Its further writes would lie beyond a gap for good if no other owner had seen the earlier ones.
         var written = bucket.Context.Highest(_store.Writer);
         var owners = _call.Placement.Map.HomeOwners(bucket.Number).ToArray();
-        if (written > 0 && !owners.Any(owner => Acks.IsOnDisk(owner, bucket.Number, written))) _writer.Renew();
+        if (written > 0 && !owners.Any(owner => Acks.IsOnDisk(owner, bucket.Number, new WriteRange(1, written)))) _writer.Renew();
         _store.LoseKnowledgeOf(bucket);
         Collector.Horizon.Forget();
         Acks.Forget(bucket.Number);
@@ -362,7 +362,7 @@ internal sealed class Replicator
         _memory.OnPushed(from);
     }
 
-    // Copying a history takes minutes. A workflow that began since then is whole here, and one that is not has its bucket copied next.
+    // Copying a history takes minutes. A workflow that began meanwhile is whole here. For any other, its bucket is copied next.
     private void Acknowledge(NodeId writer, DeltaFrame frame)
     {
         const int BeyondGapMax = 1_024;

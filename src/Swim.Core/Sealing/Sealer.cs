@@ -21,7 +21,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     // A workflow takes about so many times more memory than its pack has bytes.
     private const int HeldPerPacked = 4;
 
-    // A round needs as much for the row and the outline of a tombstone as for those of a job, which takes so much.
+    // What a small job takes. A tombstone counts as much in a batch, since packing it needs as much memory.
     private const int FamilyBytesMin = 1_500;
 
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);

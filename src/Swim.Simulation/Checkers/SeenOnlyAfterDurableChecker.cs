@@ -47,10 +47,13 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
         if (_violation is not null || _undurable[from].Count == 0) return;
         if (Frames.Of(message).Any(frame => frame.Cells.Any(cell => IsUndurable(from, frame.Bucket, cell.Dot))))
             _violation = $"n{from} sent a write to n{to} that was not on its disk";
-        else if (message is PushAck ack && Math.Max(ack.SeenUpTo, ack.BeyondGap.Last) is > 0 and var last
-            && IsUndurable(from, ack.Bucket, new Dot(ack.Writer, last)))
-            _violation = $"n{from} acknowledged write {last} of bucket {ack.Bucket} to n{to} before it was on its disk";
+        else if (message is PushAck ack)
+            _violation = EarlyAck(from, to, ack, ack.SeenUpTo) ?? EarlyAck(from, to, ack, ack.BeyondGap.Last);
     }
+
+    private string? EarlyAck(int from, int to, PushAck ack, ulong seq) => seq > 0 && IsUndurable(from, ack.Bucket, new Dot(ack.Writer, seq))
+        ? $"n{from} acknowledged write {seq} of bucket {ack.Bucket} to n{to} before it was on its disk"
+        : null;
 
     private bool IsUndurable(int node, int bucket, Dot dot) =>
         _undurable[node].Any(frames => frames.Any(frame => frame.Bucket == bucket && frame.Cells.Any(cell => cell.Dot == dot)));

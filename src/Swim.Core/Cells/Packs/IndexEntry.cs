@@ -8,6 +8,8 @@ namespace Swim.Core.Cells.Packs;
 /// </summary>
 internal readonly record struct IndexEntry(ulong Value) : IComparable<IndexEntry>
 {
+    public const int Bytes = sizeof(ulong);
+
     /// <summary>File numbers and ordinals are below this.</summary>
     public const int NumbersMax = 1 << NumberBits;
 

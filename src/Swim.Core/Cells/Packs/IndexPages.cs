@@ -5,8 +5,6 @@ namespace Swim.Core.Cells.Packs;
 /// <summary>Keeps the pages of all buckets' indexes: in memory up to a limit, and the others in a swap file.</summary>
 internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
 {
-    private const int EntryBytes = sizeof(ulong);
-
     // The swapped page that was read last: one input mostly asks for the same several times.
     private readonly List<IndexEntry> _buffer = [];
     private IndexPage? _buffered;
@@ -31,7 +29,7 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
         if (page.Swapped is not { } swapped) return page.Entries!;
         if (_buffered == page) return _buffer;
         _buffered = null;
-        CollectionsMarshal.SetCount(_buffer, swapped.Bytes / EntryBytes);
+        CollectionsMarshal.SetCount(_buffer, swapped.Bytes / IndexEntry.Bytes);
         Swap!.Read(swapped, BytesOf(_buffer));
         _buffered = page;
         return _buffer;
@@ -42,8 +40,8 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
     {
         page.Last = entries[^1];
         Hold(page, null);
-        if (page.Swapped is not null || _bytes + (entries.Count * EntryBytes) > limits.Bytes)
-            page.Swapped = Swap?.TryWrite(BytesOf(entries), page.Swapped, EntriesMax * EntryBytes);
+        if (page.Swapped is not null || _bytes + (entries.Count * IndexEntry.Bytes) > limits.Bytes)
+            page.Swapped = Swap?.TryWrite(BytesOf(entries), page.Swapped, EntriesMax * IndexEntry.Bytes);
         if (page.Swapped is not null) return;
         if (_buffered == page) _buffered = null;
         Hold(page, Trimmed(entries == _buffer ? [.. entries] : entries));
@@ -68,7 +66,7 @@ internal sealed class IndexPages(HeldMemory memory, IndexLimits limits)
 
     private void Hold(IndexPage page, List<IndexEntry>? entries)
     {
-        var bytes = (entries?.Capacity ?? 0) * EntryBytes;
+        var bytes = (entries?.Capacity ?? 0) * IndexEntry.Bytes;
         _bytes += bytes - page.HeldBytes;
         memory.Add(bytes - page.HeldBytes);
         (page.Entries, page.HeldBytes) = (entries, bytes);

@@ -53,7 +53,7 @@ public sealed class IndexSwap : IDisposable
     {
         // The directory may be another node's by now.
         ObjectDisposedException.ThrowIf(_isClosed, this);
-        var offset = former?.Offset ?? (_free.TryPop(out var free) ? free : (_length += slotBytes) - slotBytes);
+        var offset = former?.Offset ?? TakeSlot(slotBytes);
         try
         {
             (_file ??= _disk.Create(FileName, 0)).Write(offset, page);
@@ -74,6 +74,13 @@ public sealed class IndexSwap : IDisposable
     }
 
     internal void Free(SwappedPage page) => _free.Push(page.Offset);
+
+    private long TakeSlot(int bytes)
+    {
+        if (_free.TryPop(out var free)) return free;
+        _length += bytes;
+        return _length - bytes;
+    }
 }
 
 /// <summary>Where a page is in the swap file. Its checksum stays in memory, so that a lost write is noticed too.</summary>

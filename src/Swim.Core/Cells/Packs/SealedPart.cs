@@ -10,8 +10,6 @@ namespace Swim.Core.Cells.Packs;
 /// </summary>
 internal sealed class SealedPart(int bucket, Commons commons)
 {
-    private const int EntryBytes = sizeof(ulong);
-
     private readonly PackIndex _index = new(commons.Index);
 
     public PackSums Sums { get; private set; } = new();
@@ -32,9 +30,9 @@ internal sealed class SealedPart(int bucket, Commons commons)
         reader.ExpectFields(2);
         var part = new SealedPart(bucket, commons) { Sums = PackSums.Read(ref reader) };
         var bytes = reader.ReadBinary();
-        Malformed.Unless(bytes.Length % EntryBytes == 0, "an index has whole entries");
-        var entries = new List<IndexEntry>(bytes.Length / EntryBytes);
-        for (var at = 0; at < bytes.Length; at += EntryBytes)
+        Malformed.Unless(bytes.Length % IndexEntry.Bytes == 0, "an index has whole entries");
+        var entries = new List<IndexEntry>(bytes.Length / IndexEntry.Bytes);
+        for (var at = 0; at < bytes.Length; at += IndexEntry.Bytes)
         {
             var entry = new IndexEntry(BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(at)));
             entries.Add(entry);
@@ -48,8 +46,9 @@ internal sealed class SealedPart(int bucket, Commons commons)
     /// <summary>For a checkpoint: <c>[sums, entries]</c>.</summary>
     public void Write(ref MessagePackWriter writer)
     {
-        var bytes = new byte[_index.Count * EntryBytes];
-        foreach (var (at, entry) in From(0).Index()) BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(at * EntryBytes), entry.Value);
+        var bytes = new byte[_index.Count * IndexEntry.Bytes];
+        foreach (var (at, entry) in From(0).Index())
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(at * IndexEntry.Bytes), entry.Value);
         writer.WriteArrayHeader(2);
         Sums.Write(ref writer);
         writer.Write(bytes);

@@ -16,7 +16,7 @@ public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMes
     /// <summary>The language level of nodes that read <see cref="BeyondGap"/>.</summary>
     public const int BeyondGapLevel = 3;
 
-    /// <summary>So are these, on that of a new owner that has not copied the earlier ones yet.</summary>
+    /// <summary>Later writes that are on its disk too. Only a new owner names them, while it lacks the ones between.</summary>
     public WriteRange BeyondGap { get; init; }
 
     internal override bool JoinsTurn => true;

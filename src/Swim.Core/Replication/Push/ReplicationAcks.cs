@@ -196,10 +196,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         foreach (var bucket in store.WorkflowBuckets.Where(bucket => buckets.Contains(bucket.Number))) Of(bucket.Number, peer).DoubtedAt = bucket.Version;
     }
 
-    /// <summary>True when the owner is known to have this node's write of the bucket on its disk.</summary>
-    public bool IsOnDisk(NodeId owner, int bucket, ulong ownSeq) => _progress.TryGetValue((bucket, owner), out var progress) && progress.Acked >= ownSeq;
-
-    /// <summary>The same for these of its writes, whatever became of the earlier ones.</summary>
+    /// <summary>True when the owner is known to have these writes of this node on its disk.</summary>
     public bool IsOnDisk(NodeId owner, int bucket, WriteRange own) => _progress.GetValueOrDefault((bucket, owner))?.Has(own) == true;
 
     /// <summary>The last own write of the bucket.</summary>
