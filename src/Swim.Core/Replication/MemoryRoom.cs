@@ -14,6 +14,9 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
     /// <summary>True while the sender's disk has only the room that deleting needs.</summary>
     public bool IsDiskShort { get; init; }
 
+    /// <summary>True while new work must wait a moment, until ended workflows are in history files that a checkpoint names.</summary>
+    public bool IsMakingRoom { get; init; }
+
     internal MemoryShares Shares => new(Bytes);
 }
 
@@ -45,16 +48,22 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
     private MemoryShares Shares => store.Commons.Shares;
 
-    private MemoryReport Own => new(Shares.Bytes, HeldBytes) { IsDiskShort = IsDiskShort };
+    private MemoryReport Own => new(Shares.Bytes, HeldBytes) { IsDiskShort = IsDiskShort, IsMakingRoom = IsMakingRoom };
+
+    // A start holds again what was sealed since the last checkpoint, so that counts as well.
+    private bool IsMakingRoom => HeldBytes >= Shares.RefusesAt
+        ? call.Settings.Sealing is not null && !store.History.IsSealingIdle
+        : HeldBytes + store.History.FreedBytes >= Shares.WaitsAt;
 
     // Early enough that a planner with more memory learns this node's share for one workflow before any reaches it.
-    private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2 || IsDiskShort;
+    private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2 || IsDiskShort || IsMakingRoom;
 
     /// <summary>Why new work of that size is refused; null where there is room.</summary>
     public Refused? WhyNotTake(int bucket, long bytes)
     {
-        var full = Find(bucket, owner =>
-            owner.IsDiskShort || owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt);
+        var full = Find(bucket, owner => owner.IsDiskShort
+            || (!owner.IsMakingRoom && (owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt)));
+        if (full is null) return Find(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? Busy(busy) : null;
         if (full is not (var node, { IsDiskShort: true })) return Refusal(full);
         return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : new Refused(
             RefusalReason.ResourceExhausted, "DISK_FULL",
@@ -109,7 +118,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         foreach (var (node, _) in _others.Where(other => other.Value.UntilTicks <= call.Now.Ticks).ToList()) _others.Remove(node);
         if (IsWorthTelling) Tell();
         // What is held swings as workflows end, and the log is not to follow each swing.
-        var isFull = HeldBytes >= (_wasFull ? Shares.RefusesAt / 10 * 9 : Shares.RefusesAt);
+        var isFull = _wasFull ? HeldBytes >= Shares.RefusesAt / 10 * 9 : HeldBytes >= Shares.RefusesAt && !IsMakingRoom;
         if (isFull != _wasFull) call.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
     }
 
@@ -132,6 +141,10 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
         return null;
     }
+
+    private Refused Busy(NodeId node) => new(
+        RefusalReason.ResourceExhausted, "BUSY",
+        $"{call.Placement.NameOf(node)} is moving ended workflows to its disk, to have memory for new ones. Try again in a moment.");
 
     private Refused? Refusal((NodeId Node, MemoryReport Report)? full) =>
         full is null ? null : new Refused(RefusalReason.ResourceExhausted, "MEMORY_FULL", Words(full.Value));

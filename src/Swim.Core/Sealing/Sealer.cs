@@ -34,6 +34,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     private (long UntilTicks, long HeldBytes) _rest;
     private long _spentBytes;
     private int _nextBucket;
+    private bool _wasInVain;
 
     private enum Step
     {
@@ -72,6 +73,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         }
 
         store.History.IsBehind = (_round is not null || waits) && HeldBytes >= 2 * BatchBytes;
+        store.History.IsSealingIdle = _wasInVain || HeldBytes < LeastBytes;
     }
 
     public void OnTimer()
@@ -86,7 +88,11 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
     private bool Spends(long bytes) => (_spentBytes += bytes) >= _options.StepBytes;
 
-    private void Rest(TimeSpan time) => _rest = (call.Now.After(time), HeldBytes);
+    private void Rest(TimeSpan time, bool wasInVain)
+    {
+        _rest = (call.Now.After(time), HeldBytes);
+        _wasInVain = wasInVain;
+    }
 
     private IEnumerable<Step> Round()
     {
@@ -106,7 +112,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         yield return Step.WaitsForDisk;
         if (table is null)
         {
-            Rest(10 * RestMin);
+            Rest(10 * RestMin, wasInVain: true);
             yield break;
         }
 
@@ -139,7 +145,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         }
 
         chosen.Clear();
-        Rest(RestMin + (looks * RestPerLook));
+        Rest(RestMin + (looks * RestPerLook), wasInVain: true);
     }
 
     private IEnumerable<Step> Pack(List<FamilyMark> chosen, FileContent content, List<PackedFamily> packed)
@@ -174,7 +180,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         }
 
         file.IsFilling = false;
-        Rest(TimeSpan.Zero);
+        Rest(TimeSpan.Zero, wasInVain: false);
     }
 
     // Gives the memory that is freed.

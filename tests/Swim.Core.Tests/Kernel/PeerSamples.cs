@@ -163,6 +163,7 @@ internal static class PeerSamples
         new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true }),
         new MemoryReport(1L << 36, 1L << 35),
         new MemoryReport(1L << 36, 1) { IsDiskShort = true },
+        new MemoryReport(1L << 36, 1) { IsMakingRoom = true },
         new BucketsLacked(BucketSet.All()),
         new PushAck(17, 5, 0) { BeyondGap = new WriteRange(12, 15) },
         new ListUnderWay(long.MaxValue),

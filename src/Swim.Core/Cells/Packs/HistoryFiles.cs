@@ -21,6 +21,9 @@ internal sealed class HistoryFiles(HeldMemory memory)
     /// <summary>True while more ended workflows wait to be sealed than memory should hold: repair then begins no further bucket.</summary>
     public bool IsBehind { get; set; }
 
+    /// <summary>True while sealing is not due, or its last try found too little or could not write. False until it has looked.</summary>
+    public bool IsSealingIdle { get; set; }
+
     /// <summary>The memory that sealing has freed since the last checkpoint began. A start would need it again for the replay.</summary>
     public long FreedBytes { get; set; }
 

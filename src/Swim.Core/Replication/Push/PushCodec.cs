@@ -44,7 +44,12 @@ internal static class PushCodec
                 MemoryReport.Level,
                 static report => report.IsDiskShort,
                 static (ref to, report) => to.Write(report.IsDiskShort),
-                static (ref from, report) => report with { IsDiskShort = from.ReadBoolean() }));
+                static (ref from, report) => report with { IsDiskShort = from.ReadBoolean() })
+            .Then(
+                MemoryReport.Level,
+                static report => report.IsMakingRoom,
+                static (ref to, report) => to.Write(report.IsMakingRoom),
+                static (ref from, report) => report with { IsMakingRoom = from.ReadBoolean() }));
 
         table.Add(MessageType.GossipCells, new WireForm<GossipCells>(
             1,

@@ -1,0 +1,88 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication.Packs;
+using Swim.Simulation.Nodes;
+using Xunit;
+using static Swim.Simulation.Tests.History.SealingCluster;
+
+namespace Swim.Simulation.Tests.History;
+
+/// <summary>Jobs come faster than a node with little memory can save what it has sealed.</summary>
+public sealed class SmallMemoryTests
+{
+    private const int Callers = 16;
+
+    private static readonly MemoryShares Shares = new(32 << 20);
+    private static readonly string Large = Succeeds.Replace("1", $"\"{new string('x', 20_000)}\"", StringComparison.Ordinal);
+    private static readonly string Waits = Large.Replace("}]", """},{"id":"b","tool":"handler:none"}]""", StringComparison.Ordinal);
+
+    private readonly List<string> _refusals = [];
+    private readonly Queue<WorkflowId> _awaited = [];
+    private int _sent;
+    private int _open;
+    private int _accepted;
+
+    [Fact]
+    public void Each_start_fits_into_the_memory_and_no_job_is_refused_for_good()
+    {
+        var cluster = Start(3);
+        var heldAtStart = new List<long>();
+        cluster.Nodes[^1].SlowSyncMax = TimeSpan.FromMilliseconds(40);
+
+        for (var life = 0; life < 4; life++)
+        {
+            Load(cluster, Large, seconds: 4 + life);
+            cluster.Nodes[^1].Crash(losesPower: false);
+            cluster.Nodes[^1].Start();
+            heldAtStart.Add(cluster[2].HeldBytes);
+        }
+
+        Assert.Contains("BUSY", _refusals);
+        Assert.DoesNotContain("MEMORY_FULL", _refusals);
+        Assert.InRange(heldAtStart.Max(), Shares.RefusesAt, Shares.Bytes / 3 * 2);
+        Assert.InRange(_accepted, 1_500, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_node_that_is_full_of_open_workflows_says_so()
+    {
+        var cluster = Start(1);
+
+        Load(cluster, Waits, seconds: 10);
+        cluster.Restart();
+
+        Assert.Equal("MEMORY_FULL", Assert.IsType<Refused>(cluster.Ask(Submission("last"))).Code);
+    }
+
+    private static SealingCluster Start(int nodes) => new(nodes, adjust: static world =>
+    {
+        world.Sealing = new SealingOptions { Quiet = TimeSpan.FromSeconds(1) };
+        world.Settings = static drawn => drawn with { MemoryBytes = Shares.Bytes };
+        world.LogSizes = new();
+    });
+
+    private void Load(SealingCluster cluster, string json, double seconds)
+    {
+        var first = cluster.Nodes[0];
+        for (var step = 0; step < seconds * 100; step++)
+        {
+            for (var free = Callers - _open; free > 0 && first.Serves; free--)
+            {
+                _open++;
+                Submit(first, Submission($"k{_sent++}", json), awaitsEnd: json == Large);
+            }
+
+            while (_awaited.TryDequeue(out var id)) first.Ask(new GetCommand("default", id, TimeSpan.FromSeconds(10)), _ => _open--);
+            cluster.Run(0.01);
+        }
+    }
+
+    private void Submit(SimNode node, SubmitCommand submit, bool awaitsEnd) => node.Ask(submit, reply =>
+    {
+        if (reply is Refused refused) _refusals.Add(refused.Code);
+        else _accepted++;
+        if (reply is Submitted && awaitsEnd) _awaited.Enqueue(submit.Id);
+        else _open--;
+    });
+}
