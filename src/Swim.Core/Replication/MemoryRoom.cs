@@ -50,7 +50,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
     private MemoryReport Own => new(Shares.Bytes, HeldBytes) { IsDiskShort = IsDiskShort, IsMakingRoom = IsMakingRoom };
 
-    // A start holds again what was sealed since the last checkpoint, so that counts as well.
+    // After a crash, what was sealed since the last checkpoint is in memory again, so it counts too.
     private bool IsMakingRoom => HeldBytes >= Shares.RefusesAt
         ? call.Settings.Sealing is not null && !store.History.IsSealingIdle
         : HeldBytes + store.History.FreedBytes >= Shares.WaitsAt;
@@ -61,14 +61,13 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>Why new work of that size is refused; null where there is room.</summary>
     public Refused? WhyNotTake(int bucket, long bytes)
     {
-        var full = Find(bucket, owner => owner.IsDiskShort
-            || (!owner.IsMakingRoom && (owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt)));
-        if (full is null) return Find(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? Busy(busy) : null;
-        if (full is not (var node, { IsDiskShort: true })) return Refusal(full);
-        return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : new Refused(
-            RefusalReason.ResourceExhausted, "DISK_FULL",
-            $"The disk of {call.Placement.NameOf(node)} is nearly full. Ended workflows stay for the retention of "
-            + $"{DurationText.Of(call.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or add space.");
+        if (Find(bucket, static owner => owner.IsDiskShort) is var (shortOfDisk, _))
+            return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : DiskShort(shortOfDisk);
+        if (Find(bucket, IsFull) is { } full) return Refusal(full);
+        return Find(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? Busy(busy) : null;
+
+        bool IsFull(MemoryReport owner) =>
+            !owner.IsMakingRoom && (owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt);
     }
 
     /// <summary>The same for what belongs to work that was accepted, such as an event.</summary>
@@ -141,6 +140,11 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
 
         return null;
     }
+
+    private Refused DiskShort(NodeId node) => new(
+        RefusalReason.ResourceExhausted, "DISK_FULL",
+        $"The disk of {call.Placement.NameOf(node)} is nearly full. Ended workflows stay for the retention of "
+        + $"{DurationText.Of(call.Settings.Forgetting.Retention)}: delete some ('swim bulk delete'), lower --retention, or add space.");
 
     private Refused Busy(NodeId node) => new(
         RefusalReason.ResourceExhausted, "BUSY",

@@ -35,11 +35,12 @@ public sealed class SmallMemoryTests
             Load(cluster, Large, seconds: 4 + life);
             cluster.Nodes[^1].Crash(losesPower: false);
             cluster.Nodes[^1].Start();
-            heldAtStart.Add(cluster[2].HeldBytes);
+            heldAtStart.Add(cluster.Nodes[^1].Replica!.HeldBytes);
         }
 
         Assert.Contains("BUSY", _refusals);
         Assert.DoesNotContain("MEMORY_FULL", _refusals);
+        // The lower end shows that some start found the node full.
         Assert.InRange(heldAtStart.Max(), Shares.RefusesAt, Shares.Bytes / 3 * 2);
         Assert.InRange(_accepted, 1_500, int.MaxValue);
     }
