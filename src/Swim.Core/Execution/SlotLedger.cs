@@ -205,7 +205,18 @@ public sealed class SlotLedger(int slots)
         // It may stand still, so it comes last.
         public bool IsSlow => Silent > 2;
 
-        public bool Precedes(Account other) => IsSlow == other.IsSlow ? bids.Order.CompareTo(other.Bids.Order) < 0 : other.IsSlow;
+        public bool Precedes(Account other) => IsSlow == other.IsSlow ? Place.CompareTo(other.Place) < 0 : other.IsSlow;
+
+        // Credits in hand count before age. All executors hear the same bids: by age alone, each would give all its free slots to one
+        // planner, which returns most of them while the others wait.
+        private (byte Priority, long Turn, long Outstanding, long SinceMs) Place
+        {
+            get
+            {
+                var order = bids.Order;
+                return ((byte)order.Priority, order.Turn, Outstanding, order.SinceMs);
+            }
+        }
 
         // The slots that it hopes for went to others, or there is something to preempt.
         public bool WaitsToHear(SlotLoad load) =>

@@ -1,6 +1,8 @@
 using Swim.Core.Execution;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Execution;
@@ -83,6 +85,16 @@ public sealed class SlotLedgerTests
             Say(A, demand: 1, reserve: 0, used: used);
             Assert.DoesNotContain(Grant(running: 4), static told => told.Planner == A && told.Granted > 4);
         }
+    }
+
+    [Theory]
+    [InlineData(4, 2, 2)]
+    [InlineData(1, 0, 1)]
+    public void Planners_with_equal_tasks_share_the_free_slots_and_the_oldest_task_gets_the_first(int free, long ofYounger, long ofOlder)
+    {
+        _ledger.OnDemand(A, new CreditDemand(1, 1, 4, 0, 0, 0) { Bids = [new Bid(new Precedence(Priority.Normal, SinceMs: 20), 4)] });
+        _ledger.OnDemand(B, new CreditDemand(1, 1, 4, 0, 0, 0) { Bids = [new Bid(new Precedence(Priority.Normal, SinceMs: 10), 4)] });
+        Assert.Equal([ofYounger, ofOlder], Grant(running: 4 - free).Select(static told => told.Granted));
     }
 
     private void Say(NodeId planner, int demand, int reserve, long used = 0, long returned = 0) =>
