@@ -88,6 +88,7 @@ public static class CommandLine
         root.Add(RttCommand.Create(runner));
         root.Add(MonitorCommand.Create(runner));
         root.Add(RingCommand.Create(runner));
+        root.Add(ElectCommand.Create(runner));
         root.Add(DrainCommand.Create(runner));
         root.Add(LeaveCommand.Create(runner));
         root.Add(RemoveCommand.Create(runner));

@@ -278,6 +278,11 @@ public sealed partial class SwimClient : IDisposable
     public Task<KeysResponse> RemoveKeyAsync(RemoveKeyRequest request, CancellationToken cancel = default) =>
         _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).RemoveKeyAsync(request, call), KeyRounds, cancel);
 
+    /// <summary>Lets the members vote on where a centre would be best. The result is advice, and moves nothing.</summary>
+    /// <exception cref="SwimException">As <c>Elect</c> in cluster.proto says, or no server answered.</exception>
+    public Task<ElectResponse> ElectAsync(CancellationToken cancel = default) =>
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ElectAsync(new ElectRequest(), call), KeyRounds, cancel);
+
     /// <summary>Makes every member refuse the token with that ID, for good.</summary>
     public Task<RevokeTokenResponse> RevokeTokenAsync(string tokenId, CancellationToken cancel = default) => _caller.CallAsync(
         (invoker, call) => new Cluster.ClusterClient(invoker).RevokeTokenAsync(new() { TokenId = tokenId }, call), TimeSpan.Zero, cancel);

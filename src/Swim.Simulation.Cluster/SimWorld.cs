@@ -46,6 +46,9 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
     public bool HasLongTurns { get; set; }
 
+    /// <summary>What work costs the nodes; null where it takes no time. Set before the first one starts.</summary>
+    public ProcessorCosts? Costs { get; set; }
+
     /// <summary>When nodes write history files, in a scenario that does so; else null.</summary>
     public SealingOptions? Sealing { get; set; }
 

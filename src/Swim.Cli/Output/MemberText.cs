@@ -14,6 +14,7 @@ public static class MemberText
         table.Add("addresses", $"{member.Host}, gRPC {Text(member.GrpcPort)}, HTTP {Text(member.HttpPort)}, UDP {Text(member.UdpPort)}");
         table.Add("zone", member.Zone.Length == 0 ? "-" : member.Zone);
         table.Add("weight", Text(member.Weight));
+        if (member.CentreShare > 0) table.Add("centre", $"asks to plan {Text(member.CentreShare)} % of all workflows");
         table.Add("slots", Text(member.Slots));
         table.Add("can also run", member.Capabilities.Count == 0 ? "-" : string.Join(", ", member.Capabilities));
         table.Add("epoch", $"{Text(member.Epoch)}, incarnation {Text(member.Incarnation)}");

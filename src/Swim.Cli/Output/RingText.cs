@@ -17,10 +17,20 @@ public static class RingText
 
     private static void WriteRemarks(TextWriter writer, GetRingResponse ring)
     {
-        About(writer, ring.Members.Where(static member => member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound), "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
+        foreach (var member in ring.Members.Where(static member => member.CentreShare > 0)) About(writer, [member], AsCentre(ring, member));
+        About(writer, ring.Members.Where(member => ring.Centre.Length == 0 && member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound), "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
         About(writer, ring.Members.Where(static member => member.Flapping), Remark.Flaps);
         About(writer, ring.Members.Where(member => ring.OnOtherRings.Contains(member.NodeId)), "last reported a different ring");
         if (ring.Changing) writer.WriteLine("members joined or left: the ring is about to change");
+    }
+
+    private static string AsCentre(GetRingResponse ring, RingMember member)
+    {
+        if (ring.Centre == member.NodeId) return $"the centre, first owner of {Text(member.CentreShare)} % of the buckets";
+        if (ring.Changing) return "asks to be the centre";
+        return ring.Centre.Length > 0
+            ? "asks to be the centre, but a member with a lower ID does too"
+            : "asks to be the centre, but a member is older than 0.4: upgrade or remove it";
     }
 
     private static void About(TextWriter writer, IEnumerable<RingMember> members, string what) => Remark.Write(writer, members.Select(static member => member.Name), what);

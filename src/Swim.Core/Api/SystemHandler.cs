@@ -10,7 +10,7 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Takes in the commands that write the system bucket, on one of its home owners or, where those are down, on a stand-in: the removal of
-/// a member, and another language level. Answers once the write is on two disks, or after a while with what was reached.
+/// a member, another language level, and the like. Answers once the write is on two disks, or after a while with what was reached.
 /// </summary>
 internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks)
 {
@@ -63,6 +63,19 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         if (revoked.Count >= Revocations.Max) return TooManyRevoked;
         if (!revoked.Contains(command.Token)) Write(Revocations.KeyOf(command.Token));
         return Await(asker, static level => new TokenRevoked(level));
+    }
+
+    /// <summary>Writes the votes that have changed, and counts all. Advice need not wait for a second disk.</summary>
+    public Reply Serve(ElectCommand command)
+    {
+        if (NotOwner is { } refusal) return refusal;
+        foreach (var (voter, candidate) in command.Ballots.Where(ballot => call.Placement.Find(ballot.Voter) is not null))
+        {
+            var totals = Election.TotalsOf(store, voter);
+            if (!totals.IsFor(candidate)) writes.WriteSystem(VoterTotals.KeyOf(voter), CellPayloads.Write(totals.VoteFor(candidate).Write));
+        }
+
+        return new VotesCounted(Election.Count(store, call.Placement));
     }
 
     /// <summary>Time has passed, or somebody has acknowledged something: answers whoever waited for that.</summary>

@@ -83,6 +83,9 @@ public enum CellKind : byte
     /// <summary>Register, of a top-level workflow: whether an element that is a saga stays or rolls back. Subkey (saga).</summary>
     SagaVerdict = 0x1B,
 
+    /// <summary>Register, in the system bucket: the votes for a centre that a member has given and taken back. Subkey (voter).</summary>
+    Votes = 0x1C,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

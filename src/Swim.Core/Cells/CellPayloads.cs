@@ -195,6 +195,7 @@ public static class CellPayloads
             case CellKind.RunZone: RunZone.Read(ref reader); break;
             case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
+            case CellKind.Votes: VoterTotals.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

@@ -77,7 +77,7 @@ internal sealed class OpenRecord
     /// <summary>What is to be appended; <paramref name="own"/> are the <see cref="OwnFrames"/>.</summary>
     public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
-        var record = new Persist(Encode(writerId, own, bound), TouchedBuckets.Of(Ascending(_buckets)));
+        var record = new Persist(Encode(writerId, own, bound), TouchedBuckets.Of(Ascending(_buckets))) { Cells = CellsIn(own) + CellsIn(_received) };
         Clear();
         return record;
     }
@@ -89,6 +89,13 @@ internal sealed class OpenRecord
         _received.Clear();
         _forgettings.Clear();
         _dropped.Clear();
+    }
+
+    private static int CellsIn(IReadOnlyList<DeltaFrame> frames)
+    {
+        var cells = 0;
+        for (var at = 0; at < frames.Count; at++) cells += frames[at].Cells.Count;
+        return cells;
     }
 
     private List<int> Ascending(IEnumerable<int> buckets)

@@ -30,6 +30,7 @@ internal enum CommandType : byte
     Find = 18,
     Input = 19,
     Overview = 20,
+    Elect = 21,
 }
 
 /// <summary>The same for replies.</summary>
@@ -55,6 +56,7 @@ internal enum ReplyType : byte
     Found = 18,
     Input = 19,
     Overview = 20,
+    VotesCounted = 21,
     NamespaceUse = 24,
 }
 
@@ -85,6 +87,7 @@ internal static class Calls
         Add(CommandType.RemoveMember, RemoveMemberCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.RaiseLevel, RaiseLevelCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.RevokeToken, RevokeTokenCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
+        Add(CommandType.Elect, ElectCommand.Form, static (api, _, command) => api.System.Serve(command));
 
         Replies.Add(ReplyType.Submitted, Submitted.Form);
         Replies.Add(ReplyType.ViewWithNames, ForwardCodec.ViewWithNames);
@@ -107,6 +110,7 @@ internal static class Calls
         Replies.Add(ReplyType.MemberRemoved, MemberRemoved.Form);
         Replies.Add(ReplyType.LevelAccepted, LevelAccepted.Form);
         Replies.Add(ReplyType.TokenRevoked, TokenRevoked.Form);
+        Replies.Add(ReplyType.VotesCounted, VotesCounted.Form);
     }
 
     private delegate Reply? Serving<in T>(CommandParts api, Origin asker, T command);

@@ -55,13 +55,27 @@ public sealed class Placement
     /// </summary>
     public int AcksForK => InjectedBugs.Is(Mutant.AloneCountsForTwo) ? Math.Min(2, LiveMembers) : Math.Clamp(Map.Members.Length, 1, 2);
 
-    /// <summary>Who has a place on the ring by <paramref name="members"/>, ascending.</summary>
-    public static RingMember[] RingOf(NodeId self, MembersSnapshot members) =>
-    [
-        .. members.Members.Values
+    /// <summary>Who has a place on the ring by <paramref name="members"/>, ascending, and which of them is the centre.</summary>
+    public static RingMember[] RingOf(NodeId self, MembersSnapshot members)
+    {
+        var ring = members.Members.Values
             .Where(member => member.IsOnRing || (member.Id == self && !member.Meta.IsLeaving) || (InjectedBugs.Is(Mutant.RemovedKeepsPlace) && (self.Value & 2) == 0))
-            .Select(static member => member.AsRingMember),
-    ];
+            .Select(static member => member.AsRingMember)
+            .ToArray();
+        if (CentreOf(members) is not { } centre) return ring;
+        var place = Array.FindIndex(ring, member => member.Id == centre.Id);
+        ring[place] = ring[place] with { CentreShare = centre.Meta.CentreShare };
+        return ring;
+    }
+
+    // The lowest ID of those that ask for it. Nobody while a member is too old, down or not: that one would make another ring for ever.
+    private static MemberRecord? CentreOf(MembersSnapshot members)
+    {
+        var all = members.Members.Values;
+        var first = all.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
+        var counts = first is not null && all.All(static member => member.State == MemberState.Left || member.Meta.Level >= LanguageLevel.OfCentre);
+        return counts ? first : null;
+    }
 
     /// <summary>The placement for <paramref name="members"/>, all of whom are on the ring that should be.</summary>
     public static Placement Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, Placement? previous) =>

@@ -25,6 +25,9 @@ public sealed class BucketMap
     /// <summary>The members in the order of their ids.</summary>
     public ReadOnlySpan<RingMember> Members => _members;
 
+    /// <summary>The member that is the first owner of a share of all buckets, whatever the bounds; null where all are equal.</summary>
+    public RingMember? Centre { get; private init; }
+
     /// <summary>How many home owners each bucket has: R, or the number of members where that is less.</summary>
     public int Replicas { get; }
 
@@ -47,8 +50,13 @@ public sealed class BucketMap
         var perBucket = Math.Min(replicas, sorted.Length);
         var zones = new Zones(sorted, perBucket);
         var shares = FairShares.Of(zones, Array.ConvertAll(sorted, static member => member.EffectiveWeight), perBucket);
-        var owners = PlaceAll(sorted, perBucket, BoundedOwners.Place(clusterId, ring, zones, sorted, perBucket, shares));
-        return new BucketMap(ring, sorted, shares, owners, perBucket, FingerprintOf(clusterId, sorted, replicas));
+        var placed = BoundedOwners.Place(clusterId, ring, zones, sorted, perBucket, shares);
+        var centre = Array.FindIndex(sorted, static member => member.CentreShare > 0);
+        if (centre >= 0) Ring.Centre.PutFirst(sorted, centre, placed, perBucket);
+        return new BucketMap(ring, sorted, shares, PlaceAll(sorted, perBucket, placed), perBucket, FingerprintOf(clusterId, sorted, replicas))
+        {
+            Centre = centre >= 0 ? sorted[centre] : null,
+        };
     }
 
     /// <summary>The home owners of <paramref name="bucket"/>, first owner first; empty only where there are no members.</summary>

@@ -8,12 +8,15 @@ public static class LanguageLevel
 {
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
-    /// 3 adds compensation, retry policies, circuit breakers and limits that adapt.
+    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, and a centre.
     /// </summary>
     public const int Spoken = 3;
 
     /// <summary>The level of the fields that answer failures.</summary>
     internal const int OfFailures = 3;
+
+    /// <summary>From this level on, a node makes its ring with a centre, and counts votes for one.</summary>
+    public const int OfCentre = 3;
 
     /// <summary>From this level on, a node passes over fields at the end of a message that it does not know.</summary>
     internal const int SkipsFields = 3;

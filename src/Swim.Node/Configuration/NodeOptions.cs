@@ -65,6 +65,12 @@ public sealed record NodeOptions
     /// </summary>
     public int Weight { get; init; } = 1;
 
+    /// <summary>Whether this node asks to plan the workflows of the whole cluster. Default: it does not.</summary>
+    public OrchestratorMode Orchestrator { get; init; }
+
+    /// <summary>The percentage of all workflows that it plans in <see cref="OrchestratorMode.Hybrid"/>, 1 to 100. Default 50.</summary>
+    public int CentreShare { get; init; } = 50;
+
     /// <summary>How many tasks run here at once; 0 runs none. Default the greater of 16 and four for each core.</summary>
     public int Slots { get; init; } = Math.Max(16, 4 * Environment.ProcessorCount);
 

@@ -24,6 +24,8 @@ public static class NodeSettings
         Text("zone", "NAME", "Zone of the node; replicas are spread over zones.", (o, v) => o with { Zone = v }),
         Text("tags", "KEY=VALUE,...", "Labels of the node. The label region names its region.", (o, v) => o with { Tags = v }),
         Integer("weight", "N", "The node's share of data and tasks, relative to the other nodes.", (o, v) => o with { Weight = v }),
+        new("orchestrator", "MODE", "centralized: this node plans all workflows. hybrid: a share of them. Default: decentralized.", Orchestrator),
+        new("centre-share", "PERCENT", "The share of all workflows that this node plans with --orchestrator hybrid.", CentreShare),
         Text("capabilities", "NAME,...", "What the node has for tasks that need or prefer it, such as gpu.",
             (o, v) => o with { Capabilities = v.Split([',', ';', ' '], StringSplitOptions.RemoveEmptyEntries) }),
         Duration("aging", "How long a task waits until it rises by one priority; the same on every node.", (o, v) => o with { Aging = v }),
@@ -157,6 +159,25 @@ public static class NodeSettings
         fault = "must be a whole number or 'all'.";
         if (text.Equals("all", StringComparison.OrdinalIgnoreCase)) return options with { Replicas = ReplicaSettings.AllMembers };
         return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? options with { Replicas = number } : null;
+    }
+
+    private static NodeOptions? Orchestrator(NodeOptions options, string text, out string fault)
+    {
+        fault = "must be decentralized, centralized or hybrid.";
+        return text.ToUpperInvariant() switch
+        {
+            "DECENTRALIZED" or "DECENTRALISED" => options with { Orchestrator = OrchestratorMode.Decentralized },
+            "CENTRALIZED" or "CENTRALISED" => options with { Orchestrator = OrchestratorMode.Centralized },
+            "HYBRID" => options with { Orchestrator = OrchestratorMode.Hybrid },
+            _ => null,
+        };
+    }
+
+    private static NodeOptions? CentreShare(NodeOptions options, string text, out string fault)
+    {
+        fault = "is not a whole percentage: write 25 or 25% for a quarter.";
+        var digits = text.TrimEnd('%').TrimEnd();
+        return int.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var share) ? options with { CentreShare = share } : null;
     }
 
     // YAML turns a bare on into true.

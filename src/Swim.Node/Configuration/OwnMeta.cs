@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Swim.Core.Membership;
+using Swim.Core.Ring;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -18,6 +19,7 @@ internal static class OwnMeta
             Capabilities = CapabilitiesOf(options),
             Tags = MemberTags.Ordered(options.Tags),
             Weight = options.Weight,
+            CentreShare = CentreShareOf(options),
             Versions = PacketVersions.Spoken,
             Level = LanguageLevel.Spoken,
         };
@@ -33,4 +35,11 @@ internal static class OwnMeta
     /// <summary>How many bytes it takes at most, whatever ports are free; 0 where the options do not say where it is reached.</summary>
     public static int BytesAtMost(NodeOptions options) =>
         IPAddress.TryParse(options.Bind, out _) ? Of(options, ushort.MaxValue, ushort.MaxValue, ushort.MaxValue).BytesAtMost : 0;
+
+    private static int CentreShareOf(NodeOptions options) => options.Orchestrator switch
+    {
+        OrchestratorMode.Centralized => Centre.ShareOfAll,
+        OrchestratorMode.Hybrid => options.CentreShare,
+        _ => 0,
+    };
 }

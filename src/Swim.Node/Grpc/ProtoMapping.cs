@@ -71,6 +71,7 @@ internal static class ProtoMapping
         Slots = member.Meta.Slots,
         RttUs = Micros(roundTrip),
         Weight = member.Meta.Weight,
+        CentreShare = member.Meta.CentreShare,
         Flapping = isFlapping,
         ProtocolOldest = member.Meta.Versions.Oldest,
         ProtocolNewest = member.Meta.Versions.Newest,

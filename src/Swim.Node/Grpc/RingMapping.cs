@@ -18,6 +18,7 @@ internal static class RingMapping
             Buckets = Buckets.Count,
             Replicas = map.Replicas,
             Changing = replica.Keeper.Waits,
+            Centre = map.Centre?.Id.ToString() ?? "",
             Bucket = workflow is { } id ? Buckets.BucketOf(id.Place) : -1,
         };
         response.Members.AddRange(Counted(placement, members, roundTripTo).Values);
@@ -54,6 +55,7 @@ internal static class RingMapping
         var shown = new V1.RingMember { NodeId = member.Id.ToString(), Zone = member.Zone, Weight = member.Weight, RttUs = ProtoMapping.Micros(roundTripTo(member.Id)) };
         if (!members.Members.TryGetValue(member.Id, out var record)) return shown;
         shown.Name = record.Meta.Name;
+        shown.CentreShare = record.Meta.CentreShare;
         shown.State = ProtoMapping.ToProto(record.State);
         (shown.Epoch, shown.Incarnation) = (record.Epoch, record.Incarnation);
         shown.Capabilities.AddRange(record.Meta.CapabilityList());

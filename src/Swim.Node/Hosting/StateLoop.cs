@@ -123,8 +123,8 @@ internal sealed class StateLoop : IDisposable
     public int PlansAmong => _plansAmong;
 
     /// <summary>
-    /// The ring, while new workflows are best planned here: every member stores all of them anyway, none has a greater weight, and this
-    /// one has time. Else null.
+    /// The ring, while new workflows are best planned here: every member stores all of them anyway, none has a greater weight or is the
+    /// centre, and this one has time. Else null.
     /// </summary>
     public BucketMap? MapWhileIdle => _mapWhileIdle;
 
@@ -405,7 +405,7 @@ internal sealed class StateLoop : IDisposable
 
     private static bool AreAllAlike(BucketMap map)
     {
-        if (map.Replicas != map.Members.Length || map.Members.IsEmpty) return false;
+        if (map.Replicas != map.Members.Length || map.Members.IsEmpty || map.Centre is not null) return false;
         foreach (var member in map.Members)
         {
             if (member.Weight != map.Members[0].Weight) return false;

@@ -174,6 +174,13 @@ public sealed class SimNode : IReceiver
         _process?.Membership.AnnounceWeight(weight);
     }
 
+    /// <summary>The percentage of all buckets that it asks to plan as the centre, or will from its next life on.</summary>
+    public int CentreShare
+    {
+        get => _setup.Meta.CentreShare;
+        set => _setup = _setup with { Meta = _setup.Meta with { CentreShare = value } };
+    }
+
     /// <summary>The level of the workflow language that it understands, or will from its next life on.</summary>
     public int Level => _setup.Meta.Level;
 

@@ -63,6 +63,7 @@ internal sealed class StateHost
             EndTurn = EndTurn,
         };
         _turns = world.HasLongTurns ? new TurnLengths(new Prng(_prng.NextUInt64())) : null;
+        Processor = world.Costs is { } costs ? new Processor(costs, world.Timeline, setup.Index, life, EndTurn) : null;
         _log.ReadAside(Replica);
     }
 
@@ -87,25 +88,20 @@ internal sealed class StateHost
     /// <summary>The slots of this node, for checkers to look at.</summary>
     public SchedulerCore Scheduler { get; }
 
+    /// <summary>Null where work takes no time.</summary>
+    public Processor? Processor { get; }
+
     /// <summary>How many frames were no messages.</summary>
     public long Malformed { get; private set; }
 
     /// <summary>Begins.</summary>
-    public void Start()
-    {
-        _kernel.Start(_clock.Now);
-        AfterInput();
-    }
+    public void Start() => Give(() => _kernel.Start(_clock.Now));
 
     /// <summary>The membership core sees other members; the kernel, on its own loop, hears of it a little later.</summary>
     public void OnMembers(MembersSnapshot members)
     {
         _members = members;
-        HandOver(() =>
-        {
-            _kernel.OnMembers(_clock.Now, members);
-            AfterInput();
-        });
+        HandOver(() => Give(() => _kernel.OnMembers(_clock.Now, members)));
     }
 
     // From one loop of the node to the other, in order.
@@ -128,9 +124,9 @@ internal sealed class StateHost
 
     private void Take(NodeId from, ReadOnlyMemory<byte> frame)
     {
-        if (PeerCodec.TryDecode(frame, out var message)) _kernel.OnMessage(_clock.Now, from, message!);
-        else Malformed++;
-        AfterInput();
+        if (PeerCodec.TryDecode(frame, out var message))
+            Give(() => _kernel.OnMessage(_clock.Now, from, message!), Processor is null ? 0 : PeerBatch.PartsOf(message!).Count());
+        else Give(() => Malformed++);
     }
 
     /// <summary>A client asks. <paramref name="onReply"/> is called at most once: never where the process ends first.</summary>
@@ -138,8 +134,7 @@ internal sealed class StateHost
     {
         var id = ++_lastAsked;
         _asked[id] = onReply;
-        _kernel.OnCommand(_clock.Now, id, command);
-        AfterInput();
+        Give(() => _kernel.OnCommand(_clock.Now, id, command), messages: 1);
     }
 
     /// <summary>A worker connects. Gives what takes its messages.</summary>
@@ -147,19 +142,11 @@ internal sealed class StateHost
     {
         var connection = _workers.Count;
         _workers.Add(onOutput);
-        return input =>
-        {
-            _kernel.OnWorker(_clock.Now, connection, input);
-            AfterInput();
-        };
+        return input => Give(() => _kernel.OnWorker(_clock.Now, connection, input), messages: 1);
     }
 
     /// <summary>Takes no new task.</summary>
-    public void Stop()
-    {
-        _kernel.Drain(_clock.Now, true);
-        AfterInput();
-    }
+    public void Stop() => Give(() => _kernel.Drain(_clock.Now, true));
 
     /// <summary>True when the node leaves and has nothing left.</summary>
     public bool HasLeftNothing => _kernel.HasLeftNothing;
@@ -172,27 +159,23 @@ internal sealed class StateHost
         else _log.Kill(disk);
     }
 
-    private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome)
-    {
-        _kernel.OnTaskFinished(_clock.Now, attempt, outcome);
-        AfterInput();
-    }
+    private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome) => Give(() => _kernel.OnTaskFinished(_clock.Now, attempt, outcome));
 
-    private void OnHistoryDone(HistoryDone done)
-    {
-        _kernel.OnHistoryDone(_clock.Now, done);
-        AfterInput();
-    }
+    private void OnHistoryDone(HistoryDone done) => Give(() => _kernel.OnHistoryDone(_clock.Now, done));
 
-    private void OnFullChanged(bool isFull)
-    {
-        _kernel.OnDiskFull(_clock.Now, isFull);
-        AfterInput();
-    }
+    private void OnFullChanged(bool isFull) => Give(() => _kernel.OnDiskFull(_clock.Now, isFull));
 
-    private void OnDurable(long position)
+    private void OnDurable(long position) => Give(() => _kernel.OnPersisted(_clock.Now, position));
+
+    private void Give(Action input, int messages = 0)
     {
-        _kernel.OnPersisted(_clock.Now, position);
+        if (Processor is not null)
+        {
+            Processor.Enqueue(messages, input);
+            return;
+        }
+
+        input();
         AfterInput();
     }
 
@@ -232,6 +215,7 @@ internal sealed class StateHost
         switch (output)
         {
             case Persist persist:
+                Processor?.Spend(messages: 0, persist.Cells);
                 _log.Append(persist);
                 break;
             case HistoryJob job:
@@ -241,11 +225,8 @@ internal sealed class StateHost
                 Send(send);
                 break;
             case SetTimer timer:
-                _world.Timeline.At(_clock.ToVirtual(timer.DueTicks), new SimEvent(EventKind.StateTimer, _setup.Index, _life, default, () =>
-                {
-                    _kernel.OnTimer(_clock.Now, timer.Timer);
-                    AfterInput();
-                }));
+                _world.Timeline.At(_clock.ToVirtual(timer.DueTicks), new SimEvent(EventKind.StateTimer, _setup.Index, _life, default,
+                    () => Give(() => _kernel.OnTimer(_clock.Now, timer.Timer))));
                 break;
             case RemovalsChanged changed:
                 HandOver(() => OnRemovals?.Invoke(changed.Removals));
@@ -270,6 +251,7 @@ internal sealed class StateHost
                 break;
             case Answer answer:
                 Invariant.Holds(_asked.Remove(answer.CommandId, out var onReply), "a command is answered once");
+                Processor?.Spend(messages: 1, cells: 0);
                 onReply(answer.Reply);
                 break;
             case Notice notice:
@@ -293,6 +275,7 @@ internal sealed class StateHost
         var to = _world.IndexOf(send.To);
         if (to < 0) return;
         foreach (var part in PeerBatch.PartsOf(send.Message)) _world.Observers.OnSent(_setup.Index, to, part);
+        Processor?.Spend(PeerBatch.PartsOf(send.Message).Count(), cells: 0);
         var frame = PeerCodec.Encode(send.Message, Replica.Placement?.LevelOf(send.To) ?? 0);
         _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, frame);
     }

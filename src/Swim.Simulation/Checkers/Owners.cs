@@ -29,10 +29,15 @@ internal sealed class Owners(Simulator cluster)
     {
         var members = cluster.Nodes
             .Where(node => !node.HasLeft && !node.IsLeaving && (node.IsUp || !cluster.Removed.Contains(node.Index))).Select(static node => new RingMember(node.Id, node.Zone, node.Weight)).ToArray();
+        if (members.Where(member => AnnouncedShare(member.Id) > 0).OrderBy(static member => member.Id).ToList() is [var centre, ..])
+            members[Array.IndexOf(members, centre)] = centre with { CentreShare = AnnouncedShare(centre.Id) };
         if (_map is not null && members.SequenceEqual(_members)) return _map;
         _members = members;
         return _map = BucketMap.Build(Simulator.ClusterId, members, cluster.Replicas);
     }
+
+    // A mode counts from the next start on.
+    private int AnnouncedShare(NodeId id) => _byId[id].Members?.Members.GetValueOrDefault(id)?.Meta.CentreShare ?? _byId[id].CentreShare;
 
     /// <summary>True for a home owner of a bucket.</summary>
     public bool IsHome(SimNode node, int bucket) => bucket < Buckets.Count && Map().IsHomeOwner(bucket, node.Id);

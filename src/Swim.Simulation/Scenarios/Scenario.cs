@@ -38,6 +38,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         LeaveScenario.Scenario,
         RemoveScenario.Scenario,
         WeightsScenario.Scenario,
+        .. CentreScenarios.All,
         UpgradeScenario.Rolling,
         UpgradeScenario.Split,
         MajorityScenario.Scenario,

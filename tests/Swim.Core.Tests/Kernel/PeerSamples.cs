@@ -173,6 +173,8 @@ internal static class PeerSamples
         new AttemptHasKey(Attempt),
         new Forward(1, new FindCommand("default", "order-7")),
         new ForwardAnswer(1, new Found(Workflow)),
+        new Forward(1, new ElectCommand([new Ballot(new NodeId(7), new NodeId(9))])),
+        new ForwardAnswer(1, new VotesCounted([new VoteCount(new NodeId(9), 3)])),
         new Forward(1, new InputCommand("default", Workflow, "t", 2)),
         new ForwardAnswer(1, new InputShown("1"u8.ToArray(), "{}"u8.ToArray(), "[]"u8.ToArray(), 2)),
         new Forward(1, new OverviewCommand("default", SomeBuckets())),

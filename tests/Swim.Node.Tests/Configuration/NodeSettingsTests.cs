@@ -39,6 +39,9 @@ public sealed class NodeSettingsTests
     [Theory]
     [InlineData("SWIM_ALLOW_SHELL", "maybe", "SWIM_ALLOW_SHELL 'maybe' must be true or false")]
     [InlineData("SWIM_RETENTION", "7", "SWIM_RETENTION '7' is not a duration: write a number and ms, s, m, h, d or w")]
+    [InlineData("SWIM_ORCHESTRATOR", "1", "SWIM_ORCHESTRATOR '1' must be decentralized, centralized or hybrid")]
+    [InlineData("SWIM_CENTRE_SHARE", "0.5", "SWIM_CENTRE_SHARE '0.5' is not a whole percentage")]
+    [InlineData("SWIM_CENTRE_SHARE", "101", "--centre-share 101 is out of range: give 1 to 100")]
     [InlineData("SWIM_LOG_LEVEL", "loud", "SWIM_LOG_LEVEL 'loud' is not a level")]
     [InlineData("SWIM_SEEDS", "https://n1:7400", "has 'https://n1:7400'")]
     public void What_cannot_be_read_is_named(string name, string value, string says)
@@ -62,6 +65,15 @@ public sealed class NodeSettingsTests
     [Fact]
     public void What_Kubernetes_tells_of_a_service_is_no_port_of_a_node() =>
         Assert.Equal(new NodeOptions().GrpcPort, Read(Of(("SWIM_GRPC_PORT", "tcp://10.96.0.7:7400"))).GrpcPort);
+
+    [Theory]
+    [InlineData("", "30", 0)]
+    [InlineData("Decentralised", "", 0)]
+    [InlineData("CENTRALIZED", "30", 100)]
+    [InlineData("hybrid", "", 50)]
+    [InlineData("Hybrid", "30 %", 30)]
+    public void The_mode_says_which_share_a_node_asks_to_plan(string mode, string share, int asked) =>
+        Assert.Equal(asked, OwnMeta.Of(Read(Of(("SWIM_ORCHESTRATOR", mode), ("SWIM_CENTRE_SHARE", share))), 1, 2, 3).CentreShare);
 
     private static Func<string, string?> Of(params (string Name, string Value)[] variables) =>
         name => Array.Find(variables, variable => variable.Name == name).Value;

@@ -25,7 +25,7 @@ public sealed partial class RoleTests
         ("submit", "SubmitWorkflow SubmitWorkflows CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
             + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
             + "RollbackWorkflow WaiveEffects CancelKeepingEffects"),
-        ("operate", "Drain Leave RemoveMember DeleteWorkflow"),
+        ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow"),
         ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace"),
     ];
 

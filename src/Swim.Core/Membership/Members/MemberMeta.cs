@@ -48,6 +48,9 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
     /// <summary>The highest language level that it understands; 0 for the first release, which says nothing of it.</summary>
     public int Level { get; init; }
 
+    /// <summary>The percentage of all buckets that it asks to plan, as the <see cref="Centre"/>; 0 where it does not.</summary>
+    public int CentreShare { get; init; }
+
     /// <summary>What a member with a later program says besides.</summary>
     internal LaterFields Later { get; init; }
 
@@ -74,6 +77,7 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
         if (Weight is < 1 or > RingMember.WeightMax) yield return $"{nameof(Weight)} ({Weight}) must be 1 to {RingMember.WeightMax}.";
         if (!Versions.IsRange) yield return $"{nameof(Versions)} ({Versions}) must ascend from {PacketVersions.First} or more.";
         if (Level < 0) yield return $"{nameof(Level)} ({Level}) must not be negative.";
+        if (CentreShare is < 0 or > Centre.ShareOfAll) yield return $"{nameof(CentreShare)} ({CentreShare}) must be 0 to {Centre.ShareOfAll}.";
         if (MemberTags.FaultIn(Tags) is { } fault) yield return $"{nameof(Tags)} {fault}";
         else if (MemberTags.Ordered(Tags) != Tags) yield return $"{nameof(Tags)} must ascend by key, without blanks between them.";
         if (RecordCodec.EncodeMeta(this).Length > BytesMax) yield return $"All of it together must not exceed {BytesMax} bytes.";

@@ -1,0 +1,22 @@
+using System.Globalization;
+using Swim.V1;
+
+namespace Swim.Cli.Output;
+
+/// <summary>The votes for a centre, for people.</summary>
+internal static class ElectionText
+{
+    /// <summary>A line for each member with votes, then who did not vote, and what to do with the result.</summary>
+    public static void Write(TextWriter writer, ElectResponse election)
+    {
+        var table = new TextTable("NAME", "NODE", "VOTES");
+        foreach (var candidate in election.Candidates)
+            table.Add(candidate.Name, candidate.NodeId, candidate.Votes.ToString(CultureInfo.InvariantCulture));
+        table.WriteTo(writer);
+        foreach (var silent in election.Voters.Where(static voter => voter.Problem.Length > 0).GroupBy(static voter => voter.Problem))
+            Remark.Write(writer, silent.Select(static voter => voter.Name), $"no new vote. {Printable.Line(silent.Key)}");
+        writer.WriteLine(election.Candidates is [var leader, ..]
+            ? $"{Printable.Line(leader.Name)} leads. To make it the centre, restart it with --orchestrator centralized."
+            : "No member that is up has a vote. Try again.");
+    }
+}
