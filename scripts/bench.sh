@@ -14,6 +14,8 @@
 #   scripts/bench.sh delayed                                     memory, restart and lateness of an application with 100,000 delayed jobs
 #   scripts/bench.sh page                                        the web page over 100,000 runs and for 10,000 tasks; the cost of open pages
 #   scripts/bench.sh adapt [SEEDS, default 20] [PART...]         what is gained where things fail, simulated; parts: breaker, limit, routing
+#   scripts/bench.sh centre [PART...]                            simulated clusters with costs of real nodes; parts: compare (with and
+#                                                               without a centre), scale (as many nodes as end in ten minutes)
 #   scripts/bench.sh state [PART...]                            bytes of repair, merging, durable writes, healing, recovery of 1 M cells; starts no node
 #                                                               parts: cells, orset, durable, paced, heal, recovery
 #   scripts/bench.sh ring                                        how evenly buckets are shared, what a join moves, how long a ring takes; starts no node
@@ -27,7 +29,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|history|page|adapt|state|gossip|ring|membership'
+readonly NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|history|page|adapt|centre|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.
@@ -118,4 +120,9 @@ wait_ready alone
 wait_ready n0
 for name in n1 n2; do start_node "$name" --cluster bench3 "${ports[@]}" --seeds "${NODE_GRPC[n0]}"; done
 for name in n1 n2; do wait_ready "$name"; done
+if [[ $NAME == centre ]]; then
+  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll centre "$COMMIT" "${NODE_GRPC[alone]}" "${NODE_GRPC[n0]}" \
+    "${NODE_PID[alone]},${NODE_PID[n0]},${NODE_PID[n1]},${NODE_PID[n2]}" "${@:2}"
+  exit
+fi
 dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "${NODE_GRPC[alone]}" "${NODE_GRPC[n0]}" "$WORK" "$COMMIT" "$SECONDS_EACH"

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Swim.Benchmarks;
+using Swim.Benchmarks.Centre;
 using Swim.Benchmarks.Peers;
 using Swim.Client;
 
@@ -62,6 +63,12 @@ if (args is ["history", var ofBuild, var home, var size, .. var wanted] && int.T
         history.AddRange(await new HistoryBenchmark(home, ended).RunAsync(part));
     Report.Write(Console.Out, "history", ofBuild, history);
     return history.All(measure => measure.IsReached) ? 0 : 1;
+}
+
+if (args is ["centre", var simulated, var single, var triple, var processIds, .. var picked])
+{
+    int[] ids = [.. processIds.Split(',').Select(int.Parse)];
+    return await CentreCommand.RunAsync(simulated, ServerAddress.Parse(single), ServerAddress.Parse(triple), ids, picked);
 }
 
 if (args is ["gossip", var compiled])
