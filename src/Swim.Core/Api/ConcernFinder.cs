@@ -4,6 +4,7 @@ using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
@@ -62,7 +63,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
     private void AddUndos(WorkflowCells cells)
     {
         if (cells.Run!.Effects is not { } book) return;
-        foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started)) Add(cells.Relative(undo));
+        foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started)) Add(cells.Undo(undo));
     }
 
     private Concerns OfReady(OpenWork work)

@@ -9,6 +9,9 @@ namespace Swim.Core.Cells;
 /// </summary>
 internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId By = default)
 {
+    /// <summary>The highest generation that decodes. It is never raised.</summary>
+    public const int GenerationMax = int.MaxValue - 1;
+
     public HlcTimestamp Timestamp { get; private init; }
 
     /// <summary>Of a child that was reopened: the generation of its parent then.</summary>
@@ -24,7 +27,7 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
     {
         var (generation, phase, cause) = cell.Key.Subkey;
-        CellPayloads.Expect(reader.ReadArrayHeader() >= 2 && generation < int.MaxValue && (phase | cause) <= byte.MaxValue);
+        CellPayloads.Expect(reader.ReadArrayHeader() >= 2 && generation <= GenerationMax && (phase | cause) <= byte.MaxValue);
         return new PhaseEntry((int)generation, (WorkflowPhase)phase, (StopCause)cause, reader.ReadId())
         {
             Outer = reader.ReadIndex(),

@@ -15,11 +15,12 @@ public sealed partial class WorkflowCells
     /// <summary>Null for a top-level workflow.</summary>
     internal Lineage? Lineage => _flow?.Lineage;
 
-    /// <summary>Null for a top-level workflow, and while the parent is not all here.</summary>
-    internal WorkflowCells? Parent => Lineage is { } lineage ? Relative(lineage.Parent) : null;
+    /// <summary>Null for a top-level workflow, while the parent is not all here, and where that cannot have such a child.</summary>
+    internal WorkflowCells? Parent =>
+        Lineage is { } lineage && Relative(lineage.Parent) is { } parent && Kinship.MayDescend(lineage, parent) ? parent : null;
 
     /// <summary>The top-level workflow of its tree; null while that is not all here.</summary>
-    internal WorkflowCells? Root => Lineage is { } lineage ? Relative(lineage.Root) : this;
+    internal WorkflowCells? Root => Lineage is not { } lineage ? this : Relative(lineage.Root) is { Lineage: null } root ? root : null;
 
     /// <summary>The ID of that one.</summary>
     internal WorkflowId RootId => Lineage?.Root ?? Id;
@@ -46,6 +47,9 @@ public sealed partial class WorkflowCells
 
     private bool LacksLineage => Lineage is null && HeadOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
 
+    // A lineage is part of the ID, so no other can be true. What runs keeps its place in the tree, whatever is merged later.
+    private bool MayTakeLineage => !_wasRead || InjectedBugs.Is(Mutant.ChildIdWithoutInput);
+
     /// <summary>A workflow of the same bucket; null unless it can be run here.</summary>
     internal WorkflowCells? Relative(WorkflowId id) => Home?.Find(id) is { Definition: not null } cells ? cells : null;
 
@@ -57,7 +61,7 @@ public sealed partial class WorkflowCells
     {
         switch (cell.Key.Kind)
         {
-            case CellKind.Lineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
+            case CellKind.Lineage when MayTakeLineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
             case CellKind.PhaseEntered: Enter(CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from))); break;
             case CellKind.SagaVerdict: (_flow ??= new()).HasVerdicts = true; break;

@@ -17,6 +17,10 @@ public sealed partial class WorkflowCells
     private WorkflowCells? _nextAtPlace;
     private long _heldBytes;
     private bool _isTaken;
+    private bool _wasRead;
+
+    // Null unless a cell has come that contradicts what was read.
+    private Founding? _founding;
 
     internal WorkflowCells(WorkflowId id, int bucket, CellPages pages, Commons commons) =>
         (Id, Bucket, _cells, _commons) = (id, bucket, new CellList(id, pages), commons);
@@ -35,7 +39,7 @@ public sealed partial class WorkflowCells
 
     /// <summary>The submission; null until it arrived.</summary>
     public DefinitionValue? Submission =>
-        _definition ??= Find(CellKind.Definition, default) is { } cell ? CellPayloads.Definition(cell) : null;
+        _definition ??= Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null;
 
     /// <summary>The language level that a node must understand to run it; 0 until its definition arrived.</summary>
     public int Level
@@ -71,7 +75,9 @@ public sealed partial class WorkflowCells
             if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
             using var holding = TakeInHand();
             _commons.Budget.Spend(canonical.Length);
-            _read = (IsAboveThisNode ? null : _commons.Definitions.Of(canonical), true);
+            var definition = IsAboveThisNode ? null : _commons.Definitions.Of(canonical);
+            _read = (definition is not null && Kinship.Fits(Id, definition, Lineage) ? definition : null, true);
+            _wasRead = true;
             if (_read.Definition is { } read && !_isTaken) _commons.Memory.Use(read, canonical.Span);
             return _read.Definition;
         }
@@ -182,7 +188,20 @@ public sealed partial class WorkflowCells
     private ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
     // What the document was compiled to; null until it arrived, and where there is none.
-    private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? CellPayloads.Plan(cell) : null;
+    private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _founding?.Plan ?? CellPayloads.Plan(cell) : null;
+
+    private DefinitionValue SubmissionIn(Cell cell) => _founding is { } first
+        ? CellPayloads.Definition(cell) with { Namespace = first.Namespace, Definition = first.Definition, Input = first.Input }
+        : CellPayloads.Definition(cell);
+
+    // These all follow from the ID. Once they were read they stay, or queues and children would name tasks that are gone.
+    private void KeepFounding(Cell next)
+    {
+        if (next.Key.Kind is not (CellKind.Definition or CellKind.Plan) || next.Key.Subkey != default) return;
+        if (!_wasRead) _level = null;
+        else if (!next.Payload.Span.SequenceEqual(Find(next.Key.Kind, default) is { } known ? known.Payload.Span : default))
+            _founding ??= new Founding(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
+    }
 
     private bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
 
@@ -251,6 +270,7 @@ public sealed partial class WorkflowCells
         Version = version;
         if (cell.Key.Kind == CellKind.OutputTail) TailBytes += cell.Payload.Length - (Find(cell.Key.Kind, cell.Key.Subkey)?.Payload.Length ?? 0);
         if (cell.Key.Kind == CellKind.LogPage) LogBytes += cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
+        KeepFounding(cell);
         NoteFlow(cell, isNew: !spot.IsFound);
         _cells.Put(spot, cell);
         Follower?.OnCell(cell.Key);
@@ -317,4 +337,6 @@ public sealed partial class WorkflowCells
 
     private bool IsRival(WorkflowCells other) =>
         Submission is { Key.Length: > 0 } mine && other.Submission is { } its && its.Key == mine.Key && its.Namespace == mine.Namespace;
+
+    private sealed record Founding(string Namespace, Blob Definition, Blob Input, Blob? Plan);
 }

@@ -28,6 +28,7 @@ internal sealed class AttemptCommits(
         using var holding = cells.TakeInHand();
         var hasSucceeded = ended.Outcome.Kind == AttemptOutcomeKind.Succeeded;
         if (hasSucceeded && !flow.Rollbacks.Facts.TryNoteSuccess(cells, attempt, ended.Outcome.Output)) return false;
+        if (cells.HasImpossibleStatus(definition.Tasks[attempt.Task])) return true;
         AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);

@@ -50,7 +50,8 @@ internal sealed partial class DisplacedEnds(ReplicaCall call, CellStore store, R
     private static CellKey KeyOf(WorkflowId workflow, int task, TaskStatus end) =>
         new(workflow, CellKind.Displaced, CellPayloads.AttemptEndKey(task, end.Generation, end.Attempt, end.Detail.Executor));
 
-    private static DisplacedValue ValueOf(TaskStatus end) => new(end.Timestamp, end.Node, end.Detail.Failure.Code);
+    private static DisplacedValue ValueOf(TaskStatus end) =>
+        new(end.Timestamp, end.Node, CellPayloads.Clip(end.Detail.Failure.Code, TaskEnds.ErrorMessageBytesMax));
 
     private void OnFlip(WorkflowId workflow, int task, TaskStatus from, TaskStatus to)
     {

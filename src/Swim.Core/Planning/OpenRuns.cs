@@ -31,7 +31,7 @@ internal sealed class OpenRuns(ReplicaCall call, CellStore store, ClaimBook clai
             var wasAwake = derived.IsAwake;
             if (workflow.IsOpen || ReplacedResults.IsDue(workflow) || derived.IsToReview)
             {
-                workflow.Run!.TouchAll();
+                workflow.Run?.TouchAll();
                 mine.Add(id);
             }
 

@@ -133,6 +133,12 @@ internal sealed class Planner
     // It is the task's turn where it has just left the queue.
     private void Look(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
     {
+        if (cells.HasImpossibleStatus(task))
+        {
+            Forget(run.Definition, cells.Id, task.Index);
+            return;
+        }
+
         // A handler that returned a workflow has given up its slot and its limits.
         if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(run.Definition, cells.Id, task.Index);
         if (_flow.Follow(cells, run, task)) return;

@@ -35,6 +35,7 @@ internal sealed class ReplacedResults(ReplicaCall call, CellStore store, RunWrit
         // An answer opens its task again, and what is open has no result to compare with.
         while (!store.Budget.IsSpent && due.Take() is { } task)
         {
+            if (cells.HasImpossibleStatus(task)) continue;
             var stale = StaleInputs.OfTask(cells, run, task).ToList();
             if (stale.Exists(input => IsKnown(cells, input))) Answer(cells, run, task);
             else if (stale.Count > 0) undecided.Add(task.Index);

@@ -8,6 +8,9 @@ namespace Swim.Core.Primitives;
 /// <summary>Lists, texts and bytes in MessagePack, read within limits. Reading throws what <see cref="Malformed.Covers"/> names.</summary>
 internal static class Packed
 {
+    /// <summary>The greatest count that is read: far beyond any true one, and small enough for sums.</summary>
+    public const long CountMax = 1L << 50;
+
     public delegate void Writing<in T>(ref MessagePackWriter writer, T item);
 
     public delegate T Reading<out T>(ref MessagePackReader reader);
@@ -74,7 +77,7 @@ internal static class Packed
     }
 
     /// <summary>A number from 0 to <paramref name="most"/>. Sums of a few such do not overflow.</summary>
-    public static long ReadCount(this ref MessagePackReader reader, long most = 1L << 50)
+    public static long ReadCount(this ref MessagePackReader reader, long most = CountMax)
     {
         var count = reader.ReadInt64();
         Malformed.Unless(count >= 0 && count <= most, "a number is within its limits");

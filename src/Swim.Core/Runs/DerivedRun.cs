@@ -56,7 +56,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// <summary>The failure that came first, inside the child where a child has failed. Null unless it has ended with one.</summary>
     public RunFailure? Failure => Summary?.Failure switch
     {
-        { Child: { } id } own when cells.Home?.Find(id) is { } child && Of(child).Failure is { } inner =>
+        { Child: { } id } own when cells.Home?.Find(id) is { } child && child.Lineage?.Parent == cells.Id && !Kinship.IsTooDeep(child)
+            && Of(child).Failure is { } inner =>
             inner with { Task = $"{own.Shown.Task}/{inner.Task}" },
         var own => own?.Shown,
     };

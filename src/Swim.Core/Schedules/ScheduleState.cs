@@ -72,7 +72,8 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     /// <summary>The progress once a tick is handled, with a run or without.</summary>
     public ScheduleProgress After(DueTick due, WorkflowId? run)
     {
-        var next = run is { } id ? Progress with { Run = id } : Progress with { Skipped = Progress.Skipped + 1 };
+        var skipped = Math.Min(Progress.Skipped + 1, Packed.CountMax);
+        var next = run is { } id ? Progress with { Run = id } : Progress with { Skipped = skipped };
         return due.IsBackfill
             ? next with { Backfill = _backfill!.Timestamp.Value, BackfilledMs = due.TickMs }
             : next with { TickMs = due.TickMs, IsQueueing = Progress.IsQueueing && Ticks!.Next(due.TickMs) <= NowMs };

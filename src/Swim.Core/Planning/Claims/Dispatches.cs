@@ -50,8 +50,10 @@ internal static class Dispatches
     {
         if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
         var first = Math.Max(Generations.OfKey(cells, task.Index, attempt.Generation), Generations.Since(cells, task, attempt.Generation));
-        return Enumerable.Range(0, Math.Max(0, attempt.Generation - first) + 1)
-            .Select(back => TaskCheckpoint.Of(cells, attempt with { Generation = attempt.Generation - back }))
+        // By the cells, since there may be billions of generations between.
+        return cells.OfTask(CellKind.TaskCheckpoint, task.Index).Select(static cell => (int)cell.Key.Subkey.B).Reverse()
+            .Where(generation => generation == attempt.Generation || (generation >= first && generation < attempt.Generation))
+            .Select(generation => TaskCheckpoint.Of(cells, attempt with { Generation = generation }))
             .FirstOrDefault(one => one is not null);
     }
 }

@@ -37,7 +37,7 @@ internal sealed class Children(
 
     public void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedChild followed)
     {
-        var child = cells.Relative(followed.Id);
+        var child = cells.Child(followed.Id);
         if (child is { IsOpen: true }) return;
         if (child is not null && HasVerdict(child, status)) Compare(cells, task, status, child);
         else if (!status.State.IsTerminal()) GoOnWithout(cells, task, status, followed, child);

@@ -26,6 +26,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
         if (task.Inputs.Count > 0 && given is null && status?.Detail.Token != attempt.Token) return false;
         var body = WorkflowReader.FromCanonical(canonical.Span, call.Settings.Level).Definition;
         if (store.System.Level.Value < body?.Level) return false;
+        if (attempt.Attempt == int.MaxValue) return true;
         // One more than any attempt of the handler, so that no late word of those counts.
         var next = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
         var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = next };

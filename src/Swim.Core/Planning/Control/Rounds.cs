@@ -26,7 +26,7 @@ internal sealed class Rounds(ReplicaCall call, RunWriter writes, TaskEnds ends)
         var scope = new ValueScope(cells, task.Index) { Own = output(values), Generation = generation, Attempt = round.Attempt };
         if (values.Holds("until", until, scope) && values.Failure is null) return true;
         if (values.Failure == FlowCodes.NotHereYet) return null;
-        var rounds = Math.Max(1, round.Generation + 1 - Generations.LastRetry(cells, task.Index));
+        var rounds = round.Generation + 1 - Generations.LastRetry(cells, task.Index, round.Generation);
         var failure = values.Failure ?? (rounds % task.Flow.MaxRounds == 0 ? TooMany(task) : null);
         if (round.State == TaskState.Succeeded || (failure is null && round.State != TaskState.Cancelled)) Next(cells, task, round);
         else if (failure is not null && !round.State.IsTerminal()) ends.Fail(cells.Id, task.Index, round, failure.Code, failure.Message);

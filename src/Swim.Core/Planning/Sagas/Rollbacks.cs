@@ -105,8 +105,8 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         if (!verdicts.TryRenew(saga)) return false;
         if (!book.IsDue(saga))
         {
-            // The rollback is called off.
-            foreach (var undo in saga.Started) agenda.Soon(undo);
+            // The rollback is called off. An undo that has ended would only ask for this look again.
+            foreach (var undo in saga.Started.Where(undo => root.Undo(undo)?.IsOpen == true)) agenda.Soon(undo);
             return true;
         }
 
@@ -120,6 +120,8 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         while (hasEnded && saga.Next is { } effect)
         {
             if (store.Budget.IsSpent || !TryStart(root, book, effect)) return false;
+            // A false cell stands where the fact of the start belongs.
+            if (saga.Next == effect) return false;
         }
 
         return true;
@@ -128,7 +130,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     // An undo of which an end was not noted, that is not wanted any more, or that is missing.
     private bool TryFollow(WorkflowCells root, EffectBook book, Effect effect)
     {
-        var undos = effect.Children.Select(root.Relative).OfType<WorkflowCells>().ToList();
+        var undos = effect.Children.Select(root.Undo).OfType<WorkflowCells>().Where(undo => Undos.EffectOf(undo) == effect.Id).ToList();
         foreach (var undo in undos)
         {
             if (undo.IsOpen) agenda.Soon(undo.Id);

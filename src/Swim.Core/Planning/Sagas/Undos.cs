@@ -26,7 +26,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
     public bool TryStart(WorkflowCells root, Effect effect)
     {
         var source = effect.Source!;
-        if (root.Relative(source.Workflow) is not { } parent) return false;
+        if (root.Relative(source.Workflow) is not { } parent || parent.RootId != root.Id) return false;
         if (parent.Definition!.Tasks.ElementAtOrDefault(source.Task) is not { Compensation: { } body } task) return false;
         if (InputOf(root, effect, EffectWriter.ReadsOutput(parent, task)) is not { } input) return false;
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition, source.Task, body), 1);
@@ -83,7 +83,11 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
 
     private void Note(WorkflowCells root, EffectId id, UndoFact fact, TaskFailure failure)
     {
-        fact = fact with { Code = failure.Code, Message = CellPayloads.Clip(failure.Message, MessageBytesMax) };
+        fact = fact with
+        {
+            Code = CellPayloads.Clip(failure.Code, MessageBytesMax),
+            Message = CellPayloads.Clip(failure.Message, MessageBytesMax),
+        };
         if (!_facts.Write(root, id, fact) || fact.Kind == EffectFactKind.UndoDropped) return;
         call.Outbox.Notify(new UndoEnded(root.Id, root.Run!.Effects!.Find(id) is { } effect ? root.PathOf(effect) : "", fact.Code));
     }

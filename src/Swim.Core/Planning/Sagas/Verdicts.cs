@@ -21,7 +21,8 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
     public WorkflowCells? DecidingOf(Saga saga) => ChildrenOf(saga)
         .FirstOrDefault(static child => child.IsFollowed || (InjectedBugs.Is(Mutant.SupersededElementDecides) && !child.IsOpen));
 
-    public IEnumerable<WorkflowCells> ChildrenOf(Saga saga) => saga.Children.Select(root.Relative).OfType<WorkflowCells>();
+    public IEnumerable<WorkflowCells> ChildrenOf(Saga saga) => saga.Children.Select(root.Relative).OfType<WorkflowCells>()
+        .Where(child => child.IsElement && child.SagaId == saga.Id && child.RootId == root.Id);
 
     /// <summary>Writes the verdict where it has changed. False while cells that it needs are on their way.</summary>
     public bool TryRenew(Saga saga)

@@ -62,7 +62,10 @@ internal static class ControlStatus
             || (cells.Parent is { } parent && parent.CleansUp(parent.Definition!.Tasks[cells.Lineage!.Task]));
 
         /// <summary>The child that a task follows, where it is here.</summary>
-        public WorkflowCells? ChildOf(int task) => cells.ChildIdOf(task) is { } id ? cells.Relative(id) : null;
+        public WorkflowCells? ChildOf(int task) => cells.ChildIdOf(task) is { } id ? cells.Child(id) : null;
+
+        /// <summary>The child with that ID; null where it is missing, or is not a child of this workflow.</summary>
+        public WorkflowCells? Child(WorkflowId id) => cells.Relative(id) is { } child && child.Parent == cells ? child : null;
 
         /// <summary>The workflow, the children that it follows, and theirs.</summary>
         public IEnumerable<WorkflowCells> Tree() => Enumerable.Range(0, cells.Definition!.Tasks.Count)

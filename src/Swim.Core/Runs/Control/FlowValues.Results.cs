@@ -22,7 +22,7 @@ internal sealed partial class FlowValues
     /// <summary>A list for a loop, else an object by task. Nothing is read yet.</summary>
     public DocumentNode Results(WorkflowCells? child)
     {
-        if (child is null || child.IsOpen) return Fail(FlowCodes.NotHereYet);
+        if (child is not { Lineage: not null, IsOpen: false }) return Fail(FlowCodes.NotHereYet);
         if (child.Definition!.Template is not null)
             return DocumentNode.List(new ResultsOf<DocumentNode>(child, at => Element(child, at)), 0, 0);
         return DocumentNode.Map(

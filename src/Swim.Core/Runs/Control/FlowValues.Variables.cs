@@ -73,8 +73,8 @@ internal sealed partial class FlowValues
 
     private TaskState? StateInStage(WorkflowCells cells, int stage, string id)
     {
-        if (cells.ChildOf(stage) is { Run: { } run } && run[run.Definition.Find(id)!.Index] is var state && state.IsTerminal())
-            return state;
+        if (cells.ChildOf(stage) is { Run: { } run } && run.Definition.Find(id) is { } task && run[task.Index].IsTerminal())
+            return run[task.Index];
         if (cells.ChildIdOf(stage) is not null) Fail(FlowCodes.NotHereYet);
         return null;
     }
@@ -87,7 +87,7 @@ internal sealed partial class FlowValues
         var result = cells.ResultsOf(end.Task).Select(RunPayloads.Result).FirstOrDefault(one => one.Hash == end.Hash);
         if (result is null || _reads.Read(cells, result.Output) is not { } value) return Fail(_reads.Failure ?? FlowCodes.NotHereYet);
         cells.Home!.Budget.Spend(CallBudget.OfItem);
-        return result.NamesChild && WorkflowId.TryParse(value.At("child")?.Value, out var child) ? Results(cells.Relative(child)) : value;
+        return result.NamesChild && WorkflowId.TryParse(value.At("child")?.Value, out var child) ? Results(cells.Child(child)) : value;
     }
 
     private DocumentNode InputOf(WorkflowCells cells) =>

@@ -44,9 +44,9 @@ internal static class Generations
     public static bool HasFinalResult(WorkflowCells cells, TaskDefinition task) =>
         task.Flow.Until is not null && (task.Flow.Body is null || !MayBeRerun(cells, task));
 
-    /// <summary>The generation that the last retry by hand has opened; 0 without one.</summary>
-    public static int LastRetry(WorkflowCells cells, int task) =>
-        cells.HasRetries ? (int)(cells.OfTask(CellKind.Reopened, task).LastOrDefault()?.Key.Subkey.B ?? 0) : 0;
+    /// <summary>The generation that the last retry by hand has opened, up to that one; 0 without one.</summary>
+    public static int LastRetry(WorkflowCells cells, int task, int generation = int.MaxValue) => !cells.HasRetries ? 0
+        : (int)(cells.OfTask(CellKind.Reopened, task).LastOrDefault(cell => cell.Key.Subkey.B <= (ulong)generation)?.Key.Subkey.B ?? 0);
 
     /// <summary>The round of <c>until</c>, from 1. A retry by hand repeats its round.</summary>
     public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0

@@ -115,6 +115,8 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
     {
         if (cells.StatusOf(task) is not { State: not TaskState.Pending } status || _chosen.ContainsKey((cells.Id, task))) return;
         if (IsRolledBack(cells, task)) _refusal ??= RolledBack;
+        if (cells.HasImpossibleStatus(cells.Definition!.Tasks[task]) || cells.Generation == PhaseEntry.GenerationMax)
+            Refuse("IMPOSSIBLE_STATE", $"A member has written a state of '{cells.PathOf(task)}' that cannot be: submit the workflow anew.");
         if (cells.IsUndo) Refuse("IS_CHILD", $"An undo is retried with its workflow: swim retry {cells.RootId}");
         if (cells.IsOpen && cells.Phase != WorkflowPhase.Active) Refuse("CANCELLING", "The workflow is being stopped: wait for its end.");
         if (cells.SupersededBy is { } other) Refuse("SUPERSEDED", $"Workflow {other} has taken its place: retry that one.");

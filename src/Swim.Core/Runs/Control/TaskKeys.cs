@@ -28,7 +28,7 @@ internal static class TaskKeys
     {
         var scope = new ValueScope(cells, task);
         var element = cells.Definition!.Group?.Kind == GroupKind.Each
-            ? (cells.Run!.Memory.ElementKeys ??= [.. ElementKeys(scope)])[scope.Element]
+            ? (cells.Run!.Memory.ElementKeys ??= [.. ElementKeys(scope)]).ElementAtOrDefault(scope.Element)
             : (ulong)scope.Element;
         return StableHash.Of(cells.Definition.WrittenIdOf(task), element);
     }
@@ -37,11 +37,11 @@ internal static class TaskKeys
     private static IEnumerable<ulong> ElementKeys(ValueScope scope)
     {
         var seen = new Dictionary<ulong, ulong>();
-        foreach (var item in Values.Of(scope.Cells.Input!.Value).Items)
+        foreach (var item in Values.Of(scope.Cells.Input ?? default).Items)
         {
-            var hash = scope.Cells.Lineage!.Source == default
-                ? FlowValues.HashOf(item)
-                : ulong.Parse(item.Value, CultureInfo.InvariantCulture);
+            var hash = scope.Cells.Lineage!.Source != default && ulong.TryParse(item.Value, CultureInfo.InvariantCulture, out var named)
+                ? named
+                : FlowValues.HashOf(item);
             yield return StableHash.Of(hash, seen[hash] = seen.GetValueOrDefault(hash) + 1);
         }
     }

@@ -87,6 +87,8 @@ internal sealed class EffectBook
     {
         var id = key.Subkey.A;
         if (id == Saga.Whole && key.Kind != CellKind.Effect) return;
+        // A verdict has one place, or which of two counts would depend on the order of their arrival.
+        if (key.Kind == CellKind.SagaVerdict && key.Subkey != new Subkey(id)) return;
         var saga = Find(id) ?? (_sagas[id] = new Saga(id));
         Count(saga, -1);
         if (key.Kind == CellKind.Effect) Read(saga, new EffectId(id, key.Subkey.B));

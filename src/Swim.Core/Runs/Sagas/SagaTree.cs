@@ -34,9 +34,13 @@ internal static class SagaTree
                 ? home.PathOf(task)
                 : "";
 
+        /// <summary>The undo that a fact names; null where it is missing, or is no undo of this tree.</summary>
+        public WorkflowCells? Undo(WorkflowId id) =>
+            cells.Relative(id) is { IsUndo: true, Parent: not null } undo && undo.RootId == cells.RootId ? undo : null;
+
         /// <summary>The undo of a task that was started last; null for none.</summary>
         public WorkflowCells? UndoOf(int task) => cells.Effects?.Find(cells.SagaId)?.Effects
             .Where(effect => effect.Attempts.Any(attempt => attempt.Workflow == cells.Id && attempt.Task == task))
-            .SelectMany(static effect => effect.Children).Select(cells.Relative).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);
+            .SelectMany(static effect => effect.Children).Select(cells.Undo).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);
     }
 }
