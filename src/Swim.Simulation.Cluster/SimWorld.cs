@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
@@ -42,6 +43,9 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
 
     /// <summary>Answers for a tool on the node with that index; null leaves it to the built-in tools.</summary>
     public Func<int, string, JsonObject, ToolOutcome?> Tools { get; set; } = static (_, _, _) => null;
+
+    /// <summary>What the node with that index puts on the wire for a message of its core. Only a liar changes it.</summary>
+    public Func<int, PeerMessage, PeerMessage> OnWire { get; set; } = static (_, message) => message;
 
     /// <summary>True where turns of the state kernels take several inputs, as on a busy node. Their lengths come from the seed.</summary>
     public bool HasLongTurns { get; set; }

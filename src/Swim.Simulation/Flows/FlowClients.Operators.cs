@@ -20,7 +20,7 @@ internal sealed partial class FlowClients
         foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) new FlowClients(work, submission).Operate();
     }
 
-    private void Operate()
+    public void Operate()
     {
         Start();
         for (var left = 1 + _prng.Next(5); left > 0; left--) Send(DrawRetry());

@@ -22,7 +22,7 @@ internal sealed partial class FlowClients(Workload work, Submission submission)
         foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) new FlowClients(work, submission).Start();
     }
 
-    private void Start()
+    public void Start()
     {
         var waits = submission.Expected.Flow!.AllTasks.Where(static task => task.Action == FlowAction.Event).ToList();
         if (waits.Exists(static wait => wait.Ms == 0)) Within(10, () => Tick(0));

@@ -18,7 +18,7 @@ internal sealed class SagaOperators(Workload work, Submission submission)
         foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) new SagaOperators(work, submission).Start();
     }
 
-    private void Start()
+    public void Start()
     {
         var (id, tasks) = (submission.Id, submission.Expected.Read.AllTasks.Select(static task => task.Id).ToList());
         string Any() => tasks[_prng.Next(tasks.Count)];

@@ -54,6 +54,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         .. FlowScenarios.All,
         .. SagaScenarios.All,
         .. ScheduleScenarios.All,
+        LiarScenario.Scenario,
         WorkersScenario.Mixed,
         WorkersScenario.Moves,
         MixedScenario.Scenario,

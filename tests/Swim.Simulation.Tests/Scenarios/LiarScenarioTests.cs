@@ -1,0 +1,25 @@
+using Swim.Core.Cells;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Simulation.Scenarios;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Scenarios;
+
+public sealed class LiarScenarioTests
+{
+    [Fact]
+    public void Nodes_hold_impossible_lineages_and_statuses_and_go_on()
+    {
+        var held = new List<WorkflowCells>();
+        for (var seed = 1UL; seed <= 3; seed++)
+        {
+            Simulator? cluster = null;
+            Assert.Empty(ScenarioRunner.Run(Scenario.Find("liar")!, 3, seed, one => cluster = one).Broken);
+            held.AddRange(cluster!.Nodes[0].Replica!.Held.SelectMany(static bucket => bucket.Workflows));
+        }
+
+        Assert.Contains(held, static cells => cells is { Lineage: not null, Parent: null });
+        Assert.Contains(held, static cells => cells.Run?.Definition.Tasks.Any(task => cells.HasImpossibleStatus(task)) == true);
+    }
+}
