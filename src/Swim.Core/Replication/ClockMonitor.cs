@@ -80,8 +80,11 @@ internal sealed class ClockMonitor(ReplicaCall call)
         var before = (AcceptsWrites, OffByMs == 0);
         var roundTrip = call.Now.Since(tell.AskedTicks);
         _awaited.Remove(from);
-        if (roundTrip >= TimeSpan.Zero && roundTrip <= RoundTripMax)
-            _samples[from] = new Sample(tell.WallMs + ((long)roundTrip.TotalMilliseconds / 2) - call.Now.WallMs, tell.IsRight, call.Now.Ticks);
+        var doubtMs = (long)roundTrip.TotalMilliseconds / 2;
+        var offsetMs = tell.WallMs + doubtMs - call.Now.WallMs;
+        // On a busy machine all answers are slow. One still counts if its delay cannot explain the difference.
+        if (roundTrip >= TimeSpan.Zero && (roundTrip <= RoundTripMax || offsetMs > OffMs + doubtMs || offsetMs < -OffMs - doubtMs))
+            _samples[from] = new Sample(offsetMs, tell.IsRight, call.Now.Ticks);
         if (IsJudged || _awaited.Count == 0) Judge();
         return before != (AcceptsWrites, OffByMs == 0);
     }

@@ -104,14 +104,19 @@ public sealed class ClockMonitorTests
         Assert.False(_watch.AcceptsWrites);
     }
 
-    [Fact]
-    public void An_answer_that_took_too_long_says_nothing()
+    [Theory]
+    [InlineData(-500, true)]
+    [InlineData(4_500, true)]
+    [InlineData(-501, false)]
+    [InlineData(4_501, false)]
+    [InlineData(-3_600_000, false)]
+    public void A_slow_answer_says_nothing_of_a_difference_that_its_delay_explains(long toldMs, bool mayOriginate)
     {
         Begin(1);
         var asked = _state.Now.Ticks;
-        Pass(TimeSpan.FromSeconds(1.5));
-        _watch.OnTell(new NodeId(2), new ClockTell(asked, Wall + 90_000, IsRight: true));
-        Assert.True(_watch.AcceptsWrites);
+        Pass(TimeSpan.FromSeconds(4));
+        _watch.OnTell(new NodeId(2), new ClockTell(asked, Wall + toldMs, IsRight: true));
+        Assert.Equal(mayOriginate, _watch.AcceptsWrites);
     }
 
     [Theory]
