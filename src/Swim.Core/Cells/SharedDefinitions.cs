@@ -14,6 +14,9 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long b
     /// </summary>
     public const int BytesMax = 4 * 1024 * 1024;
 
+    /// <summary>Definitions kept at most. Small documents that all differ would else fill the memory slowly, for no use.</summary>
+    public const int CountMax = 512;
+
     /// <summary>The language level that this node understands: definitions above it are held and not read.</summary>
     public int Level => level;
 
@@ -34,7 +37,7 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long b
 
     private WorkflowDefinition? Read(ulong hash, ReadOnlyMemory<byte> canonical)
     {
-        while (_bytes > 0 && _bytes + canonical.Length > bytesMax && _known.Remove(_order.Dequeue(), out var oldest))
+        while (LacksRoomFor(canonical.Length) && _known.Remove(_order.Dequeue(), out var oldest))
             _bytes -= oldest.Canonical.Length;
         var definition = WorkflowReader.FromCanonical(canonical.Span, level).Definition;
         // A few bytes may stand for very many tasks.
@@ -44,6 +47,8 @@ internal sealed class SharedDefinitions(int level = LanguageLevel.Spoken, long b
         _bytes += canonical.Length;
         return definition;
     }
+
+    private bool LacksRoomFor(int bytes) => _known.Count >= CountMax || (_bytes > 0 && _bytes + bytes > bytesMax);
 
     private readonly record struct Known(ReadOnlyMemory<byte> Canonical, WorkflowDefinition? Definition);
 }
