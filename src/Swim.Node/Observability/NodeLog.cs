@@ -76,6 +76,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case UdpBroken m: UdpBroken(m.Name, m.Id, m.Way); break;
             case UdpWorks m: UdpWorks(m.Name, m.Id); break;
             case NoCommonVersion m: NoCommonVersion(m.Address, m.Theirs, m.Own); break;
+            case IdentityConflict m: IdentityConflict(m.Id, m.Address, m.OtherAddress); break;
             default: Noticed(NoticeText.Of(notice)); break;
         }
     }
@@ -151,6 +152,9 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(1030, LogLevel.Warning, "{Members} members are known, {Dead} of them dead; at {Most} new members are rejected. Take out those that will not return with 'swim remove'")]
     private partial void MembersCrowded(int members, int most, int dead);
+
+    [LoggerMessage(1031, LogLevel.Error, "Two nodes have the ID {Member}: {Address} and {OtherAddress}. Stop the copy, and give it an empty data directory")]
+    private partial void IdentityConflict(NodeId member, string address, string otherAddress);
 
     [LoggerMessage(1028, LogLevel.Error, "The node at {Address} uses version {Theirs} of the membership protocol, this node {Own}: they cannot communicate. Upgrade through a release that supports both")]
     private partial void NoCommonVersion(string address, PacketVersions theirs, PacketVersions own);

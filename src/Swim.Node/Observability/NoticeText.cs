@@ -21,7 +21,6 @@ internal static class NoticeText
         AccusationRefuted m =>
             Text($"Another node reported this node as {m.Told.ToString().ToLowerInvariant()}; refuted with incarnation {m.Incarnation}"),
         EpochAdopted m => Text($"This node continues with epoch {m.Epoch}: the others already know the one before"),
-        IdentityConflict m => $"Two nodes have the ID {m.Id}: {m.Address} and {m.OtherAddress}. Give one of them a new data directory",
         VoteWithheld m => $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DoubtOf(m.Reason)}",
         HearsNobody m => Text(
             $"This node is isolated: it has received nothing for {m.For.TotalMilliseconds:0} ms. It reports no member as suspect for now"),
