@@ -3,33 +3,63 @@ using Swim.Chaos;
 using Swim.Client;
 
 // Called by chaos/run.sh, which makes the faults:
-//   swim-chaos load SERVERS HISTORY SINK RATE CONSISTENCY    submits until it is told to end
-//   swim-chaos pay SERVERS BANK SECONDS               the same with orders that roll back, and then checks the bank
-//   swim-chaos detect SERVERS NAME,... STATE SECONDS  how long until each server sees these members in that state
-//   swim-chaos check SERVERS HISTORY SINK SECONDS SCENARIO DETECT_MS    the scorecard
-//   swim-chaos owners SERVERS CARD LOOK...            the same with what `swim log inspect --buckets -o json` said of each node; 3: they differ, or a node does not say who they are
+//   load SERVERS HISTORY SINK RATE CONSISTENCY plain|mixed    submits until it is told to end
+//   worker SERVERS                           runs the tasks of a mixed load that need a worker
+//   storm SERVERS HISTORY SINK CLIENTS       so many clients repeat one submission
+//   pay SERVERS BANK SECONDS                 submits orders that roll back, and then checks the bank
+//   switch TAP,... SEED MIN_MS MAX_MS PERCENT    delays frames between these devices, and sends so many twice
+//   watch SERVERS                            prints what the nodes notice of each other
+//   detect SERVERS NAME,... STATE SECONDS    how long until each server sees these members in that state
+//   check SERVERS HISTORY SINK SECONDS SCENARIO DETECT_MS PROOF    the scorecard
+//   total CARDS SAMPLES flat|any             one scorecard from those of a soak's rounds
+//   owners SERVERS CARD LOOK...              the scorecard with what `swim log inspect --buckets -o json` said of each node;
+//                                            3: they differ, or a node does not say who they are
+//   timeline TITLE NAME,... HISTORY SINK FAULTS SIGHTINGS    the run as SVG
 // SERVERS: HOST:PORT,HOST:PORT,...
 switch (args)
 {
-    case ["load", var servers, var history, var sink, var rate, var consistency]:
-        await new Workload(Servers(servers), history, sink, int.Parse(rate, CultureInfo.InvariantCulture), consistency).RunAsync();
+    case ["load", var servers, var history, var sink, var rate, var consistency, var mix]:
+        await new Workload(Servers(servers), history, sink, Number(rate), consistency, mix == "mixed").RunAsync();
+        return 0;
+    case ["worker", var servers]:
+        await Worker.RunAsync(Servers(servers));
+        return 0;
+    case ["storm", var servers, var history, var sink, var clients]:
+        await Storm.RunAsync(Servers(servers), history, sink, Number(clients));
+        return 0;
+    case ["switch", var taps, var seed, var minMs, var maxMs, var percent]:
+        using (var ending = new Ending())
+        {
+            var ports = taps.Split(',').Select(static name => new Tap(name)).ToList();
+            Console.WriteLine(new SlowSwitch(ports, Number(seed), Number(minMs), Number(maxMs), Number(percent)).Run(ending.Token));
+        }
+
+        return 0;
+    case ["watch", var servers]:
+        await Lookout.RunAsync(Servers(servers));
+        return 0;
+    case ["total", var cards, var samples, var growth]:
+        Console.WriteLine(SoakTotal.Of(Scorecard.Read(cards), Growth.Read(samples), growth == "flat").ToJson());
+        return 0;
+    case ["timeline", var title, var names, var history, var sink, var faults, var sightings]:
+        Console.Write(Timeline.Draw(title, names.Split(','), History.Read(history), sink, Fault.Read(faults), Sighting.Read(sightings)));
         return 0;
     case ["pay", var servers, var bank, var seconds]:
-        using (var payments = new Payments(Servers(servers), bank, TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture))))
+        using (var payments = new Payments(Servers(servers), bank, TimeSpan.FromSeconds(Number(seconds))))
             return await payments.RunAsync() ? 0 : 1;
     case ["detect", var servers, var names, var state, var seconds]:
-        var patience = TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture));
+        var patience = TimeSpan.FromSeconds(Number(seconds));
         var elapsed = await Detection.OfAsync(Servers(servers), names.Split(','), state, patience);
         Console.WriteLine(elapsed is null ? "-1" : ((long)elapsed.Value.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
         return elapsed is null ? 1 : 0;
-    case ["check", var servers, var history, var sink, var seconds, var scenario, var detectMs]:
-        var checker = new SetChecker(Servers(servers), History.Read(history), sink, TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture)));
+    case ["check", var servers, var history, var sink, var seconds, var scenario, var detectMs, var proof]:
+        var checker = new SetChecker(Servers(servers), History.Read(history), sink, TimeSpan.FromSeconds(Number(seconds)));
         var card = await checker.CheckAsync(scenario, scenario.EndsWith("-majority", StringComparison.Ordinal), long.Parse(detectMs, CultureInfo.InvariantCulture));
-        Console.WriteLine(card.ToJson());
+        Console.WriteLine(card.WithProof(proof).ToJson());
         return card.Ok ? 0 : 1;
     case ["owners", var servers, var path, .. var looks]:
         if (await OwnersAsync(Servers(servers), looks) is not { } owners) return 3;
-        var total = Scorecard.Read(path).With(owners);
+        var total = Scorecard.Read(path).Single().With(owners);
         Console.WriteLine(total.ToJson());
         return !owners.IsOk ? 3 : total.Ok ? 0 : 1;
     default:
@@ -49,6 +79,8 @@ static async Task<OwnersVerdict?> OwnersAsync(IReadOnlyList<ServerAddress> serve
         return null;
     }
 }
+
+static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
 static IReadOnlyList<ServerAddress> Servers(string list) =>
     [.. list.Split(',').Select(static text => ServerAddress.TryParse(text, out var address) ? address : throw new ArgumentException($"'{text}' is no HOST:PORT"))];

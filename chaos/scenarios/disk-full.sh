@@ -68,7 +68,8 @@ fault_disk_full() {
   local kept name server="${NODE_GRPC[$FULL]}" ANSWER=''
   kept="$(held_by_full)"
   until_holds "$FULL refuses a large workflow" refuses "$WORK/large.yaml" || { say "it said: $ANSWER"; return 1; }
-  say "the disk of $FULL is full: $ANSWER"
+  fault_begins "the disk of $FULL is full"
+  say "it says: $ANSWER"
   until_holds "/readyz of $FULL is 503" answers_ready 503
   [[ "$(swim get "$kept" --server "$server")" == *SUCCEEDED* ]] || { say "$FULL does not answer what its log has"; return 1; }
   reads "$server" "$kept" || return 1
@@ -85,7 +86,7 @@ fault_disk_full() {
   # Nobody waits for it: others plan what it did.
   more_acks $((2 * RATE))
   rm "$WORK/$FULL/ballast"
-  say "there is space again"
+  fault_ends "there is space again"
   until_holds "/readyz of $FULL is 200 again" answers_ready 200
   swim run "$WORK/small.yaml" --plain --server "$server" --timeout "${PATIENCE_SECONDS}s" >&2
 }

@@ -30,10 +30,10 @@ fault_disk_short() {
   head -c "$((free_mib - SHORT_LEFT_MIB))M" /dev/zero >"$WORK/$SHORT/ballast"
   until_holds "$SHORT says that it refuses new workflows" status_says "refused until there is more"
   until_holds "a submission is refused" refuses_for_room
-  say "the disk of $SHORT is nearly full"
+  fault_begins "the disk of $SHORT is nearly full"
   reads "$server" "$kept" || return 1
   swim delete "$kept" --server "$server" >&2
   rm "$WORK/$SHORT/ballast"
-  say "there is space again"
+  fault_ends "there is space again"
   until_holds "$SHORT runs a workflow again" swim run "$WORK/small.yaml" --plain --server "$server" --timeout "${PATIENCE_SECONDS}s" >&2
 }

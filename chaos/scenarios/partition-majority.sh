@@ -60,7 +60,7 @@ fault_partition_majority() {
   local name waiting going shown HELD_ID EXPLAINED=''
   if ((PHASE >= 4)); then submit_held; fi
   move "${NETWORK}b" n3 n4
-  say "cut n0 n1 n2 from n3 n4"
+  fault_begins "n0 n1 n2 | n3 n4"
   DETECT_MS="$(all_see n3 dead n0 n1 n2)"
   all_see n4 dead n0 n1 n2 >/dev/null
   for name in n0 n1 n2; do all_see "$name" dead n3 n4 >/dev/null; done
@@ -75,7 +75,7 @@ fault_partition_majority() {
   shown="$(swim get "$waiting" --server "${NODE_GRPC[n3]}")"
   [[ $shown == *PENDING* && $shown != *SUCCEEDED* ]] || { say "it did not wait: $shown"; return 1; }
   move "${NETWORK}a" n3 n4
-  say "joined the network again"
+  fault_ends "the network is whole again"
   succeeds n3 "$waiting" >&2
   if ((PHASE >= 4)); then check_held; fi
 }

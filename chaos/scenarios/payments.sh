@@ -9,8 +9,6 @@ prepare_payments() {
   network_up
 }
 
-release_payments() { if [[ -n ${PAY_PID:-} ]]; then kill -KILL "$PAY_PID" 2>/dev/null || true; fi; }
-
 has_refunds() { (($(find "$WORK/bank" -name '*.back' | wc -l) >= $1)); }
 
 more_refunds() { until_holds "$1 more payments are refunded" has_refunds $(($(find "$WORK/bank" -name '*.back' | wc -l) + $1)); }
@@ -18,11 +16,10 @@ more_refunds() { until_holds "$1 more payments are refunded" has_refunds $(($(fi
 fault_payments() {
   local name
   mkdir "$WORK/bank"
-  dotnet "$CHAOS" pay "$(servers "${NODES[@]}")" "$WORK/bank" "$PATIENCE_SECONDS" &
-  PAY_PID=$!
+  start_job payments dotnet "$CHAOS" pay "$(servers "${NODES[@]}")" "$WORK/bank" "$PATIENCE_SECONDS"
   more_refunds 4
   move "${NETWORK}b" n3 n4
-  say "cut n0 n1 n2 from n3 n4"
+  fault_begins "n0 n1 n2 | n3 n4"
   all_see n3 dead n0 n1 n2 >/dev/null
   more_refunds 6
   kill_nodes n1 n4
@@ -30,11 +27,9 @@ fault_payments() {
   for name in n1 n4; do start_member "$name"; done
   load_goes_on
   move "${NETWORK}a" n3 n4
-  say "joined the network again"
+  fault_ends "the network is whole again"
   for name in n1 n4; do wait_member "$name"; done
   all_are_alive
   more_refunds 4
-  kill -TERM "$PAY_PID"
-  wait "$PAY_PID"
-  PAY_PID=''
+  stop_job payments
 }

@@ -85,7 +85,7 @@ fault_power_loss() {
     # They stand still so that none goes on while the disks of others are copied already; nothing makes the kernel write anything.
     kill -STOP "${NODE_PID[@]}"
     # What a client was told before the first copy began.
-    say "power is cut, after $(acks) acks"
+    fault_begins "power is cut, after $(acks) acks"
     for name in "${NODES[@]}"; do copy_image "$name"; done
     kill_nodes "${NODES[@]}"
     gone=0
@@ -101,5 +101,6 @@ fault_power_loss() {
     shuffle
     for name in "${SHUFFLED[@]}"; do start_member "$name"; done
     for name in "${NODES[@]}"; do wait_member "$name"; done
+    fault_ends "all nodes run again"
   done
 }

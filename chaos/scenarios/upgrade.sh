@@ -10,13 +10,10 @@ prepare_upgrade() { NODE_PROGRAM="$OLDER/swim.dll"; }
 run_with() {
   local name="$2"
   NODE_PROGRAM="$1"
-  kill -TERM "${NODE_PID[$name]}"
-  wait "${NODE_PID[$name]}" 2>/dev/null || true
-  unset "NODE_PID[$name]"
-  start_member "$name"
-  wait_member "$name"
+  fault_begins "$name restarts"
+  restart_member "$name"
   all_see "$name" alive >/dev/null
-  say "$name runs $(dotnet "$NODE_PROGRAM" --version)"
+  fault_ends "$name runs $(dotnet "$NODE_PROGRAM" --version)"
 }
 
 # roll PROGRAM NODE...: one after the other, with load between them.

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Swim.Client;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -24,36 +23,47 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
         var clients = servers.Select(static server => new SwimClient(new SwimClientOptions { Servers = [server] })).ToList();
         foreach (var end in await Task.WhenAll(acked.Select(operations => EndOfAsync(clients, operations.Key, operations.First().WorkflowId!, slots))).ConfigureAwait(false)) ends.Add(end);
         var disagreeing = await DisagreeingMergesAsync(clients).ConfigureAwait(false);
+        var schedule = await ScheduleAsync(clients).ConfigureAwait(false);
         clients.ForEach(static client => client.Dispose());
-        var scores = ScoresOf(scenario, acked, ends, disagreeing, detectMs);
-        var isOk = (scores.OverlappingRuns == 0 || !isMajority) && scores is { Acked: > 0, Lost: 0, WrongOutput: 0, Disagreeing: 0, ManyIds: 0, DoubleEffects: 0, MissingEffects: 0, FalselyTold: 0, MergesDisagreeing: 0, ConvergeMs: >= 0 };
+        var kinds = acked.CountBy(static operations => Kind.Of(operations.Key).Name).ToDictionary();
+        var scores = ScoresOf(scenario, acked, ends, disagreeing, detectMs) with { Kinds = kinds, Schedule = schedule };
+        var isMixRight = schedule is null || (schedule.IsOk && kinds.Count == Kind.All.Count);
+        var isOk = isMixRight && (scores.OverlappingRuns == 0 || !isMajority) && scores is { Acked: > 0, Lost: 0, WrongOutput: 0, Disagreeing: 0, ManyIds: 0, DoubleEffects: 0, MissingEffects: 0, FalselyTold: 0, MergesDisagreeing: 0, ConvergeMs: >= 0 };
         return new Scorecard(scenario, isOk, scores);
+    }
+
+    // Only a mixed load has one.
+    private async Task<TickVerdict?> ScheduleAsync(List<SwimClient> clients)
+    {
+        if (history.FirstOrDefault(static operation => Kind.Of(operation.Tag) != Kind.Plain) is not { } mixed) return null;
+        return await new TickCheck(clients, new Ticker(Kind.RunOf(mixed.Tag), sink)).CheckAsync(patience - _watch.Elapsed).ConfigureAwait(false);
     }
 
     private Scores ScoresOf(string scenario, ILookup<string, Operation> acked, List<End> ends, int mergesDisagreeing, long detectMs)
     {
         var submitted = history.Select(static operation => operation.Tag).Distinct().Count();
         var due = Poisoning.IsPossibleIn(scenario) ? ends.FindAll(static end => !end.Shown.All(Poisoning.Explains)) : ends;
-        var lost = due.Count(static end => end.Shown.Any(static workflow => workflow?.State != WorkflowState.Succeeded));
+        var lost = due.Count(static end => end.IsLost);
         var waits = acked.SelectMany(static operations => operations).Select(static operation => operation.ElapsedMs).Order().ToList();
-        Complain(ends);
+        var effects = EffectsOf(ends);
+        Complain(due);
         return new Scores(
             submitted,
             acked.Count,
             submitted - acked.Count,
             lost,
             ends.Count - due.Count,
-            due.Count(static end => end.Shown.Any(workflow => workflow is not null && workflow.OutputJson != Workload.OutputOf(end.Tag))),
+            due.Count(static end => end.IsWrong),
             ends.Count(static end => !end.Agree),
             acked.Count(static operations => operations.Select(static operation => operation.WorkflowId).Distinct().Count() > 1),
-            ends.Count(end => Keys(end.Tag) > 1),
-            due.Count(end => Keys(end.Tag) == 0),
-            ends.Sum(end => Math.Max(0, Attempts(end.Tag).Count - 1)),
-            ends.Sum(end => Stale(Attempts(end.Tag))),
+            effects.Count(static effect => Sink.Keys(effect) > 1),
+            EffectsOf(due).Count(static effect => Sink.Keys(effect) == 0),
+            effects.Sum(static effect => Math.Max(0, Sink.Attempts(effect).Count - 1)),
+            effects.Sum(static effect => Stale(Sink.Attempts(effect))),
             ends.Sum(static end => Math.Max(0, end.EffectsTold - 1)),
-            ends.Count(end => end.EffectsTold > Math.Max(1, Attempts(end.Tag).Count)),
+            ends.Count(end => end.EffectsTold > Math.Max(1, Sink.Attempts(Path.Combine(sink, end.Tag)).Count)),
             mergesDisagreeing,
-            ends.Sum(end => Overlaps(end.Tag)),
+            effects.Sum(Sink.Overlaps),
             detectMs,
             lost == 0 ? (long)_watch.Elapsed.TotalMilliseconds : -1,
             waits.Count == 0 ? -1 : waits[(int)(waits.Count * 0.99)]);
@@ -61,9 +71,9 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
 
     private static void Complain(List<End> ends)
     {
-        foreach (var end in ends.Where(static end => !end.Agree).Take(3))
+        foreach (var end in ends.Where(static end => !end.Agree || end.IsLost || end.IsWrong).Take(3))
         {
-            Console.Error.WriteLine($"{end.Tag} is not the same everywhere:");
+            Console.Error.WriteLine($"{end.Tag} has not ended rightly on every node:");
             foreach (var shown in end.Shown.Select(static workflow => workflow?.ToString() ?? "not shown").Distinct()) Console.Error.WriteLine("  " + shown);
         }
     }
@@ -146,17 +156,7 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
         }
     }
 
-    private int Keys(string tag) => Directory.Exists(Of(tag)) ? Directory.GetDirectories(Of(tag), "key-*").Length : 0;
-
-    private int Overlaps(string tag) => Directory.Exists(Of(tag)) ? Directory.GetDirectories(Of(tag), "overlap-*").Length : 0;
-
-    // In the order in which they reached the sink. A process killed while it wrote its line leaves none.
-    private List<int> Attempts(string tag)
-    {
-        var runs = Path.Combine(Of(tag), "runs");
-        if (!File.Exists(runs)) return [];
-        return [.. File.ReadLines(runs).Where(static line => line.Length > 0).Select(static line => int.Parse(line, CultureInfo.InvariantCulture))];
-    }
+    private List<string> EffectsOf(List<End> ends) => [.. ends.SelectMany(end => Kind.EffectsOf(sink, end.Tag))];
 
     private static int Stale(List<int> attempts)
     {
@@ -170,12 +170,14 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
         return stale;
     }
 
-    private string Of(string tag) => Path.Combine(sink, tag);
-
     private sealed record End(string Tag, Workflow?[] Shown)
     {
         /// <summary>How many runs of the task with the effect the merge report tells of; 0 where it tells of none.</summary>
-        public int EffectsTold => Shown[0]?.Merges?.Tasks.Where(static merge => merge.Task == Workload.EffectTask).Sum(static merge => merge.Runs.Count(static run => run.Succeeded)) ?? 0;
+        public int EffectsTold => Shown[0]?.Merges?.Tasks.Where(static merge => merge.Task == Kind.EffectTask).Sum(static merge => merge.Runs.Count(static run => run.Succeeded)) ?? 0;
+
+        public bool IsLost => Shown.Any(workflow => workflow?.State != Kind.Of(Tag).End);
+
+        public bool IsWrong => Shown.Any(workflow => workflow is not null && !Kind.Of(Tag).IsRight(Tag, workflow));
 
         public bool Agree => Shown.All(workflow => workflow is not null && workflow.Equals(Shown[0]));
     }

@@ -1,0 +1,20 @@
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Chaos;
+
+/// <summary>The person for whom a workflow of the kind <see cref="Kind.Approval"/> waits.</summary>
+internal static class Approver
+{
+    public const string Event = "approval";
+
+    private const int ThinkingMsMax = 2_000;
+
+    /// <summary>Sends the event after a while, so that some come before their wait has begun and some after.</summary>
+    public static async Task ApproveAsync(Callers callers, string tag, string workflowId)
+    {
+        await Task.Delay(Random.Shared.Next(ThinkingMsMax)).ConfigureAwait(false);
+        var request = new SignalWorkflowRequest { WorkflowId = workflowId, Name = Event, EventId = tag, PayloadJson = Kind.DoneOf(tag) };
+        await callers.InsistAsync(client => client.SignalAsync(request)).ConfigureAwait(false);
+    }
+}
