@@ -1,11 +1,11 @@
-using System.Diagnostics;
 using Swim.Simulation.Experiments;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Benchmarks.Centre;
 
 /// <summary>
-/// What a node costs in ever larger simulated clusters with the same load on each node, up to the largest that ends in ten minutes.
+/// What a node costs in ever larger simulated clusters with the same load on each node, up to the largest that takes the simulator
+/// at most ten minutes of processor time.
 /// </summary>
 internal static class ScaleBenchmark
 {
@@ -23,9 +23,9 @@ internal static class ScaleBenchmark
     {
         foreach (var nodes in Sizes)
         {
-            var start = Stopwatch.GetTimestamp();
+            var start = Environment.CpuUsage.TotalTime;
             var measures = MeasuresOf(nodes, costs);
-            var took = Stopwatch.GetElapsedTime(start);
+            var took = Environment.CpuUsage.TotalTime - start;
             foreach (var measure in measures) yield return measure;
             yield return new($"scale/n{nodes}/simulated_in", took.TotalSeconds, "s", Better.Lower);
             if (took * SlowerByDoubling > TimeMax) yield break;
