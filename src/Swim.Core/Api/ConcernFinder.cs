@@ -4,6 +4,7 @@ using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -57,7 +58,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
         if (cells is null || DerivedRun.Of(cells).Work is not { } work) return;
         _tree.Add(work);
         TasksSeen += work.Tasks;
-        for (var at = 0; at < work.Children.Count; at++) Add(cells.Relative(work.Children[at]));
+        for (var at = 0; at < work.Children.Count; at++) Add(cells.Child(work.Children[at]));
     }
 
     private void AddUndos(WorkflowCells cells)

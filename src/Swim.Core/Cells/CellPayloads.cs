@@ -21,6 +21,9 @@ public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack,
 
     /// <summary>Most of <see cref="Voters"/>.</summary>
     public const int VotersMax = 1_024;
+
+    /// <summary>False for a name far longer than any that is accepted. The cells of a child or a scheduled run might not hold it.</summary>
+    internal static bool IsPossibleName(string name) => name.Length <= 1_024;
 }
 
 /// <summary>The written phases of a workflow, ascending.</summary>

@@ -75,7 +75,9 @@ public sealed partial class WorkflowCells
             if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
             using var holding = TakeInHand();
             _commons.Budget.Spend(canonical.Length);
-            var definition = IsAboveThisNode ? null : _commons.Definitions.Of(canonical);
+            var definition = IsAboveThisNode || !DefinitionValue.IsPossibleName(Submission!.Namespace)
+                ? null
+                : _commons.Definitions.Of(canonical);
             _read = (definition is not null && Kinship.Fits(Id, definition, Lineage) ? definition : null, true);
             _wasRead = true;
             if (_read.Definition is { } read && !_isTaken) _commons.Memory.Use(read, canonical.Span);
@@ -245,7 +247,7 @@ public sealed partial class WorkflowCells
             { State: TaskState.RetryWait } waiting => waiting.Detail.RetryAtUnixMs,
             _ => now.WallMs,
         };
-        return TimeSpan.FromMilliseconds(Math.Max(0, now.WallMs - sinceMs));
+        return TimeSpan.FromMilliseconds(Math.Max(0, now.WallMs - Math.Max(0, sinceMs)));
     }
 
     private long ReadySinceMs(TaskDefinition task)

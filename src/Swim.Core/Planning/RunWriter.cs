@@ -5,6 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -68,7 +69,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// <summary>Writes what an attempt was decided on, in the record of its claim.</summary>
     public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
     {
-        if (given.Count == 0) return;
+        if (given.Count == 0 || Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].MayBeGiven(given.Count) == false) return;
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
         Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
     }

@@ -51,7 +51,10 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     }
 
     public static ScheduleState? Of(ReplicaCall call, CellStore store, WorkflowId id) =>
-        store.Find(id) is { IsSetAside: false } cells && StoredSchedule.Of(cells) is { } stored ? new(call, cells, stored) : null;
+        store.Find(id) is { IsSetAside: false } cells && StoredSchedule.Of(cells) is { } stored
+        && DefinitionValue.IsPossibleName(stored.Name) && DefinitionValue.IsPossibleName(cells.Submission!.Namespace)
+            ? new(call, cells, stored)
+            : null;
 
     public ScheduleView View(string problem) =>
         new(stored.Name, stored.Workflow, stored.Timing, IsPaused, Progress, Backfill, stored.By.Name, problem)

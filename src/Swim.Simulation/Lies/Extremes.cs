@@ -8,7 +8,8 @@ internal static class Extremes
     private static readonly ulong[] Numbers =
     [
         0, 1, 2, 3, 7, byte.MaxValue, 100_000, int.MaxValue - 2, int.MaxValue - 1, int.MaxValue, 1UL << 31, uint.MaxValue, 1UL << 32,
-        (ulong)int.MaxValue << 32 | int.MaxValue, 1UL << 48, 1UL << 50, long.MaxValue, 1UL << 63, ulong.MaxValue - 1, ulong.MaxValue,
+        (ulong)int.MaxValue << 32 | int.MaxValue, 1UL << 48, 1UL << 50, 1UL << 62, long.MaxValue, 1UL << 63, 3UL << 62,
+        ulong.MaxValue - 1, ulong.MaxValue,
     ];
 
     private static readonly string[] Texts =
@@ -27,6 +28,6 @@ internal static class Extremes
         public int CountNear(int known) =>
             prng.Chance(250) ? int.MaxValue - prng.Next(3) : (int)Math.Clamp(known + prng.Next(4) - 1L, 0, int.MaxValue);
 
-        public string Text() => prng.Pick(Texts);
+        public string Text() => prng.Chance(150) ? Texts[^1] : prng.Pick(Texts);
     }
 }

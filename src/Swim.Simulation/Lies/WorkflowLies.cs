@@ -22,7 +22,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         var first = Below(cells.Id) with { Covers = model.Lineage?.Covers ?? 0, Source = model.Lineage?.Source ?? default };
         var (lineage, lies) = (prng.Chance(500) ? Changed(first) : first, new List<Lie>());
         var ids = new List<WorkflowId>();
-        for (var left = prng.Chance(15) ? 400 : 1 + prng.Next(2); left > 0; left--)
+        for (var left = prng.Chance(6) ? 400 : 1 + prng.Next(2); left > 0; left--)
         {
             var place = Core.Cells.Lineage.PlaceOf(lineage.Parent, lineage.Task, lineage.Round);
             var id = new WorkflowId(Buckets.BucketOf(place) == cells.Bucket ? place : cells.Id.Place, prng.NextUInt64());
@@ -47,7 +47,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
     /// <summary>A result that no attempt gave. It may name any workflow as the child that holds its values.</summary>
     public IEnumerable<Lie> Success()
     {
-        var namesChild = prng.Chance(400);
+        var namesChild = prng.Chance(300);
         var json = Encoding.UTF8.GetBytes(namesChild ? $$"""{"child":"{{AnyId()}}"}""" : prng.Text());
         var known = cells.StatusOf(_task);
         var result = new ResultValue(prng.CountNear(known?.Generation ?? 0), prng.CountNear(1), NodeId.None, prng.Number(), Blob.Of(json))
@@ -56,7 +56,11 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         };
         var named = StatusOf(cells.Id, _task, TaskState.Succeeded, Detail() with { Result = dot, Token = 0 });
         var lie = Of(CellKind.Result, CellPayloads.ResultKey(_task, dot), RunPayloads.Encode(result));
-        return prng.Chance(800) ? [lie, named] : [lie];
+        // The chunks of a long result are all there, and may not be what its hash names.
+        var bytes = prng.Chance(500) ? json : new byte[json.Length];
+        var chunks = Enumerable.Range(0, result.Output.ChunkCount)
+            .Select(chunk => Of(CellKind.Chunk, result.Output.KeyOf(chunk), Blob.ChunkOf(bytes, chunk).ToArray()));
+        return prng.Chance(800) ? [lie, named, .. chunks] : [lie];
     }
 
     /// <summary>Any phase with any cause, also such as do not exist.</summary>
@@ -121,7 +125,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         var detail = model?.Detail ?? TaskStatusDetail.Empty;
         return prng.Next(8) switch
         {
-            0 => detail with { RetryAtUnixMs = (long)prng.Number() },
+            0 or 4 => detail with { RetryAtUnixMs = (long)prng.Number() },
             1 => detail with { StartedUnixMs = (long)prng.Number() },
             2 => detail with { Executor = new NodeId(prng.Number()) },
             3 => detail with { Failure = new TaskFailure(prng.Text(), "", prng.Chance(500)) },

@@ -123,6 +123,26 @@ public sealed class FalseCellTests
     }
 
     [Fact]
+    public void A_retry_that_was_due_before_all_time_starts_at_once()
+    {
+        _cluster.Submit("{tasks:[{id:t, after(2000, 1)}]}").Pass(500);
+        Push(Status(0, TaskState.RetryWait, 1, TaskStatusDetail.Empty with { RetryAtUnixMs = long.MinValue / 2 }));
+        Assert.Equal(2, _cluster.Pass(500).Show().Tasks[0].Attempt);
+    }
+
+    [Fact]
+    public void An_effect_with_more_inputs_than_its_task_has_gets_no_undo()
+    {
+        _cluster.Submit(Saga).Pass(500);
+        var effect = Root.OfKind(CellKind.Effect).First().Key.Subkey;
+        // The fact fits into a cell. The lineage of its undo would not.
+        var fact = new AttemptFact(EffectFactKind.Succeeded, _cluster.Id, 0, 0, 0) { Given = [.. new GivenEnd[16_372]] };
+        Tell(False(_cluster.Id, CellKind.Effect, effect with { C = 1 }, fact.Encode(), new HlcTimestamp(1)));
+        Assert.Equal(WorkflowState.Failed, _cluster.End().State);
+        Assert.DoesNotContain("undo", _cluster.Values);
+    }
+
+    [Fact]
     public void A_result_that_names_its_own_workflow_as_child_gives_no_values()
     {
         _cluster.Submit("{tasks:[{id:t, foreach:[1], after(9000, 1)}], output:$OUTPUT[t]}").Pass(500);
@@ -164,11 +184,16 @@ public sealed class FalseCellTests
     private Cell False(WorkflowId id, CellKind kind, Subkey subkey, byte[] payload, HlcTimestamp? stamp = null) => new(
         new CellKey(id, kind, subkey), stamp ?? HlcTimestamp.From(_cluster.Nodes.NowMs, 0), new NodeId(3), new Dot(99, ++_writes), payload);
 
-    private void Tell(params Cell[] lies)
+    private void Push(params Cell[] lies)
     {
         var push = new PushCells([DeltaFrame.Repair(Root.Bucket, [.. lies.OrderBy(static cell => cell.Key)], null)]);
         for (var node = 1; node <= 3; node++) _cluster.Nodes.Give((node % 3) + 1, node, push);
         _cluster.Pass(10);
+    }
+
+    private void Tell(params Cell[] lies)
+    {
+        Push(lies);
         foreach (var replica in _cluster.Nodes.Replicas.Values)
             Assert.All(lies, lie => Assert.True(replica.Find(lie.Key.Workflow)?.Find(lie.Key.Kind, lie.Key.Subkey)?.SameAs(lie)));
     }

@@ -39,8 +39,7 @@ internal sealed class ClaimMoves(ReplicaCall call, CellStore store, RunWriter wr
         if (!cells.Definition!.Tasks[attempt.Task].RecordsInputs || cells.Find(CellKind.Inputs, key) is not null) return;
         var given = cells.OfTask(CellKind.Inputs, attempt.Task)
             .FirstOrDefault(cell => cell.Key.Subkey == KeyOf(attempt, RunPayloads.Inputs(cell).Executor));
-        if (given is null) return;
-        writes.Write(new CellKey(cells.Id, CellKind.Inputs, key), RunPayloads.Encode(RunPayloads.Inputs(given) with { Executor = executor }));
+        if (given is not null) writes.WriteInputs(attempt, executor, RunPayloads.Inputs(given).Inputs);
     }
 
     private static Subkey KeyOf(AttemptId attempt, NodeId executor) =>

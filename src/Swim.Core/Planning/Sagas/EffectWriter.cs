@@ -45,7 +45,9 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
             return true;
         var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
         if (book.Find(id)?.IsDone == true) return true;
-        var claim = book.ClaimOf(attempt)?.Fact ?? ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
+        var claim = book.ClaimOf(attempt)?.Fact is { } known && task.MayBeGiven(known.Given.Count)
+            ? known
+            : ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
         var json = ReturnedWorkflow.IsIn(output) ? Null : output;
         var isKept = ReadsOutput(cells, task) && writes.Memory.FailureOf(cells, json.Length) is null;
         var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;

@@ -28,6 +28,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         var source = effect.Source!;
         if (root.Relative(source.Workflow) is not { } parent || parent.RootId != root.Id) return false;
         if (parent.Definition!.Tasks.ElementAtOrDefault(source.Task) is not { Compensation: { } body } task) return false;
+        if (!task.MayBeGiven(source.Given.Count)) return false;
         if (InputOf(root, effect, EffectWriter.ReadsOutput(parent, task)) is not { } input) return false;
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition, source.Task, body), 1);
         var path = TaskKeys.PathOf(parent, source.Task);

@@ -18,6 +18,9 @@ internal static class PossibleStatus
         public bool HasImpossibleStatus(TaskDefinition task) => cells.StatusOf(task.Index) is { } status && !Fits(status, task);
     }
 
+    /// <summary>True for no more ends than its inputs and a failure. A copy of more might not fit into a cell.</summary>
+    public static bool MayBeGiven(this TaskDefinition task, int ends) => ends <= task.Inputs.Count + 1;
+
     private static bool Fits(TaskStatus status, TaskDefinition task)
     {
         if (status.Generation == int.MaxValue || status.Attempt == int.MaxValue) return false;
