@@ -10,7 +10,7 @@ using TaskStatus = Swim.Core.Crdt.TaskStatus;
 
 namespace Swim.Core.Tests.Control;
 
-/// <summary>Cells that decode and cannot be true. Every node merges them, and goes on.</summary>
+/// <summary>Cells that decode and cannot be true. No node builds on them, and all go on.</summary>
 public sealed class FalseCellTests
 {
     private const string Loop = "{tasks:[{id:t, foreach:[1], after(2000, $ITEM)}]}";
@@ -165,6 +165,17 @@ public sealed class FalseCellTests
         Tell(False(_cluster.Id, CellKind.Effect, effect with { C = 1 }, fact.Encode()));
         Assert.Equal(WorkflowState.Failed, _cluster.Pass(1_000).Show().State);
         Assert.Single(_cluster.Values, "undo");
+    }
+
+    [Fact]
+    public void A_tombstone_in_the_system_bucket_is_refused()
+    {
+        var tombstone = CellPayloads.Encode(new TombstoneValue(default, WorkflowState.Succeeded));
+        var frame = DeltaFrame.Repair(Buckets.System, [False(SystemCells.Id, CellKind.Tombstone, default, tombstone)], null);
+        for (var node = 1; node <= 3; node++) _cluster.Nodes.Give((node % 3) + 1, node, new PushCells([frame]));
+        Assert.All(_cluster.Pass(10).Nodes.Replicas.Values, static replica => Assert.Equal(1, replica.MalformedCount));
+        // A loop needs the language level, which is written there.
+        Assert.Equal(WorkflowState.Succeeded, _cluster.Submit(Loop).End().State);
     }
 
     private WorkflowCells Cells(WorkflowId id) => _cluster.Nodes.Replicas[new NodeId(1)].Find(id)!;

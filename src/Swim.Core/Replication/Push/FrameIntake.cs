@@ -97,6 +97,8 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
 
     private static bool IsWellFormed(Cell cell, int bucket) => Belongs(cell.Key, bucket) && cell.TryCheck();
 
-    private static bool Belongs(in CellKey key, int bucket) =>
-        bucket == Buckets.System ? key.Workflow == SystemCells.Id : Buckets.BucketOf(key.Workflow.Place) == bucket;
+    // All cells of the system bucket stand under one ID: a tombstone there would take the place of each, now and later.
+    private static bool Belongs(in CellKey key, int bucket) => bucket == Buckets.System
+        ? key.Workflow == SystemCells.Id && key.Kind != CellKind.Tombstone
+        : Buckets.BucketOf(key.Workflow.Place) == bucket;
 }
