@@ -125,7 +125,7 @@ internal sealed class StateHost
     private void Take(NodeId from, ReadOnlyMemory<byte> frame)
     {
         if (PeerCodec.TryDecode(frame, out var message))
-            Give(() => _kernel.OnMessage(_clock.Now, from, message!), Processor is null ? 0 : PeerBatch.PartsOf(message!).Count());
+            Give(() => _kernel.OnMessage(_clock.Now, from, message!), Processor is null ? 0 : PeerBatch.PartsOf(message!).Count);
         else Give(() => Malformed++);
     }
 
@@ -275,7 +275,7 @@ internal sealed class StateHost
         var to = _world.IndexOf(send.To);
         if (to < 0) return;
         foreach (var part in PeerBatch.PartsOf(send.Message)) _world.Observers.OnSent(_setup.Index, to, part);
-        Processor?.Spend(PeerBatch.PartsOf(send.Message).Count(), cells: 0);
+        Processor?.Spend(PeerBatch.PartsOf(send.Message).Count, cells: 0);
         var frame = PeerCodec.Encode(_world.OnWire(_setup.Index, send.Message), Replica.Placement?.LevelOf(send.To) ?? 0);
         _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, frame);
     }
