@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034 # Other files of chaos/ read the variables.
 # Sourced by chaos/run.sh: libfaketime gives some nodes wrong clocks. A node does not follow a jump that the others do not share. One
-# that starts with a wrong clock, or whose clock drifts away, must notice that and accept no writes.
+# that starts with a wrong clock, or whose clock drifts away, must notice that and write nothing.
 
 readonly HOUR=3600
 FAKETIME_LIBRARY=''
@@ -23,13 +23,11 @@ fake_clock() {
   NODE_ENV["$1"]="LD_PRELOAD=$FAKETIME_LIBRARY FAKETIME_TIMESTAMP_FILE=$WORK/$1.clock FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1 ${*:3}"
 }
 
-refuses_for_clock() { [[ "$(swim submit "$WORK/refused.yaml" --server "${NODE_GRPC[$1]}" -o json 2>&1)" == *CLOCK_OFF* ]]; }
-
-# finds_clock_off NODE -gt|-lt MS: until the node says that its clock is so far ahead, and refuses a workflow for that reason.
+# finds_clock_off NODE -gt|-lt MS: until the node says that its clock is so far ahead, and that it is not ready. Its clients notice
+# nothing, since it passes their submissions on to other owners.
 finds_clock_off() {
-  echo 'tasks: [{ id: one, tool: "builtin:echo", arguments: { value: 1 } }]' >"$WORK/refused.yaml"
   until_holds "$1 finds its clock off" metric_is "$1" swim_clock_off_seconds "$2" "$3" 1000
-  until_holds "$1 refuses workflows" refuses_for_clock "$1"
+  until_holds "$1 is not ready" metric_is "$1" swim_ready -eq 0
   note "$1_ahead_ms" "$(metric "$1" swim_clock_off_seconds 1000)"
 }
 
@@ -86,11 +84,15 @@ means_clock_drift() { has_faketime; }
 
 # All clocks of these nodes run at the wrong rate, as with a bad oscillator: after 25 s they are half a second off.
 fault_clock_drift() {
+  local name
   fault_begins "the clock of n2 is 2 % fast, that of n3 2 % slow"
   fake_clock n2 '+0 x1.02' FAKETIME_DONT_FAKE_MONOTONIC=0
   fake_clock n3 '+0 x0.98' FAKETIME_DONT_FAKE_MONOTONIC=0
-  restart_member n2
-  restart_member n3
+  # On a slow machine a clock may be off before its node was ever ready, so that is not waited for.
+  for name in n2 n3; do
+    stop_member "$name"
+    start_member "$name"
+  done
   finds_clock_off n2 -gt 500
   finds_clock_off n3 -lt -500
   work_goes_on
