@@ -10,8 +10,11 @@ internal sealed record Growth(double SecondQuarterMib, double LastQuarterMib)
 {
     private const double FactorMax = 1.10;
 
+    // A directory of a few MiB grows and shrinks by whole files of the log, each far more than a tenth of it.
+    private const double LogFileMib = 1;
+
     [JsonIgnore]
-    public bool IsFlat => LastQuarterMib <= FactorMax * SecondQuarterMib;
+    public bool IsFlat => LastQuarterMib <= Math.Max(FactorMax * SecondQuarterMib, SecondQuarterMib + LogFileMib);
 
     /// <summary>By name, from a file with lines <c>NAME KIB</c> in the order of time.</summary>
     public static Dictionary<string, Growth> Read(string samples) => File.ReadLines(samples)
