@@ -33,7 +33,12 @@ internal static class CentreCommand
             new("cost/cell", costs.Cell.TotalMicroseconds, "us", Better.Lower),
         ];
         await Console.Error.WriteLineAsync("The real nodes are measured. Simulating takes minutes.").ConfigureAwait(false);
-        measures.AddRange(Parts.Where(part => wanted.Length == 0 || wanted.Contains(part.Key)).SelectMany(part => part.Value(costs)));
+        foreach (var measure in Parts.Where(part => wanted.Length == 0 || wanted.Contains(part.Key)).SelectMany(part => part.Value(costs)))
+        {
+            measures.Add(measure);
+            await Console.Error.WriteLineAsync(FormattableString.Invariant($"  {measure.Id} {measure.Value:0.#}")).ConfigureAwait(false);
+        }
+
         Report.Write(Console.Out, "centre", commit, measures);
         return measures.All(static measure => measure.IsReached) ? 0 : 1;
     }

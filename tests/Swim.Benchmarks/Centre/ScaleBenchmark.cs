@@ -5,7 +5,7 @@ namespace Swim.Benchmarks.Centre;
 
 /// <summary>
 /// What a node costs in ever larger simulated clusters with the same load on each node, up to the largest that takes the simulator
-/// at most ten minutes of processor time.
+/// at most ten minutes of processor time, and half of the machine's memory.
 /// </summary>
 internal static class ScaleBenchmark
 {
@@ -13,8 +13,8 @@ internal static class ScaleBenchmark
     private const int WorkflowsEach = 20;
     private const int KindsShown = 4;
 
-    // Twice the nodes take the simulator about four times as long: each of them builds a ring of all.
-    private const int SlowerByDoubling = 4;
+    // Twice the nodes take the simulator up to four times the time and memory: each of them has a ring of all.
+    private const int GrowthByDoubling = 4;
     private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Resting = TimeSpan.FromSeconds(10);
     private static readonly int[] Sizes = [10, 100, 200, 400, 800, 1_600, 3_200];
@@ -24,18 +24,21 @@ internal static class ScaleBenchmark
         foreach (var nodes in Sizes)
         {
             var start = Environment.CpuUsage.TotalTime;
-            var measures = MeasuresOf(nodes, costs);
+            var trial = new LoadTrial(1, nodes, hasCentre: false, costs, WorkflowBenchmark.Document);
+            var measures = MeasuresOf(trial, nodes, costs);
+            var bytes = GC.GetTotalMemory(forceFullCollection: true);
+            GC.KeepAlive(trial);
             var took = Environment.CpuUsage.TotalTime - start;
             foreach (var measure in measures) yield return measure;
             yield return new($"scale/n{nodes}/simulated_in", took.TotalSeconds, "s", Better.Lower);
-            if (took * SlowerByDoubling > TimeMax) yield break;
+            yield return new($"scale/n{nodes}/simulator_memory", bytes >> 20, "MiB", Better.Lower);
+            if (took * GrowthByDoubling > TimeMax || bytes * GrowthByDoubling > GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2) yield break;
         }
     }
 
-    private static List<Measure> MeasuresOf(int nodes, ProcessorCosts costs)
+    private static List<Measure> MeasuresOf(LoadTrial trial, int nodes, ProcessorCosts costs)
     {
         var id = $"scale/n{nodes}/";
-        var trial = new LoadTrial(1, nodes, hasCentre: false, costs, WorkflowBenchmark.Document);
         var rest = trial.Rest(Resting);
         var load = trial.Run(CallersEach * nodes, WorkflowsEach * nodes);
         var perNodeSecond = nodes * rest.Elapsed.TotalSeconds;
