@@ -123,6 +123,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     private IEnumerable<Step> Choose(List<FamilyMark> chosen)
     {
         var (bytes, batchBytes, looks, least, first) = (0L, 0L, 0L, LeastBytes, _nextBucket);
+        var endedBytes = 0L;
         for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(least, BatchBytes); offset++)
         {
             if (store.Find((first + offset) % Buckets.Count) is not { } bucket) continue;
@@ -133,6 +134,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
                 bytes += family.HeldBytes;
             }
 
+            if (IsShort) endedBytes += FamiliesOf(bucket).Values.Sum(static family => family.HeldBytes);
             var count = bucket.WorkflowCount + bucket.Forgotten.TombstoneCount + 1;
             looks += count;
             if (Spends((long)count * LookBytes)) yield return Step.GoesOn;
@@ -140,12 +142,14 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
         if (bytes >= least && chosen.Count > 0)
         {
+            _wasInVain = false;
             _nextBucket = (chosen[^1].Bucket.Number + 1) % Buckets.Count;
             yield break;
         }
 
         chosen.Clear();
-        Rest(RestMin + (looks * RestPerLook), wasInVain: true);
+        // Those that have only just ended will make room in a moment: the node is busy, not full.
+        Rest(RestMin + (looks * RestPerLook), wasInVain: endedBytes == 0 || endedBytes < least);
     }
 
     private IEnumerable<Step> Pack(List<FamilyMark> chosen, FileContent content, List<PackedFamily> packed)

@@ -129,7 +129,7 @@ public sealed class HeapLimitTests : IDisposable
         _node = Process.Start(start)!;
         var ready = await _node.StandardOutput.ReadLineAsync().WaitAsync(Patience);
         var grpc = int.Parse(Regex.Match(ready ?? "", @"grpc=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
-        _client = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", grpc)], RoundsMax = 3 });
+        _client = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", grpc)], RoundsMax = 10 });
     }
 
     private void Kill()

@@ -46,6 +46,16 @@ public sealed class SmallMemoryTests
     }
 
     [Fact]
+    public void A_node_that_is_full_of_workflows_that_have_only_just_ended_is_busy()
+    {
+        var cluster = Start(1, quietSeconds: 30);
+
+        Load(cluster, Large, seconds: 6);
+
+        Assert.Equal(["BUSY"], _refusals.Distinct());
+    }
+
+    [Fact]
     public void A_node_that_is_full_of_open_workflows_says_so()
     {
         var cluster = Start(1);
@@ -56,9 +66,9 @@ public sealed class SmallMemoryTests
         Assert.Equal("MEMORY_FULL", Assert.IsType<Refused>(cluster.Ask(Submission("last"))).Code);
     }
 
-    private static SealingCluster Start(int nodes) => new(nodes, adjust: static world =>
+    private static SealingCluster Start(int nodes, int quietSeconds = 1) => new(nodes, adjust: world =>
     {
-        world.Sealing = new SealingOptions { Quiet = TimeSpan.FromSeconds(1) };
+        world.Sealing = new SealingOptions { Quiet = TimeSpan.FromSeconds(quietSeconds) };
         world.Settings = static drawn => drawn with { MemoryBytes = Shares.Bytes };
         world.LogSizes = new();
     });
