@@ -77,7 +77,7 @@ internal sealed class OpenRecord
     /// <summary>What is to be appended; <paramref name="own"/> are the <see cref="OwnFrames"/>.</summary>
     public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> own, HlcTimestamp bound)
     {
-        var record = new Persist(Encode(writerId, own, bound), TouchedBuckets.Of(Ascending(_buckets))) { Cells = CellsIn(own) + CellsIn(_received) };
+        var record = new Persist(Encode(writerId, own, bound), TouchedBuckets.Of(Ascending(_buckets))) { OwnCells = CellsIn(own) };
         Clear();
         return record;
     }

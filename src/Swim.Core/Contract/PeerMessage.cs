@@ -39,6 +39,6 @@ public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets
     /// <summary>True where a checkpoint is due after this record, however short the log is.</summary>
     public bool WantsCheckpoint { get; init; }
 
-    /// <summary>How many cells it has, written here or received.</summary>
-    internal int Cells { get; init; }
+    /// <summary>How many of its cells this node has written.</summary>
+    internal int OwnCells { get; init; }
 }

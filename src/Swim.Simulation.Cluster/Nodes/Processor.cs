@@ -3,8 +3,8 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Nodes;
 
 /// <summary>The time that work takes a node.</summary>
-/// <param name="Message">Of sending one, and of receiving one.</param>
-/// <param name="Cell">Of storing one, with all that it leads to.</param>
+/// <param name="Message">Of sending one, and of receiving one and storing what it has.</param>
+/// <param name="Cell">Of writing one, with the planning that leads to it.</param>
 internal sealed record ProcessorCosts(TimeSpan Message, TimeSpan Cell);
 
 /// <summary>
@@ -22,7 +22,7 @@ internal sealed class Processor(ProcessorCosts costs, Timeline timeline, int nod
     /// <summary>How many messages it has sent and received.</summary>
     public long Messages { get; private set; }
 
-    /// <summary>How many cells it has stored.</summary>
+    /// <summary>How many cells it has written.</summary>
     public long Cells { get; private set; }
 
     /// <summary>An input of so many messages joins the queue.</summary>

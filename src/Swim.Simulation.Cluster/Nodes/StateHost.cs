@@ -215,7 +215,7 @@ internal sealed class StateHost
         switch (output)
         {
             case Persist persist:
-                Processor?.Spend(messages: 0, persist.Cells);
+                Processor?.Spend(messages: 0, persist.OwnCells);
                 _log.Append(persist);
                 break;
             case HistoryJob job:

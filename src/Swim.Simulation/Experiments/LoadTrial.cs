@@ -14,7 +14,7 @@ namespace Swim.Simulation.Experiments;
 /// <param name="Times">Of each workflow that ended, from its submission until its caller was told.</param>
 /// <param name="Sent">Messages between state kernels, by kind.</param>
 /// <param name="Handled">Messages that processors paid for: each at both ends, and those of callers.</param>
-/// <param name="Cells">Cells stored, on all nodes.</param>
+/// <param name="Cells">Cells written, by all nodes.</param>
 internal sealed record LoadFigures(TimeSpan Elapsed, IReadOnlyList<TimeSpan> Times, IReadOnlyDictionary<string, long> Sent, long Handled, long Cells)
 {
     /// <summary>Workflows a second.</summary>
