@@ -52,7 +52,8 @@ internal sealed class LoadTrial : IObserver
         _cluster = new SimCluster(seed, seed, [.. setups]);
         _callers = _cluster.Draw("callers");
         _document = WorkflowGenerator.Canonical(JsonNode.Parse(document)!.AsObject());
-        _cluster.World.LogSizes = new CellLogOptions();
+        // A file of the log has its whole size from the start, and simulated disks are in memory.
+        _cluster.World.LogSizes = new CellLogOptions { SegmentBytes = 256 << 10 };
         _cluster.World.Costs = costs;
         _cluster.World.Observers.Add(this);
         _cluster.Nodes[0].CentreShare = hasCentre ? Centre.ShareOfAll : 0;
