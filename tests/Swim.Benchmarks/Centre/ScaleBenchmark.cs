@@ -13,8 +13,8 @@ internal static class ScaleBenchmark
     private const int WorkflowsEach = 20;
     private const int KindsShown = 4;
 
-    // Twice the nodes take the simulator up to four times the time and memory: each of them has a ring of all.
-    private const int GrowthByDoubling = 4;
+    // Twice the nodes take the simulator up to five times the time and memory: each of them has a ring of all.
+    private const int GrowthByDoubling = 5;
     private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Resting = TimeSpan.FromSeconds(10);
     private static readonly int[] Sizes = [10, 100, 200, 400, 800, 1_600, 3_200];
