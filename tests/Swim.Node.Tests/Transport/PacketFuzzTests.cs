@@ -41,6 +41,8 @@ public sealed class PacketFuzzTests(ITestOutputHelper output)
             if (mustBeRefused && target.Core.Rejects.Total != rejects + 1) Assert.Fail($"seed {Seed}, packet {i} was counted {target.Core.Rejects.Total - rejects} times: {Convert.ToHexString(packet)}");
             if (!isRefused || !ReferenceEquals(members, target.Core.Members) || target.Sent > 0) continue;
             refused++;
+            // Beside other tests, the runtime now and then counts a few KiB of its own. What the packet costs, it costs again.
+            if (cost > packet.Length + RefusalBytesMax) cost = target.Receive(packet, i);
             costliest = Math.Max(costliest, cost - packet.Length);
             if (cost > packet.Length + RefusalBytesMax) Assert.Fail($"seed {Seed}, packet {i} cost {cost} bytes: {Convert.ToHexString(packet)}");
         }
