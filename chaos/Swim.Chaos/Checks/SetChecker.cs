@@ -28,7 +28,10 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
         var kinds = acked.CountBy(static operations => Kind.Of(operations.Key).Name).ToDictionary();
         var scores = ScoresOf(scenario, acked, ends, disagreeing, detectMs) with { Kinds = kinds, Schedule = schedule };
         var isMixRight = schedule is null || (schedule.IsOk && kinds.Count == Kind.All.Count);
-        var isOk = isMixRight && (scores.OverlappingRuns == 0 || !isMajority) && scores is { Acked: > 0, Lost: 0, WrongOutput: 0, Disagreeing: 0, ManyIds: 0, DoubleEffects: 0, MissingEffects: 0, FalselyTold: 0, MergesDisagreeing: 0, ConvergeMs: >= 0 };
+        var isOk = isMixRight
+            && (scores.OverlappingRuns == 0 || !isMajority)
+            && scores is { Acked: > 0, Lost: 0, WrongOutput: 0, Disagreeing: 0, ManyIds: 0 }
+            && scores is { DoubleEffects: 0, MissingEffects: 0, FalselyTold: 0, MergesDisagreeing: 0, ConvergeMs: >= 0 };
         return new Scorecard(scenario, isOk, scores);
     }
 
@@ -173,7 +176,9 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
     private sealed record End(string Tag, Workflow?[] Shown)
     {
         /// <summary>How many runs of the task with the effect the merge report tells of; 0 where it tells of none.</summary>
-        public int EffectsTold => Shown[0]?.Merges?.Tasks.Where(static merge => merge.Task == Kind.EffectTask).Sum(static merge => merge.Runs.Count(static run => run.Succeeded)) ?? 0;
+        public int EffectsTold => Shown[0]?.Merges?.Tasks
+            .Where(static merge => merge.Task == Kind.EffectTask)
+            .Sum(static merge => merge.Runs.Count(static run => run.Succeeded)) ?? 0;
 
         public bool IsLost => Shown.Any(workflow => workflow?.State != Kind.Of(Tag).End);
 

@@ -18,7 +18,9 @@ public static class RingText
     private static void WriteRemarks(TextWriter writer, GetRingResponse ring)
     {
         foreach (var member in ring.Members.Where(static member => member.CentreShare > 0)) About(writer, [member], AsCentre(ring, member));
-        About(writer, ring.Members.Where(member => ring.Centre.Length == 0 && member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound), "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
+        var overloaded = ring.Members.Where(static member => member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound);
+        if (ring.Centre.Length == 0)
+            About(writer, overloaded, "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
         About(writer, ring.Members.Where(static member => member.Flapping), Remark.Flaps);
         About(writer, ring.Members.Where(member => ring.OnOtherRings.Contains(member.NodeId)), "last reported a different ring");
         if (ring.Changing) writer.WriteLine("members joined or left: the ring is about to change");

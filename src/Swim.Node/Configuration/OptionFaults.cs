@@ -94,7 +94,8 @@ internal static class OptionFaults
     {
         if (options.Slots is < 0 or > SlotsMax) yield return $"--slots {options.Slots} is out of range: give 0 to {SlotsMax}.";
         if (options.Weight is < 1 or > RingMember.WeightMax) yield return $"--weight {options.Weight} is out of range: give 1 to {RingMember.WeightMax}.";
-        if (options.CentreShare is < 1 or > Centre.ShareOfAll) yield return $"--centre-share {options.CentreShare} is out of range: give 1 to {Centre.ShareOfAll}.";
+        if (options.CentreShare is < 1 or > Centre.ShareOfAll)
+            yield return $"--centre-share {options.CentreShare} is out of range: give 1 to {Centre.ShareOfAll}.";
         if (!Enum.IsDefined(options.Orchestrator)) yield return $"--orchestrator {options.Orchestrator} is no mode: give decentralized, centralized or hybrid.";
         if (options.Replicas is (< 1 or > ReplicasMax) and not ReplicaSettings.AllMembers) yield return $"--replicas {options.Replicas} is out of range: give 1 to {ReplicasMax}, or all.";
         if (options.CheckpointMib is < 1 or > CheckpointMibMax) yield return $"--checkpoint-mib {options.CheckpointMib} is out of range: give 1 to {CheckpointMibMax}.";

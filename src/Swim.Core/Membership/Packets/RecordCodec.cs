@@ -14,7 +14,8 @@ internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnl
 
 /// <summary>
 /// The bytes of a member record: [id, epoch, incarnation, state, metadata], in a rumour of a suspect also [reporter, …] as a sixth field, where the metadata is a byte string holding
-/// [name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining, leaving, stateSince, tags, weight, versions, level, centreShare, …]; the last nine may be missing. A reader tells on metadata fields it does not know. The byte string
+/// [name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining, leaving, stateSince, tags, weight, versions, level, centreShare, …];
+/// the last nine may be missing. A reader tells on metadata fields it does not know. The byte string
 /// keeps a stranger's nesting out of the reader's stack. Empty in a rumour: what the reader knows of the member at that epoch and incarnation.
 /// </summary>
 internal static class RecordCodec
