@@ -206,13 +206,15 @@ public sealed class CellLog : IDisposable
         var header = new SegmentHeader(_options.Owner, Position + 1);
         var bytes = Math.Max(_options.SegmentBytes, SegmentHeader.Size + size);
         if (bytes > _options.SegmentBytes) GiveUpNext();
+        // One without a record has the name of the next, which takes its place: and only a closed file can be replaced.
+        var isReplaced = _segment.First > Position;
+        if (isReplaced) _segment.Dispose();
         try
         {
             Guarded(() =>
             {
                 var next = _next is null ? Segment.Create(_disk, header, bytes) : _next.Become(header);
-                // One without a record has the name of the next, which took its place.
-                if (_segment.First <= Position) _closed.Add((_segment.First, _segment.End));
+                if (!isReplaced) _closed.Add((_segment.First, _segment.End));
                 _segment.Dispose();
                 (_segment, _next, _hasGivenUp) = (next, null, false);
             });
@@ -220,6 +222,7 @@ public sealed class CellLog : IDisposable
         catch (DiskFullException)
         {
             GiveUpNext();
+            if (isReplaced) Guarded(() => _segment = _segment with { File = _disk.Open(_segment.File.Name) });
             throw;
         }
     }

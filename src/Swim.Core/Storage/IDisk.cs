@@ -4,6 +4,7 @@ namespace Swim.Core.Storage;
 /// One directory of plain files: the only way to durable storage. Synchronous; one caller at a time. Nothing is durable before
 /// the matching sync returned: bytes and length by <see cref="IDiskFile.SyncData"/>, names by <see cref="SyncDirectory"/>.
 /// Every method throws <see cref="DiskException"/> when the medium fails. Names hold no path separator.
+/// A file is closed before it is renamed, replaced or deleted: Windows refuses that otherwise.
 /// </summary>
 public interface IDisk
 {

@@ -21,7 +21,16 @@ internal sealed class ShardWriter : IDisposable
         _file = disk.Create(Shards.NextName, 0);
         var head = new byte[ShardHeader.Size];
         _seed = header.Write(head);
-        _file.Write(0, head);
+        try
+        {
+            _file.Write(0, head);
+        }
+        catch
+        {
+            // Nobody else has it, and it is about to be deleted.
+            _file.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Which shard it is of.</summary>

@@ -7,12 +7,14 @@ namespace Swim.Simulation.Disk;
 /// A disk in memory with the manners of a real one: what was not synced may be lost, torn or kept when the power fails. Everything
 /// random comes from the seed given to <see cref="Crash"/>. One per simulated node; it outlives the node's crashes.
 /// Departure from real disks: directory changes survive in order (a journal keeps them so), and synced data never decays by itself.
+/// As on Windows, a file that is open cannot be renamed, replaced or deleted.
 /// </summary>
 public sealed class SimDisk : IDisk
 {
     private readonly SortedDictionary<string, SimFileContent> _names = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SimFileContent> _durableNames = new(StringComparer.Ordinal);
     private readonly List<Action<SortedDictionary<string, SimFileContent>>> _unsyncedNameChanges = [];
+    private readonly List<SimFile> _open = [];
     private long? _operationsLeft;
 
     /// <summary>How often data or the directory was synced.</summary>
@@ -72,6 +74,7 @@ public sealed class SimDisk : IDisk
     public void Kill()
     {
         LifeCount++;
+        _open.Clear();
         _operationsLeft = null;
     }
 
@@ -94,14 +97,14 @@ public sealed class SimDisk : IDisk
         var content = new SimFileContent();
         content.Truncate(length);
         Apply(names => names[name] = content);
-        return new SimFile(this, name, content);
+        return Open(name, content);
     }
 
     /// <inheritdoc/>
     public IDiskFile Open(string name)
     {
         DemandPower();
-        return new SimFile(this, name, Find(name));
+        return Open(name, Find(name));
     }
 
     /// <inheritdoc/>
@@ -109,6 +112,8 @@ public sealed class SimDisk : IDisk
     {
         Change();
         Find(from);
+        DemandClosed(from);
+        DemandClosed(to);
         Apply(names =>
         {
             names.Remove(from, out var content);
@@ -121,6 +126,7 @@ public sealed class SimDisk : IDisk
     {
         Change();
         Find(name);
+        DemandClosed(name);
         Apply(names => names.Remove(name));
     }
 
@@ -131,6 +137,9 @@ public sealed class SimDisk : IDisk
         foreach (var change in _unsyncedNameChanges) change(_durableNames);
         _unsyncedNameChanges.Clear();
     }
+
+    /// <summary>Notes that a file is closed; it may be so already.</summary>
+    internal void Close(SimFile file) => _open.Remove(file);
 
     /// <summary>Counts a changing operation; throws once the power is off.</summary>
     internal void Change()
@@ -160,6 +169,16 @@ public sealed class SimDisk : IDisk
     }
 
     private long UsedBytes => _names.Values.Sum(static content => content.Length);
+
+    private SimFile Open(string name, SimFileContent content)
+    {
+        var file = new SimFile(this, name, content);
+        _open.Add(file);
+        return file;
+    }
+
+    private void DemandClosed(string name) =>
+        Invariant.Holds(!_open.Exists(file => file.Name == name), "a file is closed before it is renamed, replaced or deleted");
 
     private void Apply(Action<SortedDictionary<string, SimFileContent>> change)
     {

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
 namespace Swim.Simulation.Disk;
@@ -6,6 +7,7 @@ namespace Swim.Simulation.Disk;
 internal sealed class SimFile(SimDisk disk, string name, SimFileContent content) : IDiskFile
 {
     private readonly int _life = disk.LifeCount;
+    private bool _isClosed;
 
     /// <inheritdoc/>
     public string Name => name;
@@ -48,7 +50,8 @@ internal sealed class SimFile(SimDisk disk, string name, SimFileContent content)
     /// <inheritdoc/>
     public void Dispose()
     {
-        // The content belongs to the disk.
+        _isClosed = true;
+        disk.Close(this);
     }
 
     private void Change()
@@ -60,5 +63,6 @@ internal sealed class SimFile(SimDisk disk, string name, SimFileContent content)
     private void DemandSameLife()
     {
         if (_life != disk.LifeCount) throw new PowerFailedException();
+        Invariant.Holds(!_isClosed, "a closed file is not used");
     }
 }

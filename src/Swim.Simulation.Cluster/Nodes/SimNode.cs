@@ -264,9 +264,10 @@ public sealed class SimNode : IReceiver
         var durable = _disk.Save().Files.Where(static file => HistoryFile.NumberOf(file.Key) is not null).Select(static file => file.Key);
         foreach (var name in durable.Intersect(_disk.List()).Where(_ => prng.Chance(500)).ToList())
         {
-            using var file = _disk.Open(name);
-            if (file.Length == 0 || prng.Chance(150)) _disk.Delete(name);
-            else _disk.FlipBit(name, prng.Next((int)file.Length), prng.Next(8));
+            int length;
+            using (var file = _disk.Open(name)) length = (int)file.Length;
+            if (length == 0 || prng.Chance(150)) _disk.Delete(name);
+            else _disk.FlipBit(name, prng.Next(length), prng.Next(8));
             _rotten.Add(name);
         }
     }

@@ -32,6 +32,31 @@ public sealed class CellLogCrashTests
     }
 
     [Fact]
+    public void A_file_without_records_is_replaced_by_a_larger_one_and_stays_in_use_where_that_has_no_room()
+    {
+        var (disk, large) = (new SimDisk(), new byte[2 * _options.SegmentBytes]);
+        using (var log = CellLog.Open(disk, _options, _ => { }, out _))
+        {
+            disk.Fill(0);
+            Assert.Throws<DiskFullException>(() => log.Append(large));
+            log.Append([1]);
+            log.Flush();
+        }
+
+        var other = new SimDisk();
+        using (var log = CellLog.Open(other, _options, _ => { }, out _))
+        {
+            log.Append(large);
+            log.Flush();
+        }
+
+        var lengths = new List<int>();
+        foreach (var one in new[] { disk, other }) CellLog.Open(one, _options, record => lengths.Add(record.Length), out _).Dispose();
+        Assert.Equal([1, large.Length], lengths);
+        Assert.Single(other.List());
+    }
+
+    [Fact]
     public void The_crashes_tear_tails_and_interrupt_roll_overs()
     {
         var (torn, rolled, grown) = (0, 0, 0L);

@@ -115,6 +115,26 @@ public sealed class SimDiskTests
         Assert.Equal([1], AtomicFile.TryRead(disk, "members"));
     }
 
+    [Fact]
+    public void An_open_file_is_not_renamed_replaced_or_deleted_until_it_is_closed_or_its_process_has_ended()
+    {
+        var disk = new SimDisk();
+        WriteSynced(disk, "closed", [1]);
+        var (first, second) = (disk.Create("open", 1), disk.Open("open"));
+        first.Dispose();
+
+        Assert.Throws<InvariantException>(() => disk.Rename("open", "other"));
+        Assert.Throws<InvariantException>(() => disk.Rename("closed", "open"));
+        Assert.Throws<InvariantException>(() => disk.Delete("open"));
+        Assert.Throws<InvariantException>(first.SyncData);
+        second.Dispose();
+        disk.Rename("closed", "open");
+        _ = disk.Open("open");
+        disk.Kill();
+        disk.Delete("open");
+        Assert.Empty(disk.List());
+    }
+
     private static string CrashedBytes(ulong seed)
     {
         var disk = new SimDisk();

@@ -62,6 +62,7 @@ public sealed class PackIndexTests
         using (var file = _disk.Open(IndexSwap.FileName)) file.Write(0, [0xff]);
 
         Assert.StartsWith("index-swap is damaged", Assert.Throws<DiskException>(() => index.FirstFrom(default)).Message);
+        _disk.Kill();
         using var next = new IndexSwap(_disk);
         Assert.Empty(_disk.List());
     }
