@@ -1,3 +1,5 @@
+using Swim.Node.Platform;
+
 namespace Swim.Cli;
 
 /// <summary>Why a file cannot be read or written, in our words: those of .NET repeat the path and say little else.</summary>
@@ -16,6 +18,7 @@ internal static class FileFault
         PathTooLongException => "the name is too long",
         // What the operating system says: no space left on device, input/output error.
         IOException { HResult: > 0 and < 4096 } => System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(fault.HResult),
+        IOException when HostPlatform.Current.IsDiskFull(fault) => "the disk is full",
         IOException => "the disk reports an error, or another program is using the file",
         _ => "this is not a file name",
     };

@@ -19,7 +19,7 @@ using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Stop);
 using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
-if (Console.IsErrorRedirected) Console.SetError(new StreamWriter(new LossyStream(Console.OpenStandardError()), Console.Error.Encoding, bufferSize: -1) { AutoFlush = true });
+StandardWriters.Prepare();
 var variables = Variables.Of(Environment.GetEnvironmentVariables());
 var terminal = new Terminal(Console.OpenStandardInput, Console.Out, Console.Error, variables)
 {

@@ -2,6 +2,7 @@ using System.Security;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Node.Disk;
+using Swim.Node.Platform;
 
 namespace Swim.Cli.Contexts;
 
@@ -21,7 +22,8 @@ public sealed record ContextFile(string Path)
     {
         // The specification has relative paths ignored.
         if (environment("XDG_CONFIG_HOME") is { } given && System.IO.Path.IsPathRooted(given)) return At(given);
-        return environment("HOME") is { } home && System.IO.Path.IsPathRooted(home) ? At(System.IO.Path.Combine(home, ".config")) : null;
+        var variable = OperatingSystem.IsWindows() && !System.IO.Path.IsPathFullyQualified(environment("HOME") ?? "") ? "USERPROFILE" : "HOME";
+        return environment(variable) is { } home && System.IO.Path.IsPathRooted(home) ? At(System.IO.Path.Combine(home, ".config")) : null;
     }
 
     /// <summary>What it says; no contexts where there is no file.</summary>
@@ -64,7 +66,7 @@ public sealed record ContextFile(string Path)
                 // It may hold tokens.
                 PrivateFile.Open(beside, FileMode.CreateNew).Dispose();
                 File.WriteAllText(beside, contexts.Root.ToJsonString(Indented) + "\n");
-                File.Move(beside, path, overwrite: true);
+                HostPlatform.Current.Rename(beside, path);
             }
             finally
             {

@@ -14,6 +14,9 @@ internal static class DevText
 
     private const string Hello = """{name: hello, tasks: [{id: greet, tool: "builtin:echo", arguments: {value: "Hello from every node"}}], output: "$OUTPUT[greet]"}""";
 
+    // On Windows, the commands are for PowerShell.
+    private static string SetVariable => OperatingSystem.IsWindows() ? "$env:" : "export ";
+
     /// <summary>The addresses and a first command, for people.</summary>
     public static string Ready(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan took, Func<string, string?> environment)
     {
@@ -23,7 +26,7 @@ internal static class DevText
         };
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
         lines.Add($"in a browser: {PageOf(nodes[0])}");
-        if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: export SWIM_DATA='{directory.Of(0)}'");
+        if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: {SetVariable}SWIM_DATA='{directory.Of(0)}'");
         lines.Add($"try: {FirstCommand(nodes, SettingText.Variable(environment, CommandVariable) ?? "swim")}");
         lines.Add("Ctrl-C stops the cluster.");
         return string.Join(Environment.NewLine, lines);

@@ -26,10 +26,10 @@ internal static class DiskErrors
         return true;
     });
 
-    /// <summary>The exception that stands for <paramref name="error"/>. On Unix the error number is the exception's result code.</summary>
+    /// <summary>The exception that stands for <paramref name="error"/>.</summary>
     public static DiskException Translate(string what, Exception error)
     {
-        return error.HResult is Libc.ENOSPC or Libc.EDQUOT
+        return HostPlatform.Current.IsDiskFull(error)
             ? new DiskFullException($"{what}: No space left on device, or a quota is exhausted. Free some space.", error)
             : new DiskException($"{what}: {error.Message}", error);
     }

@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Core.Sealing;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Disk;
 
@@ -32,7 +33,7 @@ internal sealed class DiskSpace(long logBytes)
     {
         try
         {
-            return new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace;
+            return HostPlatform.Current.FreeBytesOf(Path.GetFullPath(directory));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

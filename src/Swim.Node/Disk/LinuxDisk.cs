@@ -5,8 +5,8 @@ using Swim.Node.Platform;
 namespace Swim.Node.Disk;
 
 /// <summary>
-/// A real directory. Locked while it is open: one process owns a data directory. Exceptions of the system are translated here, once,
-/// into <see cref="DiskException"/>.
+/// A real directory, on Windows and macOS too. Locked while it is open: one process owns a data directory. Exceptions of the system are
+/// translated here, once, into <see cref="DiskException"/>.
 /// </summary>
 public sealed class LinuxDisk : IDisk, IDisposable
 {
@@ -27,7 +27,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
     {
         var path = Path.GetFullPath(directory);
         DiskErrors.Translated($"create directory {path}", () => CreateDurably(path));
-        var held = Libc.TryLock(Path.Combine(path, LockName)) ?? throw new DirectoryInUseException(path);
+        var held = HostPlatform.Current.TryLock(Path.Combine(path, LockName)) ?? throw new DirectoryInUseException(path);
         return new LinuxDisk(path, held);
     }
 
@@ -38,7 +38,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
         if (!File.Exists(path)) return false;
         try
         {
-            using var held = Libc.TryLock(path);
+            using var held = HostPlatform.Current.TryLock(path);
             return held is null;
         }
         catch (DiskException)
@@ -79,23 +79,23 @@ public sealed class LinuxDisk : IDisk, IDisposable
     public IDiskFile Open(string name)
     {
         var path = PathOf(name);
-        return DiskErrors.Translated($"open {name}", () => new LinuxFile(this, name, File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite)));
+        return DiskErrors.Translated($"open {name}", () => new LinuxFile(this, name, HostPlatform.Current.OpenFile(path)));
     }
 
     /// <inheritdoc/>
     public void Rename(string from, string to) =>
-        DiskErrors.Translated($"rename {from} to {to}", () => File.Move(PathOf(from), PathOf(to), overwrite: true));
+        DiskErrors.Translated($"rename {from} to {to}", () => HostPlatform.Current.Rename(PathOf(from), PathOf(to)));
 
     /// <inheritdoc/>
     public void Delete(string name) => DiskErrors.Translated($"delete {name}", () =>
     {
         var path = PathOf(name);
         if (!File.Exists(path)) throw new FileNotFoundException("no such file");
-        File.Delete(path);
+        HostPlatform.Current.Delete(path);
     });
 
     /// <inheritdoc/>
-    public void SyncDirectory() => Libc.SyncDirectory(_path);
+    public void SyncDirectory() => HostPlatform.Current.SyncDirectory(_path);
 
     /// <summary>Gives the directory free for another process.</summary>
     public void Dispose() => _lock.Dispose();
@@ -110,12 +110,11 @@ public sealed class LinuxDisk : IDisk, IDisposable
     // A directory is durable once the one above it is synced.
     private static void CreateDurably(string path)
     {
-        if (OperatingSystem.IsWindows()) throw new PlatformNotSupportedException("The node's disk needs the C library of a Unix.");
         if (Directory.Exists(path)) return;
         var parent = Path.GetDirectoryName(path);
         if (parent is not null) CreateDurably(parent);
-        Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        if (parent is not null) Libc.SyncDirectory(parent);
+        HostPlatform.Current.CreatePrivateDirectory(path);
+        if (parent is not null) HostPlatform.Current.SyncDirectory(parent);
     }
 }
 

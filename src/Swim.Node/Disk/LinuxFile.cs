@@ -62,7 +62,7 @@ internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle hand
     public void SyncData()
     {
         var started = Stopwatch.GetTimestamp();
-        Libc.SyncData(handle, name);
+        HostPlatform.Current.SyncData(handle, name);
         disk.OnSynced?.Invoke(Stopwatch.GetElapsedTime(started));
     }
 

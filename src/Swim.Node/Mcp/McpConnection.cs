@@ -2,6 +2,7 @@ using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
 using Swim.Core.Pools.Files;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
 using Swim.Node.Transport;
 using Swim.Node.Workers;
 
@@ -11,7 +12,8 @@ namespace Swim.Node.Mcp;
 internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAsyncDisposable
 {
     // Some tools show their environment to whoever calls them, so a server gets no others unless its entry names them.
-    private static readonly string[] Inherited = ["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", "DOTNET_ROOT"];
+    private static readonly HashSet<string> Inherited =
+        new(["PATH", .. ProgramSearch.UserVariables, "LANG", "TZ", "TMPDIR", "DOTNET_ROOT"], ProgramSearch.VariableNames);
 
     // npx and uvx download the server first.
     private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(2);

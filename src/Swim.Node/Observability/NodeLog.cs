@@ -103,6 +103,9 @@ internal sealed partial class NodeLog(ILogger logger)
         "OPEN: whoever reaches {Address} may do everything, in clear text. {Advice}")]
     public partial void Insecure(string address, string advice);
 
+    [LoggerMessage(1032, LogLevel.Information, "Nodes on {System} are for development. Run them on Linux in production")]
+    public partial void ForDevelopment(string system);
+
     [LoggerMessage(1007, LogLevel.Error, "{Buckets} buckets of the checkpoint are damaged. {Next}. The damaged file is kept")]
     public partial void DamagedState(int buckets, string next);
 

@@ -6,5 +6,6 @@ internal static class OpenFiles
     public const string Folder = "/proc/self/fd";
 
     /// <summary>Null where the system does not tell.</summary>
-    public static long? Count() => Directory.Exists(Folder) ? Directory.EnumerateFileSystemEntries(Folder).LongCount() : null;
+    public static long? Count() =>
+        OperatingSystem.IsLinux() && Directory.Exists(Folder) ? Directory.EnumerateFileSystemEntries(Folder).LongCount() : null;
 }

@@ -12,7 +12,7 @@ namespace Swim.Node.Platform;
 /// </summary>
 internal static partial class ProcessMark
 {
-    private const int LimitOfLocks = 10, KillSignal = 9, TerminateSignal = 15;
+    private const int LimitOfLocks = 10;
 
     // A round finds what was forked while the one before killed; more than a few are needed only where programs fork without end.
     private const int RoundsMax = 100;
@@ -44,9 +44,6 @@ internal static partial class ProcessMark
         }
     }
 
-    /// <summary>Sends SIGTERM to one process.</summary>
-    public static void Terminate(int process) => _ = SendSignal(process, TerminateSignal);
-
     /// <summary>What a program left behind that ended by itself is no longer part of it: services are started so.</summary>
     public static void Release(ulong mark)
     {
@@ -61,7 +58,7 @@ internal static partial class ProcessMark
         var before = killed.Count;
         foreach (var process in Running())
         {
-            if (process != Environment.ProcessId && Of(process) == mark && killed.Add(process)) _ = SendSignal(process, KillSignal);
+            if (process != Environment.ProcessId && Of(process) == mark && killed.Add(process)) _ = Libc.SendSignal(process, Libc.SIGKILL);
         }
 
         return killed.Count > before;
@@ -88,7 +85,4 @@ internal static partial class ProcessMark
 
     [LibraryImport("libc", EntryPoint = "prlimit")]
     private static unsafe partial int SetLimit(int process, int resource, Limit* value, Limit* old);
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int SendSignal(int process, int signal);
 }

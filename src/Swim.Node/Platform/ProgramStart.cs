@@ -22,7 +22,6 @@ internal static partial class ProgramStart
     /// <exception cref="System.ComponentModel.Win32Exception">The system would not.</exception>
     public static Process Start(ProcessStartInfo program, ulong mark)
     {
-        if (!OperatingSystem.IsLinux()) return Process.Start(program)!;
         lock (Gate)
         {
             Prepare();
@@ -50,7 +49,7 @@ internal static partial class ProgramStart
     {
         lock (Gate)
         {
-            if (_isPrepared || !OperatingSystem.IsLinux()) return;
+            if (_isPrepared) return;
             _isPrepared = true;
             _ = SetHandler(PipeSignal, DoNothing());
             foreach (var file in Directory.GetFiles(OpenFiles.Folder).Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture)).Where(static file => file > 2))

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Secrets;
 
@@ -14,6 +15,7 @@ internal sealed class SecretStore(string? source)
 {
     public const string NotFound = "SECRET_NOT_FOUND";
 
+    private const string NoFile = "the directory of --secrets has no such file";
     private const string FromEnvironment = "env:";
     private const int BytesMax = 64 * 1024;
     private const int ListedMax = 1_000;
@@ -64,13 +66,32 @@ internal sealed class SecretStore(string? source)
     {
         why = "start it with --secrets";
         if (source is null || !IsPlain(name)) return null;
-        if (Prefix is null)
-            return Read(Path.Combine(source, FolderOf(@namespace), name) is var own && File.Exists(own)
-                ? own
-                : Path.Combine(source, name), out why);
+        if (Prefix is null) return FindFile(source, FolderOf(@namespace), name, out why);
         var variable = Prefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
         why = $"the variable {variable} is not set";
         return Environment.GetEnvironmentVariable(variable) is [_, ..] value ? value : null;
+    }
+
+    private static string? FindFile(string directory, string folder, string name, out string why)
+    {
+        var own = Path.Combine(directory, folder, name);
+        if (IsSpelledSo(directory, folder) && IsSpelledSo(Path.Combine(directory, folder), name) && File.Exists(own)) return Read(own, out why);
+        why = NoFile;
+        return IsSpelledSo(directory, name) ? Read(Path.Combine(directory, name), out why) : null;
+    }
+
+    // Otherwise the namespace 'Shop' would read the secrets of 'shop' on Windows and macOS.
+    private static bool IsSpelledSo(string directory, string name)
+    {
+        try
+        {
+            return HostPlatform.Current.HasExactFileNames
+                || Directory.EnumerateFileSystemEntries(directory).Any(entry => Path.GetFileName(entry) == name);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     // Any name gets a folder of its own, directly in the directory: never that of another namespace, nor a hidden one.
@@ -99,7 +120,7 @@ internal sealed class SecretStore(string? source)
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            why = fault is FileNotFoundException ? "the directory of --secrets has no such file" : "its file cannot be read";
+            why = fault is FileNotFoundException ? NoFile : "its file cannot be read";
             return null;
         }
     }

@@ -66,6 +66,7 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
         _timer.Dispose();
         await _tending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Limits.Dispose();
+        Tls.Discard();
     }
 
     // Without this loop certificates would expire, and revoked tokens keep their calls.

@@ -198,6 +198,7 @@ public sealed class NodeHost : IAsyncDisposable
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
         foreach (var offender in settings.Offenders) _log.Limits.SetAside(offender);
         if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
+        if (!HostPlatform.Current.IsForProduction) _log.ForDevelopment(HostPlatform.Current.Name);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
     }
 

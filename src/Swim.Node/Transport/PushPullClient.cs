@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Swim.Node.Configuration;
+using Swim.Node.Platform;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -43,6 +44,7 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
     {
         if (!HostPort.TryParse(address, 7400, out var target)) return false;
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        HostPlatform.Current.PrepareProbe(socket);
         using var late = new CancellationTokenSource(deadline);
         try
         {

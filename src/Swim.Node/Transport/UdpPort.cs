@@ -24,7 +24,7 @@ internal sealed class UdpPort : IDisposable
     {
         (_counters, _metrics) = (counters, metrics);
         _socket = new Socket(bind.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        Sockets.IgnoreClosedPorts(_socket);
+        HostPlatform.Current.PrepareDatagrams(_socket);
         // As the TCP ports do.
         if (bind.Equals(IPAddress.IPv6Any)) _socket.DualMode = true;
         _socket.Bind(new IPEndPoint(bind, port));

@@ -48,7 +48,7 @@ internal sealed class Authority
 
     public bool HasSigned(ClusterToken token) => token.IsSignedWith(KeyFor(token));
 
-    /// <summary>A certificate with a new private key, which is never written down.</summary>
+    /// <summary>A certificate with a new private key, which is in memory only.</summary>
     public X509Certificate2 Issue(NodeId node, IEnumerable<string> hosts, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

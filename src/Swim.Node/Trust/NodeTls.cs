@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Security;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -19,7 +20,11 @@ internal sealed class TlsLink
 /// <summary>The handshakes of one node, both ways, with the certificates of the moment.</summary>
 internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, SecurityLog log)
 {
+    // A handshake that began before a renewal still signs with the old key.
+    private static readonly TimeSpan ReplacedStays = TimeSpan.FromMinutes(1);
+
     private readonly Lock _lock = new();
+    private readonly Queue<(NodeTrust Trust, long Timestamp)> _replaced = [];
     private volatile NodeTrust _trust = new(keys, self, options);
 
     /// <summary>There are new certificates. Never raised twice at once.</summary>
@@ -31,7 +36,9 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
     {
         lock (_lock)
         {
-            _trust = new NodeTrust(ring, self, options);
+            var next = new NodeTrust(ring, self, options);
+            _replaced.Enqueue((_trust, Stopwatch.GetTimestamp()));
+            _trust = next;
             Renewed?.Invoke();
         }
     }
@@ -41,6 +48,17 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         lock (_lock)
         {
             if (_trust.IsDue(options.Clock.GetUtcNow())) OnKeys(_trust.Ring);
+            while (_replaced.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Timestamp) >= ReplacedStays) _replaced.Dequeue().Trust.Discard();
+        }
+    }
+
+    /// <summary>The node stops: none of its keys is to stay in the system's store.</summary>
+    public void Discard()
+    {
+        lock (_lock)
+        {
+            while (_replaced.TryDequeue(out var replaced)) replaced.Trust.Discard();
+            _trust.Discard();
         }
     }
 

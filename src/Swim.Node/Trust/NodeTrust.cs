@@ -4,6 +4,7 @@ using System.Net.Security;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
+using Swim.Node.Platform;
 using Swim.Node.Sealing;
 
 namespace Swim.Node.Trust;
@@ -20,7 +21,7 @@ internal sealed class NodeTrust
         var hosts = HostsOf(options).ToList();
         _certificates = Authorities.ToDictionary(
             static one => TlsDial.ServerNameOf(one.Key.Fingerprint),
-            one => SslStreamCertificateContext.Create(one.Issue(self, hosts, Made), null, offline: true));
+            one => SslStreamCertificateContext.Create(HostPlatform.Current.ForHandshakes(one.Issue(self, hosts, Made)), null, offline: true));
     }
 
     public KeyRing Ring { get; }
@@ -45,6 +46,12 @@ internal sealed class NodeTrust
 
     /// <summary>Also when the clock was set back.</summary>
     public bool IsDue(DateTimeOffset now) => (now - Made).Duration() >= Authority.CertificateLife / 3;
+
+    /// <summary>Takes its keys out of the system's store, where they had to be put. No handshake can use them after that.</summary>
+    public void Discard()
+    {
+        foreach (var context in _certificates.Values) HostPlatform.Current.Discard(context.TargetCertificate);
+    }
 
     // For clients that check names; ours do not.
     private static IEnumerable<string> HostsOf(NodeOptions options) => NetworkInterface.GetAllNetworkInterfaces()

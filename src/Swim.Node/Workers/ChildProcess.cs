@@ -15,7 +15,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     // Something that could not be killed may keep the pipes open.
     private static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(1);
 
-    private readonly ulong _mark = ProcessMark.Next();
+    private readonly IRunningProgram _program;
     private readonly Process _process;
     private readonly Action<string> _onLine;
     private readonly Task _printed;
@@ -29,7 +29,8 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <param name="keepsOutput">True where the caller reads <see cref="Output"/> itself.</param>
     public ChildProcess(ProgramSettings program, Func<string, bool> inherits, Action<string> onLine, bool keepsOutput)
     {
-        (_process, _onLine) = (Start(StartOf(program, inherits)), onLine);
+        _program = Start(StartOf(program, inherits));
+        (_process, _onLine) = (_program.Process, onLine);
         _printed = Task.WhenAll(ReadAsync(_process.StandardError), keepsOutput ? Task.CompletedTask : ReadAsync(_process.StandardOutput));
         Ended = EndAsync();
     }
@@ -45,10 +46,10 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public void Terminate()
     {
-        if (!_process.HasExited) ProcessMark.Terminate(Id);
+        if (!_process.HasExited) _program.Terminate();
     }
 
-    public void Kill() => ShellTool.Kill(_process, _mark);
+    public void Kill() => _program.Kill();
 
     public async Task<bool> EndsWithinAsync(TimeSpan time) => await Task.WhenAny(Ended, Task.Delay(time)).ConfigureAwait(false) == Ended;
 
@@ -64,22 +65,22 @@ internal sealed class ChildProcess : IAsyncDisposable
     private static ProcessStartInfo StartOf(ProgramSettings program, Func<string, bool> inherits)
     {
         var variables = new ProcessStartInfo().Environment.Where(pair => inherits(pair.Key))
-            .ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "");
+            .ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "", ProgramSearch.VariableNames);
         foreach (var (name, value) in program.Variables) variables[name] = value;
         if (!Directory.Exists(program.Folder)) throw new IOException($"there is no directory '{program.Folder}': correct 'cwd'.");
-        var file = ShellCommand.FindProgram(program.Argv[0], program.Folder, variables.GetValueOrDefault("PATH", "/usr/bin:/bin"))
-            ?? throw NotStarted(ProgramFile.WhyNotFound(program.Argv[0], program.Folder));
+        var path = variables.GetValueOrDefault("PATH", "/usr/bin:/bin");
+        var file = ProgramSearch.Find(program.Argv[0], program.Folder, path)
+            ?? throw NotStarted(ProgramFile.WhyNotFound(program.Argv[0], program.Folder, path));
         return ShellCommand.StartOf(file, [.. program.Argv], variables, program.Folder);
     }
 
     private static IOException NotStarted(string why) => new(why.Replace("'argv'", "'command'", StringComparison.Ordinal));
 
-    private Process Start(ProcessStartInfo start)
+    private static IRunningProgram Start(ProcessStartInfo start)
     {
-        ShellGuard.Watch(start);
         try
         {
-            return ProgramStart.Start(start, _mark);
+            return HostPlatform.Current.Start(start);
         }
         catch (Win32Exception fault)
         {

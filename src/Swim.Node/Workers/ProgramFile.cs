@@ -1,32 +1,30 @@
 using System.ComponentModel;
-using System.Runtime.InteropServices;
 using System.Text;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Workers;
 
 /// <summary>What is to be said of a file that was to run as a program and did not.</summary>
 internal static class ProgramFile
 {
-    /// <summary>The error number of arguments and environment that are too long.</summary>
-    public const int TooMuch = 7;
-
-    private const int NoFile = 2, NoFormat = 8, NoPermission = 13;
+    private const int NoFile = 2, TooMuch = 7, NoFormat = 8, NoPermission = 13;
+    private const int TooLongForWindows = 206;
     private const int FirstLineBytesMax = 256;
     private const string ByteOrderMark = "\uFEFF";
 
-    /// <summary>True for a file that somebody may execute.</summary>
-    public static bool IsProgram(string file)
-    {
-        const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-        return File.Exists(file) && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(file) & Execute) != 0);
-    }
+    /// <summary>True where arguments and environment were too long.</summary>
+    public static bool IsTooMuch(Win32Exception fault) => fault.NativeErrorCode == (OperatingSystem.IsWindows() ? TooLongForWindows : TooMuch);
 
     /// <summary>Why no program was found for <paramref name="name"/>, the first of 'argv'.</summary>
-    public static string WhyNotFound(string name, string directory)
+    public static string WhyNotFound(string name, string directory, string path)
     {
+        if (ProgramSearch.FindBatchFile(name, directory, path) is { } batch)
+            return $"'{batch}' is a batch file, which only a shell runs: name that in 'argv', as in [cmd, /c, {name}].";
         var file = Path.GetFullPath(name.Length == 0 ? "." : name, directory);
-        if (name.Contains('/', StringComparison.Ordinal) && File.Exists(file)) return $"'{name}' has no execute permission on this node: run 'chmod +x {file}' there, or name its interpreter in 'argv', as in [sh, {name}].";
-        if (name.Contains('/', StringComparison.Ordinal) && Directory.Exists(file)) return $"'{name}' is a directory on this node: name the program in it.";
+        if (OperatingSystem.IsWindows() && ProgramSearch.IsPath(name) && File.Exists(file))
+            return $"'{name}' does not end in .exe or .com: name its interpreter in 'argv', as in [python, {name}].";
+        if (ProgramSearch.IsPath(name) && File.Exists(file)) return $"'{name}' has no execute permission on this node: run 'chmod +x {file}' there, or name its interpreter in 'argv', as in [sh, {name}].";
+        if (ProgramSearch.IsPath(name) && Directory.Exists(file)) return $"'{name}' is a directory on this node: name the program in it.";
         return name.Contains(' ', StringComparison.Ordinal)
             ? $"there is no program '{name}' on this node: 'argv' must list the program and each argument separately, not a shell command line."
             : $"there is no program '{name}' on this node: install it, or correct 'argv'.";
@@ -35,19 +33,23 @@ internal static class ProgramFile
     /// <summary>Why the system would not start <paramref name="file"/>.</summary>
     public static string WhyNotStarted(string file, Win32Exception fault) => fault.NativeErrorCode switch
     {
-        TooMuch => "'argv' and 'env' are together larger than the system allows. Pass large data in 'stdin', or write it to a file.",
+        _ when IsTooMuch(fault) => "'argv' and 'env' are together larger than the system allows. Pass large data in 'stdin', or write it to a file.",
+        // Its error numbers are others, and it knows no '#!' lines.
+        var code when OperatingSystem.IsWindows() => InSystemWords(file, code),
         _ when EndOfLineFault(file) is { } text => text,
         NoFormat when FirstLine(file).StartsWith(ByteOrderMark, StringComparison.Ordinal) => $"'{file}' starts with a byte order mark, which hides its '#!' line. Save it as UTF-8 without one.",
         NoFormat => $"'{file}' is neither a program for this machine nor a script with a '#!' line. Start it with a line such as '#!/bin/sh', or put the interpreter into 'argv'.",
-        NoFile or NoPermission when InterpreterOf(file) is { Length: > 0 } interpreter && !IsProgram(interpreter) => $"'{file}' needs the interpreter '{interpreter}', which is not on this node. Install it, or correct the first line.",
+        NoFile or NoPermission when InterpreterOf(file) is { Length: > 0 } interpreter && !ProgramSearch.IsProgram(interpreter) => $"'{file}' needs the interpreter '{interpreter}', which is not on this node. Install it, or correct the first line.",
         NoPermission => $"this node may not execute '{file}': check the permissions of the file and of its folders, and that its file system is not mounted with 'noexec'.",
-        var code => $"'{file}' could not be started: {Marshal.GetPInvokeErrorMessage(code)} (error {code}).",
+        var code => InSystemWords(file, code),
     };
 
     /// <summary>What is wrong with a script that was saved with the line ends of Windows; null where it was not, or is no script.</summary>
     public static string? EndOfLineFault(string file) => FirstLine(file) is var line && line.TrimStart(ByteOrderMark[0]).StartsWith("#!", StringComparison.Ordinal) && line.EndsWith('\r')
         ? $"the first line of '{file}' has a Windows line ending, so its interpreter is not found. Save the file with LF line endings (sed -i 's/\\r$//' {file})."
         : null;
+
+    private static string InSystemWords(string file, int code) => SystemError.Describe($"'{file}' could not be started", code);
 
     private static string InterpreterOf(string file) =>
         FirstLine(file) is var line && line.StartsWith("#!", StringComparison.Ordinal) ? line[2..].Trim().Split(' ', '\t')[0] : "";

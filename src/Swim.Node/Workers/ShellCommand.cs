@@ -3,12 +3,13 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Workers;
 
 /// <summary>
 /// What <c>shell:exec</c> was asked to run: a program and its arguments, never a line for a shell. The program sees only the
-/// environment that the arguments give and <c>PATH</c>.
+/// environment that the arguments give and <c>PATH</c>; on Windows also <see cref="ProgramSearch.SystemVariables"/>.
 /// </summary>
 internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
 {
@@ -25,7 +26,8 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         refusal = ToolOutcome.Failed(ToolFailureCode.InvalidArgument, "");
         if (ToolCatalog.Find(ToolCatalog.Shell)!.Prepare(arguments) is { } fault) return Refuse(fault.Message, out refusal);
         var argv = arguments["argv"]!.AsArray().Select(Text).ToList();
-        var environment = arguments["env"]?.AsObject().ToDictionary(member => member.Key, member => Text(member.Value), StringComparer.Ordinal) ?? [];
+        var environment = new Dictionary<string, string>(ProgramSearch.VariableNames);
+        foreach (var (variable, value) in arguments["env"]?.AsObject() ?? []) environment[variable] = Text(value);
         if (argv.Concat(environment.Values).Append(Text(arguments["cwd"])).Any(text => text.Contains('\0', StringComparison.Ordinal)))
             return Refuse("shell:exec: argv, env and cwd cannot hold a zero character: remove it.", out refusal);
         if (environment.Keys.FirstOrDefault(IsBadName) is { } name)
@@ -34,19 +36,13 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         environment.TryAdd("PATH", Environment.GetEnvironmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin");
         var directory = arguments["cwd"] is { } cwd ? Path.GetFullPath(Text(cwd)) : Environment.CurrentDirectory;
         if (!Directory.Exists(directory)) return Refuse($"shell:exec: there is no directory '{directory}' on this node: correct 'cwd'.", out refusal);
-        if (FindProgram(argv[0], directory, environment["PATH"]) is not { } program)
+        if (ProgramSearch.Find(argv[0], directory, environment["PATH"]) is not { } program)
         {
-            refusal = ToolOutcome.Failed(ShellTool.NotFound, $"shell:exec: {ProgramFile.WhyNotFound(argv[0], directory)}");
+            refusal = ToolOutcome.Failed(ShellTool.NotFound, $"shell:exec: {ProgramFile.WhyNotFound(argv[0], directory, environment["PATH"])}");
             return null;
         }
         return new ShellCommand(StartOf(program, argv, environment, directory), Text(arguments["stdin"]));
     }
-
-    // Process.Start would look beside our own executable and in the current directory before PATH.
-    public static string? FindProgram(string name, string directory, string path) =>
-        name.Contains('/', StringComparison.Ordinal)
-            ? new[] { Path.GetFullPath(name, directory) }.FirstOrDefault(ProgramFile.IsProgram)
-            : path.Split(':').Where(folder => folder.StartsWith('/')).Select(folder => Path.Combine(folder, name)).FirstOrDefault(ProgramFile.IsProgram);
 
     // The system counts the zero byte at the end, and of a variable its name and the equals sign.
     private static string? TooLong(List<string> argv, Dictionary<string, string> environment)
@@ -70,6 +66,11 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         };
         foreach (var argument in argv.Skip(1)) start.ArgumentList.Add(argument);
         start.Environment.Clear();
+        foreach (var name in ProgramSearch.SystemVariables)
+        {
+            if (Environment.GetEnvironmentVariable(name) is { } value) start.Environment[name] = value;
+        }
+
         foreach (var (key, value) in environment) start.Environment[key] = value;
         return start;
     }

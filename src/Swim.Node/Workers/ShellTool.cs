@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -13,7 +12,7 @@ namespace Swim.Node.Workers;
 /// <summary>
 /// Runs <c>shell:exec {argv, stdin?, env?, cwd?}</c> and answers <c>{exit_code, stdout, stderr}</c>. An exit code other than 0 is a
 /// failure with the end of what was written. Stopping it, by a cancel, a timeout or too much output, kills the program and all that
-/// descends from it (<see cref="ProcessMark"/>). Where this process itself is killed, <see cref="ShellGuard"/> does it. What a program
+/// descends from it (<see cref="IRunningProgram"/>). They end with this process too, except on macOS. What a program
 /// that ends by itself leaves behind runs on until then, as it does after a command in a shell.
 /// </summary>
 internal static class ShellTool
@@ -52,23 +51,23 @@ internal static class ShellTool
         CancellationToken cancellation)
     {
         if (ShellCommand.Read(arguments, out var refusal) is not { } command) return refusal;
-        ShellGuard.Watch(command.Start);
-        var mark = ProcessMark.Next();
         try
         {
-            using var process = ProgramStart.Start(command.Start, mark);
+            var program = HostPlatform.Current.Start(command.Start);
+            using var process = program.Process;
             using var output = new ShellOutput(process, OutputBytesMax, mask, onLines) { IsJson = arguments.ContainsKey("output") };
-            return await AttendAsync(process, mark, command, output, onWritten, cancellation).ConfigureAwait(false);
+            return await AttendAsync(program, command, output, onWritten, cancellation).ConfigureAwait(false);
         }
         catch (Win32Exception fault)
         {
-            return ToolOutcome.Failed(NotStarted, $"shell:exec: {ProgramFile.WhyNotStarted(command.Start.FileName, fault)}", retryable: fault.NativeErrorCode != ProgramFile.TooMuch);
+            return ToolOutcome.Failed(NotStarted, $"shell:exec: {ProgramFile.WhyNotStarted(command.Start.FileName, fault)}", retryable: !ProgramFile.IsTooMuch(fault));
         }
     }
 
     private static async Task<ToolOutcome> AttendAsync(
-        Process process, ulong mark, ShellCommand command, ShellOutput output, Action<OutputTail> onWritten, CancellationToken cancellation)
+        IRunningProgram program, ShellCommand command, ShellOutput output, Action<OutputTail> onWritten, CancellationToken cancellation)
     {
+        var process = program.Process;
         var hasEnded = false;
         try
         {
@@ -82,8 +81,8 @@ internal static class ShellTool
         }
         finally
         {
-            if (hasEnded) ProcessMark.Release(mark);
-            else Kill(process, mark);
+            if (hasEnded) program.Release();
+            else program.Kill();
             onWritten(output.Tail);
         }
     }
@@ -117,21 +116,5 @@ internal static class ShellTool
         {
             // The program ended, or closed its input, without reading all of it: its right.
         }
-    }
-
-    /// <summary>Ends a program and all that descends from it.</summary>
-    public static void Kill(Process process, ulong mark)
-    {
-        try
-        {
-            // All that can be found where there are no marks.
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
-        }
-        catch (Exception fault) when (fault is InvalidOperationException or Win32Exception or AggregateException)
-        {
-            // It ended between the question and the signal.
-        }
-
-        ProcessMark.Kill(mark);
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Observability;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Security.Access;
 
@@ -42,7 +43,7 @@ internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64
         var paths = SecurityFiles.AuditPathsOf(path);
         for (var age = paths.Length - 1; age > 0; age--)
         {
-            if (File.Exists(paths[age - 1])) File.Move(paths[age - 1], paths[age], overwrite: true);
+            if (File.Exists(paths[age - 1])) HostPlatform.Current.Rename(paths[age - 1], paths[age]);
         }
     }
 }

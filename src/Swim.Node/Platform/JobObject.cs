@@ -1,0 +1,62 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
+
+namespace Swim.Node.Platform;
+
+/// <summary>A group of processes on Windows. What a member starts is a member too, whatever becomes of its parent.</summary>
+[SupportedOSPlatform("windows")]
+internal sealed partial class JobObject : IDisposable
+{
+    private const int JobObjectExtendedLimitInformation = 9, JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE = 0x2000;
+    private const int KilledExitCode = 137;
+
+    private readonly SafeWaitHandle _handle = Create(0, 0);
+
+    /// <param name="killsOnClose">True to have its members end when it is disposed, or when this process ends in any way.</param>
+    /// <exception cref="Win32Exception">The system has no room for it.</exception>
+    public JobObject(bool killsOnClose)
+    {
+        if (_handle.IsInvalid) throw new Win32Exception();
+        var limits = new ExtendedLimits { Flags = JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE };
+        if (killsOnClose && !SetLimits(_handle, JobObjectExtendedLimitInformation, in limits, Marshal.SizeOf(limits))) throw new Win32Exception();
+    }
+
+    /// <summary>False where the process has ended already, or the system does not allow it.</summary>
+    public bool TryAdd(Process process) => Assign(_handle, process.SafeHandle);
+
+    public void Kill() => _ = Terminate(_handle, KilledExitCode);
+
+    public void Dispose() => _handle.Dispose();
+
+    [LibraryImport("kernel32", EntryPoint = "CreateJobObjectW", SetLastError = true)]
+    private static partial SafeWaitHandle Create(nint security, nint name);
+
+    [LibraryImport("kernel32", EntryPoint = "SetInformationJobObject", SetLastError = true)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool SetLimits(SafeWaitHandle job, int kind, in ExtendedLimits limits, int bytes);
+
+    [LibraryImport("kernel32", EntryPoint = "AssignProcessToJobObject")]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool Assign(SafeWaitHandle job, SafeProcessHandle process);
+
+    [LibraryImport("kernel32", EntryPoint = "TerminateJobObject")]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool Terminate(SafeWaitHandle job, int exitCode);
+
+    // JOBOBJECT_EXTENDED_LIMIT_INFORMATION. Only the flags are set.
+    [StructLayout(LayoutKind.Sequential)]
+    private struct ExtendedLimits
+    {
+        public long ProcessTime, JobTime;
+        public int Flags;
+        public nuint WorkingSetMin, WorkingSetMax;
+        public int Processes;
+        public nuint Affinity;
+        public int Priority, Scheduling;
+        public long Reads, Writes, Others, BytesRead, BytesWritten, BytesOther;
+        public nuint ProcessMemory, JobMemory, ProcessMemoryPeak, JobMemoryPeak;
+    }
+}
