@@ -15,6 +15,7 @@ public static class MemberText
         table.Add("zone", member.Zone.Length == 0 ? "-" : member.Zone);
         table.Add("weight", Text(member.Weight));
         if (member.CentreShare > 0) table.Add("centre", $"asks to plan {Text(member.CentreShare)} % of all workflows");
+        if (member.Ephemeral) table.Add("disk", "ephemeral: leaves when it stops");
         table.Add("slots", Text(member.Slots));
         table.Add("can also run", member.Capabilities.Count == 0 ? "-" : string.Join(", ", member.Capabilities));
         table.Add("epoch", $"{Text(member.Epoch)}, incarnation {Text(member.Incarnation)}");

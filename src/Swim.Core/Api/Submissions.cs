@@ -67,6 +67,7 @@ internal sealed class Submissions(
         if (Cap.IsBarred(submit.Bucket)) return Cap.Refusal;
         if (NeededLevel.WhyNotStore(call, store, submit) is { } refusal) return refusal;
         if (finder.FindTombstone(submit.Id) is not null) return null;
+        if (EphemeralVoters.WhyNot(call, submit.Definition.Span) is { } noVoters) return noVoters;
         return Backlog.Refusal ?? writes.Memory.WhyNotTake(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
     }
 

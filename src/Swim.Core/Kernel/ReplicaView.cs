@@ -128,6 +128,9 @@ public abstract class ReplicaView
     /// <summary>True when it plans and serves, but for buckets that <see cref="IsInInitialSync"/>.</summary>
     public bool IsReady => Replicator.Readiness.IsReady;
 
+    /// <summary>Why a rollout should not stop the next node yet, as a sentence. Null from the first time since the start that it may.</summary>
+    public string? WhyUnsettled => Replicator.Settling.WhyNot;
+
     private protected ReplicaParts Parts { get; }
 
     private protected CellStore Store => Parts.Store;

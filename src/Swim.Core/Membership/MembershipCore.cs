@@ -26,12 +26,14 @@ public sealed partial class MembershipCore
     private readonly Detector _detector;
     private readonly Exchange _exchange;
     private readonly Joining _joining;
+    private readonly DroppedMembers _dropped;
     private readonly ViewComparison _views;
     private readonly RingAgreement _agreement;
     private readonly List<RecordView> _rumours = [];
     private long _publishedVersion;
     private bool _isStarted;
     private bool _isStopped;
+    private bool _isListing;
 
     /// <summary>A node that has not started. <paramref name="prng"/> is its own; options and setup must be valid.</summary>
     public MembershipCore(MembershipSetup setup, SwimOptions options, Prng prng)
@@ -49,6 +51,7 @@ public sealed partial class MembershipCore
         _detector = new Detector(_roster, _packets, _streams, options, prng, _watch, _loss);
         _exchange = new Exchange(_roster, setup, options, prng);
         _joining = new Joining(_roster, _exchange, setup, options, prng);
+        _dropped = new DroppedMembers(_roster, setup);
         _views = new ViewComparison(_roster, _exchange, options);
         _agreement = new RingAgreement(_roster);
     }
@@ -84,6 +87,7 @@ public sealed partial class MembershipCore
         ArmPushPull(now, outbox);
         ContactSeeds(now, outbox);
         if (_joining.IsReadyAtOnce) BecomeReady(now, outbox);
+        ListSeedsIfWanted(now, outbox);
         Finish(now, outbox);
     }
 
@@ -136,12 +140,7 @@ public sealed partial class MembershipCore
     public void OnPushPullReply(Now now, string address, ReadOnlyMemory<byte> body, Outbox outbox)
     {
         if (!Begin(now, outbox)) return;
-        if (_exchange.OnReply(body, address, now, outbox) is { } theirs)
-        {
-            BecomeReady(now, outbox);
-            _views.NoteHeard(theirs);
-        }
-
+        if (_exchange.OnReply(body, address, now, outbox) is { } theirs) _views.NoteHeard(theirs);
         Finish(now, outbox);
     }
 
@@ -278,6 +277,7 @@ public sealed partial class MembershipCore
 
     private void Finish(Now now, Outbox outbox)
     {
+        if (!IsReady && _joining.HasGathered) BecomeReady(now, outbox);
         _detector.OnChecks(now, outbox);
         _agreement.Settle();
         if (_roster.News.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
@@ -348,6 +348,7 @@ public sealed partial class MembershipCore
                 if (_roster.IsolationDetector.OnPeriod(now)) PullFromSome(1, now, outbox);
                 if (_spread.WantsNews(LiveCount, now) && _prng.Next(QuietPeriods * LiveCount) == 0) _roster.SayAnew(now);
                 _detector.OnPeriod(now, outbox);
+                ListSeedsIfWanted(now, outbox);
                 break;
             case MembershipTimer.Gossip:
                 foreach (var peer in _roster.Live.Draw(_prng, _options.GossipFanout)) _packets.Gossip(_roster.Table.Find(peer)!, outbox);

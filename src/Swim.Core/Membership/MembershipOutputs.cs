@@ -39,7 +39,7 @@ public sealed record PersistEpoch(ulong Epoch) : Output;
 /// <param name="Epoch">Up to which of its boot counters.</param>
 public sealed record DeclaredLeft(ulong Epoch) : Output;
 
-/// <summary>The node may serve: it has nobody to wait for, was a member before, or another member answered. Once in a life.</summary>
+/// <summary>The node may serve: it has nobody to wait for, was a member before, or another member answered and enough are known. Once in a life.</summary>
 public sealed record Ready : Output;
 
 /// <summary>A member was seen for the first time, or came back with a new epoch.</summary>

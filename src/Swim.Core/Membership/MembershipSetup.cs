@@ -5,6 +5,9 @@ namespace Swim.Core.Membership;
 /// <summary>Who this node is and whom it knows when it starts.</summary>
 public sealed record MembershipSetup
 {
+    /// <summary>The default of <see cref="RemoveDeadAfter"/>.</summary>
+    public static readonly TimeSpan UsualRemoveDeadAfter = TimeSpan.FromMinutes(2);
+
     /// <summary>Its identity, from the data directory.</summary>
     public required NodeId Id { get; init; }
 
@@ -22,6 +25,15 @@ public sealed record MembershipSetup
 
     /// <summary>True: ready at once though seeds are named; for the first node of a cluster.</summary>
     public bool Bootstrap { get; init; }
+
+    /// <summary>
+    /// A new node is ready only once it knows so many members, in any state and itself among them; with 1 also where the seeds stand for
+    /// nobody else. Default 0: as soon as another member has answered.
+    /// </summary>
+    public int InitialMembers { get; init; }
+
+    /// <summary>How long the seeds must not list a dead ephemeral member before an ephemeral node removes it: 2 minutes.</summary>
+    public TimeSpan RemoveDeadAfter { get; init; } = UsualRemoveDeadAfter;
 
     /// <summary>True when the data directory was a member's before: ready at once.</summary>
     public bool WasMember { get; init; }

@@ -46,6 +46,7 @@ internal sealed class Replicator
         _lacked = new LackedBuckets(call, InitialSync);
         var supplier = new Supplier(call);
         Repairer = new Repairer(call, store, supplier, InitialSync, Acks);
+        Settling = new Settling(call, Readiness, InitialSync, _lacked, Repairer);
         Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
         Lost = new UnreplicatedData(call, store);
         _writer = new OwnWriter(call, store, Clock, Acks);
@@ -82,6 +83,8 @@ internal sealed class Replicator
     public InitialSync InitialSync { get; }
 
     public Repairer Repairer { get; }
+
+    public Settling Settling { get; }
 
     public Handoff.Handoff Handoff { get; }
 
@@ -174,6 +177,7 @@ internal sealed class Replicator
         Cap.Tend();
         Handoff.Tend();
         _rounds.Tend();
+        Settling.Tend();
     }
 
     /// <summary>Ends what an input has completed; before planning.</summary>
@@ -321,6 +325,7 @@ internal sealed class Replicator
     {
         var (peer, exchange, hasAll) = ended;
         if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
+        if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
         if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
     }
 

@@ -16,6 +16,7 @@ internal sealed class ScheduleServer(
         if (!call.Placement.Acts(command.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
         var bytes = command.Definition.Length + command.Input.Length;
         if (bytes > 0 && writes.Memory.WhyNotGrow(command.Bucket, bytes) is { } full) return full;
+        if (bytes > 0 && EphemeralVoters.WhyNot(call, command.Definition.Span) is { } noVoters) return noVoters;
         if (new ScheduleEdits(call, store, writes, command).Apply() is { } refusal) return refusal;
         var schedule = ScheduleState.Of(call, store, command.Id);
         if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);

@@ -25,6 +25,8 @@ internal sealed class HttpApi
             .. ApiMethods.RoutesOf(NodeParts.AsApiAsync(parts)),
             Probe("/livez", "GetLive", "Returns ok while the process responds and none of its loops stands still.", IsLive),
             Probe("/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.", () => readiness.IsReady),
+            Probe("/settledz", "GetSettled", "Like /readyz, but at the start it also waits until the node has its copies, and no member leaves or copies.",
+                () => readiness.IsReady && _parts.Result.State.WhyUnsettled is null, WhyUnsettled),
             Probe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.", () => _parts.IsCompletedSuccessfully),
             metrics,
             Description(),
@@ -40,7 +42,7 @@ internal sealed class HttpApi
         foreach (var route in Routes.SelectMany(new NamespaceRouting(rules).Apply)) route.Map(web);
     }
 
-    private static HttpRoute Probe(string pattern, string name, string summary, Func<bool> holds) => new(
+    private static HttpRoute Probe(string pattern, string name, string summary, Func<bool> holds, Func<string?>? why = null) => new(
         new(HttpMethods.Get, pattern, summary) { ContentType = PlainText, Refusals = [StatusCodes.Status503ServiceUnavailable] },
         new(name, Audience.Probes),
         context =>
@@ -48,8 +50,13 @@ internal sealed class HttpApi
             var isSo = holds();
             context.Response.StatusCode = isSo ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
             if (!isSo) context.Response.Headers[HeaderNames.RetryAfter] = "1";
-            return ProtoJson.WriteAsync(context, PlainText, isSo ? "ok\n" : "Not ready. 'swim status' shows why.\n");
+            return ProtoJson.WriteAsync(context, PlainText, isSo ? "ok\n" : $"{why?.Invoke() ?? "Not ready. 'swim status' shows why."}\n");
         });
+
+    // A probe needs no token, so with TLS it is not told the names of members.
+    private string? WhyUnsettled() => _parts is { IsCompletedSuccessfully: true, Result: var node }
+        ? node.Security is null ? node.WhyNotSettled : "Not settled. 'swim status' shows why."
+        : null;
 
     private bool IsLive() => !_parts.IsCompletedSuccessfully || _parts.Result.Watchdog.Stall is null;
 

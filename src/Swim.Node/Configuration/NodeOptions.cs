@@ -123,6 +123,28 @@ public sealed record NodeOptions
     public bool Bootstrap { get; init; }
 
     /// <summary>
+    /// For nodes that all start with the same options, instead of <see cref="Bootstrap"/>: a node with an empty directory serves once it
+    /// knows so many members, itself and dead or former ones included. With 1, it serves alone only if <see cref="Seeds"/> stand for
+    /// nobody else. Default null: once a seed has answered.
+    /// </summary>
+    public int? InitialMembers { get; init; }
+
+    /// <summary>
+    /// True where <see cref="DataDirectory"/> ends with the process, as in a pod without a volume. Then <c>swim node</c> and an
+    /// application hand the data over before they stop, and the others remove the node if it dies. Default false.
+    /// </summary>
+    public bool Ephemeral { get; init; }
+
+    /// <summary>How long <see cref="Seeds"/> must not list a dead ephemeral member before it is removed. Default 2 minutes.</summary>
+    public TimeSpan RemoveDeadAfter { get; init; } = MembershipSetup.UsualRemoveDeadAfter;
+
+    /// <summary>
+    /// How long an ephemeral <c>swim node</c> may take to hand its data over. Default 25 s. An application has its host's
+    /// <c>ShutdownTimeout</c> instead.
+    /// </summary>
+    public TimeSpan LeaveTimeout { get; init; } = TimeSpan.FromSeconds(25);
+
+    /// <summary>
     /// A file with keys, 32 random bytes in base64 on each line, that packets of membership are sealed with; the first one seals. The same keys on
     /// every node. Null: packets go in plain. Default null.
     /// </summary>
@@ -148,6 +170,9 @@ public sealed record NodeOptions
 
     /// <summary>For certificates and tokens.</summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>True where a platform replaces one node after the other, and waits for each.</summary>
+    internal bool IsRolledOut => InitialMembers is not null || Ephemeral;
 
     internal bool HasTls => Tls is TlsMode.On or TlsMode.Offer;
 
@@ -233,5 +258,6 @@ public sealed record NodeOptions
         BacklogMax = MaxQueued,
         MemoryBytes = Memory.Bytes,
         TicksOf = TicksOf,
+        HastensSettling = IsRolledOut,
     };
 }

@@ -22,6 +22,7 @@ internal static class OptionFaults
         .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. Scheduling(options), .. new PoolFiles(options).Faults,
         .. TlsOptions.FaultsIn(options), .. new NamespaceRules(options.HttpNamespace).Faults, .. SecretsCheck.FaultsIn(options),
         .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(), .. new Secrets.SecretStore(options.Secrets).Faults,
+        .. PodOptions.FaultsIn(options),
     ];
 
     private static IEnumerable<string> Names(NodeOptions options)

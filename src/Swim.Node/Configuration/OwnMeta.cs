@@ -20,6 +20,7 @@ internal static class OwnMeta
             Tags = MemberTags.Ordered(options.Tags),
             Weight = options.Weight,
             CentreShare = CentreShareOf(options),
+            IsEphemeral = options.Ephemeral,
             Versions = PacketVersions.Spoken,
             Level = LanguageLevel.Spoken,
         };

@@ -22,7 +22,7 @@ namespace Swim.Node.Embedding;
 /// <summary>A node that starts before the other services of its application, and stops after them.</summary>
 internal sealed class EmbeddedNode(
     IOptions<SwimNodeOptions> options, IOptions<SwimWorkerOptions> worker, IConfiguration configuration, HandlerTable handlers,
-    DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application)
+    DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host)
     : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(20);
@@ -30,6 +30,9 @@ internal sealed class EmbeddedNode(
 
     // For the last writes to reach the other owners, which would else run those tasks again.
     private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(300);
+
+    // Of the host's ShutdownTimeout, for the farewell and for closing the node.
+    private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource<NodeParts> _parts = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
@@ -63,8 +66,8 @@ internal sealed class EmbeddedNode(
         var node = Options.GrpcPort == 0 || TlsOptions.ModeOf(Options) is not null ? StartOnceAsync().GetAwaiter().GetResult() : null;
         var settled = node?.Parts.Options ?? Options;
         var bind = IPAddress.Parse(settled.Bind);
-        var host = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
-        var own = new ServerAddress(host.ToString(), node?.GrpcPort ?? settled.GrpcPort);
+        var listening = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
+        var own = new ServerAddress(listening.ToString(), node?.GrpcPort ?? settled.GrpcPort);
         client.Servers = [.. settled.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(own).Distinct()];
         _address = own;
         if (node?.Parts.Security is not null) client.TokenProvider = OwnToken;
@@ -121,7 +124,7 @@ internal sealed class EmbeddedNode(
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var why = Running is { } node ? node.Parts.WhyNotReady
+        var why = Running is { } node ? (Options.IsRolledOut ? node.Parts.WhyNotSettled : node.Parts.WhyNotReady)
             : _starting is { IsCompleted: true } ? "The node has stopped. The application's log shows why."
             : "The node has not started yet.";
         return Task.FromResult(why is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(why));
@@ -177,8 +180,13 @@ internal sealed class EmbeddedNode(
         while (Stopwatch.GetElapsedTime(_stoppingSince) < worker.Value.DrainTimeout && !cancel.IsCancellationRequested
             && await MayBeBusyAsync(state).ConfigureAwait(false))
             await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
-        if (node.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Options.Ephemeral) await node.Parts.Departure.LeaveAtEndAsync(TimeLeft(), cancel).ConfigureAwait(false);
+        else if (node.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private TimeSpan TimeLeft() => host.Value.ShutdownTimeout == Timeout.InfiniteTimeSpan
+        ? PodOptions.TimeMax
+        : host.Value.ShutdownTimeout - FarewellTime - Stopwatch.GetElapsedTime(_stoppingSince);
 
     // A loop that stands still never answers.
     private static async Task<bool> MayBeBusyAsync(StateLoop state)

@@ -52,6 +52,9 @@ internal static class EmbeddedSettings
     {
         "data" => code.Data,
         "seeds" => code.Seeds is null ? null : string.Join(',', code.Seeds),
+        "initial-members" => code.InitialMembers?.ToString(CultureInfo.InvariantCulture),
+        "ephemeral" => code.Ephemeral?.ToString(),
+        "remove-dead-after" => code.RemoveDeadAfter is { } time ? string.Create(CultureInfo.InvariantCulture, $"{(long)time.TotalMilliseconds}ms") : null,
         "cluster" => code.Cluster,
         "name" => code.Name,
         "bind" => code.Bind,

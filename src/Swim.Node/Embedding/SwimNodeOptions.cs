@@ -14,6 +14,18 @@ public sealed class SwimNodeOptions
     /// <summary>Nodes to join, as <c>HOST[:PORT]</c>. Default the connection string <c>swim</c>, or none.</summary>
     public IReadOnlyList<string>? Seeds { get; set; }
 
+    /// <summary>
+    /// For instances that all start with the same settings: a new one serves once it knows so many members. The health check then also
+    /// waits, at the start, until the instance has its copies.
+    /// </summary>
+    public int? InitialMembers { get; set; }
+
+    /// <summary>True where <see cref="Data"/> ends with the instance: it hands its data over before it stops. Default false.</summary>
+    public bool? Ephemeral { get; set; }
+
+    /// <summary>How long <see cref="Seeds"/> must not list a dead ephemeral instance before it is removed. Default 2 minutes.</summary>
+    public TimeSpan? RemoveDeadAfter { get; set; }
+
     /// <summary>The same on every node. Default <c>swim</c>.</summary>
     public string? Cluster { get; set; }
 

@@ -72,6 +72,7 @@ internal static class ProtoMapping
         RttUs = Micros(roundTrip),
         Weight = member.Meta.Weight,
         CentreShare = member.Meta.CentreShare,
+        Ephemeral = member.Meta.IsEphemeral,
         Flapping = isFlapping,
         ProtocolOldest = member.Meta.Versions.Oldest,
         ProtocolNewest = member.Meta.Versions.Newest,

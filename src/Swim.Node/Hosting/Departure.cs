@@ -1,10 +1,14 @@
+using System.Diagnostics;
+using Swim.Core.Membership;
+using Swim.Node.Observability;
+
 namespace Swim.Node.Hosting;
 
 /// <summary>
 /// Takes this node out of its cluster: has it own nothing, waits until others know that, have what it held, and nothing runs here, says farewell, and
 /// ends the node. Outlives the call that began it. Safe to use from several threads.
 /// </summary>
-internal sealed class Departure(StateLoop state, MembershipLoop membership, Func<Task> end, CancellationToken stopping)
+internal sealed class Departure(StateLoop state, MembershipLoop membership, EphemeralLog log, Func<Task> end, CancellationToken stopping)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
 
@@ -14,6 +18,7 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
     private readonly Lock _lock = new();
     private bool _isWatching;
     private bool _isWanted;
+    private bool _isEnding;
 
     /// <summary>True once the node holds nothing and has said farewell.</summary>
     public bool HasLeft { get; private set; }
@@ -23,7 +28,7 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
     {
         lock (_lock)
         {
-            if (HasLeft) return;
+            if (HasLeft || _isEnding) return;
             _isWanted = leave;
             state.SetDraining(leave, membership.AnnounceLeaving);
             if (!leave || _isWatching) return;
@@ -35,6 +40,59 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Func
 
     /// <summary>Somebody is being told that the node has left.</summary>
     public void OnTold() => _told.TrySetResult();
+
+    /// <summary>
+    /// For an ephemeral node that is about to stop: leaves, and after <paramref name="time"/> says farewell whatever it still holds, so
+    /// that no dead member remains. A sole member does nothing. The caller stops the node.
+    /// </summary>
+    public async Task LeaveAtEndAsync(TimeSpan time, CancellationToken cancel)
+    {
+        if (membership.Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1) return;
+        lock (_lock)
+        {
+            _isEnding = true;
+            _isWanted = true;
+        }
+
+        // One that has not joined holds nothing.
+        if (membership.IsReady && !HasLeft) await HandOverAsync(time, cancel).ConfigureAwait(false);
+        if (!HasLeft) membership.Leave();
+        await Task.Delay(AnswerTime, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    // It also waits where all others leave or are dead: the platform may be starting their successors.
+    private async Task HandOverAsync(TimeSpan time, CancellationToken cancel)
+    {
+        log.Leaves((long)Math.Max(0, time.TotalSeconds));
+        state.SetDraining(true, membership.AnnounceLeaving);
+        var begun = Stopwatch.GetTimestamp();
+        try
+        {
+            while (!await TryLeaveAsync().WaitAsync(Left(), cancel).ConfigureAwait(false) && Left() > TimeSpan.Zero)
+                await Task.Delay(LookPeriod, cancel).ConfigureAwait(false);
+        }
+        catch (Exception over) when (over is TimeoutException or OperationCanceledException)
+        {
+            // The time is up.
+        }
+
+        if (!HasLeft) log.LeavesEarly(await WhatIsLeftAsync().ConfigureAwait(false));
+
+        TimeSpan Left() => new(Math.Max(0, (time - Stopwatch.GetElapsedTime(begun)).Ticks));
+    }
+
+    // A loop that stands still never answers, and the farewell must not wait for it.
+    private async Task<string> WhatIsLeftAsync()
+    {
+        var look = state.LookAsync();
+        var missing = state.LookAtHandoffAsync();
+        await Task.WhenAny(missing, Task.Delay(AnswerTime, CancellationToken.None)).ConfigureAwait(false);
+        if (!missing.IsCompletedSuccessfully) return "it is too busy to say what is left";
+        var members = membership.Members.Members;
+        var names = (await missing.ConfigureAwait(false)).Keys.Select(id => members.GetValueOrDefault(id)?.Meta.Name ?? id.ToString());
+        var held = await look.ConfigureAwait(false);
+        return $"{held.HandoffBuckets} buckets wait for {string.Join(", ", names.DefaultIfEmpty("an owner"))}, and {held.TasksRunning} tasks still run";
+    }
 
     private async Task WatchAsync()
     {

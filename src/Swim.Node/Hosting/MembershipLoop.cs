@@ -51,6 +51,12 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Called when the others hold that this node was removed, with the last epoch that was; perhaps several times.</summary>
     public event Action<ulong>? DeclaredLeft;
 
+    /// <summary>Called for a dead member that its platform has dropped, until it is removed.</summary>
+    public event Action<RemoveDropped>? Dropped;
+
+    /// <summary>Resolves the seeds.</summary>
+    public required SeedNames Seeds { get; init; }
+
     /// <summary>The members as last published.</summary>
     public MembersSnapshot Members => _members;
 
@@ -222,6 +228,8 @@ internal sealed class MembershipLoop : IDisposable
             case SendDatagram datagram: _udp.Send(datagram.Host, datagram.UdpPort, datagram.Packet); break;
             case SendPushPull call: _ = CallAsync(call); break;
             case SendStreamPing ping: _ = Faults.TryAsync("Pinging a member", () => PingAsync(ping)); break;
+            case ListSeeds: _ = ListAsync(); break;
+            case RemoveDropped dropped: Dropped?.Invoke(dropped); break;
             case AnswerPushPull answer: Complete(answer.RequestId, answer.Body); break;
             case RefusePushPull refusal: Complete(refusal.RequestId, null); break;
             case MembersChanged changed: Publish(changed.Snapshot); break;
@@ -237,11 +245,25 @@ internal sealed class MembershipLoop : IDisposable
                 if (notice is RoundTripMeasured trip) Measured(trip.Id, _roundTrips[trip.Id] = trip.Took);
                 // One a second while all is well: measured only.
                 if (notice is ProbeAnswered or RoundTripMeasured or StreamPingAnswered) break;
+                DoubtAddress(notice);
                 _counters.Add("notice_" + notice.GetType().Name);
                 _log.Notice(notice);
                 break;
             default: break;
         }
+    }
+
+    // A pod keeps its name, and comes back at another address.
+    private void DoubtAddress(Notice notice)
+    {
+        var id = notice switch
+        {
+            MemberJoined joined => joined.Id,
+            MemberSuspected suspected => suspected.Id,
+            MemberRefuted refuted => refuted.Id,
+            _ => NodeId.None,
+        };
+        if (_core.Members.Members.TryGetValue(id, out var member)) _udp.Doubt(member.Meta.Host, member.Meta.UdpPort);
     }
 
     // Without it a node that starts finds the members of before, or its seeds: no reason to end.
@@ -279,6 +301,18 @@ internal sealed class MembershipLoop : IDisposable
         await Faults.TryAsync("Exchanging the members with a node", AskPeerAsync).ConfigureAwait(false);
         if (answers.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); Drain(); });
         foreach (var answer in answers) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, answer, _outbox); Drain(); });
+    }
+
+    private async Task ListAsync()
+    {
+        SeedList? list = null;
+        async Task ResolveAsync() => list = await Seeds.ListAsync().ConfigureAwait(false);
+        await Faults.TryAsync("Resolving the seeds", () => Task.Run(ResolveAsync)).ConfigureAwait(false);
+        _loop.Post(now =>
+        {
+            _core.OnSeedsListed(now, list, _outbox);
+            Drain();
+        });
     }
 
     private async Task PingAsync(SendStreamPing ping)

@@ -59,6 +59,7 @@ internal sealed class StateLoop : IDisposable
     private volatile PoolDirectory _pools = PoolDirectory.Empty;
     private volatile IReadOnlySet<ulong> _revoked = new SortedSet<ulong>();
     private volatile IReadOnlyList<Removal> _removals = [];
+    private volatile string? _whyUnsettled;
     private volatile bool _isClockOff;
     private volatile bool _isDiskFull;
     private volatile bool _waitsForDisk;
@@ -73,6 +74,7 @@ internal sealed class StateLoop : IDisposable
         _kernel = new StateKernel(self, replica, scheduler) { HasLongTurns = true };
         (_counters, _metrics, _log) = (counters, metrics, log);
         (_replica, _scheduler) = (replica, scheduler);
+        _whyUnsettled = replica.WhyUnsettled;
         _isDebugged = options.IsDebugged;
         _historyWatch = new HistoryWatch(replica, options, log.History);
         _newHistoryThreads = disk =>
@@ -156,6 +158,9 @@ internal sealed class StateLoop : IDisposable
         // EndTurn sees it, after whatever turn is next.
         Post(static _ => { });
     }
+
+    /// <inheritdoc cref="ReplicaView.WhyUnsettled"/>
+    public string? WhyUnsettled => _whyUnsettled;
 
     /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
     public bool IsClockOff => _isClockOff;
@@ -393,6 +398,7 @@ internal sealed class StateLoop : IDisposable
         _flapping = _replica.Placement?.Flapping ?? _flapping;
         while (_kernel.TryTake(out var output)) Carry(output!);
         _isClockOff = _replica.ClockOffByMs != 0;
+        _whyUnsettled = _replica.WhyUnsettled;
         _pools = _replica.Pools;
         _revoked = _replica.RevokedTokens;
         // Whatever input it was that changed it: the window ends with a timer.

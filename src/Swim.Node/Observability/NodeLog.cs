@@ -29,6 +29,9 @@ internal sealed partial class NodeLog(ILogger logger)
     /// <summary>The lines about history files.</summary>
     public HistoryLog History { get; } = new(logger);
 
+    /// <summary>The lines about nodes without a disk.</summary>
+    public EphemeralLog Ephemeral { get; } = new(logger);
+
     /// <summary>The lines about exceptions that do not stop the node.</summary>
     public FaultLog Faults { get; } = new(logger);
 

@@ -54,10 +54,17 @@ internal sealed record NodeParts(
     /// <summary>What keeps it from being ready, and what to do; null while it is ready.</summary>
     public string? WhyNotReady =>
         Watchdog.Stall is { } stall ? $"{stall} Restart the node."
-        : !Membership.IsReady ? "The node has not joined the cluster: none of its seeds has answered. Check the seeds."
+        : !Membership.IsReady ? WhyNotJoined
         : State.IsClockOff ? "The node's clock differs from the cluster's; it accepts no writes. Correct the clock."
         : State.IsDiskFull ? "The node's disk is full; it accepts no writes. Free some space."
         : null;
+
+    /// <summary>The same, or what a rollout should still wait for after this node's start.</summary>
+    public string? WhyNotSettled => WhyNotReady ?? State.WhyUnsettled;
+
+    private string WhyNotJoined => Membership.Members.Members.Count is var known && known < Options.InitialMembers
+        ? $"The node has not joined the cluster: it knows {known} of {Options.InitialMembers} initial members. Start the others, or check the seeds."
+        : "The node has not joined the cluster: none of its seeds has answered. Check the seeds.";
 
     public IReadOnlySet<string> OwnTools => Options.OwnTools;
 

@@ -242,6 +242,8 @@ public sealed class NodeHost : IAsyncDisposable
             ClusterId = clusterId,
             Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
             Bootstrap = _options.Bootstrap,
+            InitialMembers = _options.InitialMembers ?? 0,
+            RemoveDeadAfter = _options.RemoveDeadAfter,
             WasMember = identity.WasMember,
             Known = identity.Known,
             Seal = seal,
@@ -250,7 +252,10 @@ public sealed class NodeHost : IAsyncDisposable
         var pulls = new PushPullClient(_channels, header, (peer, refusal) => OnRefused(peer, refusal, identity.Epoch));
         _membership = new MembershipLoop(
             new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, pulls, _options.Membership.ProtocolPeriod,
-            _disk, _counters, _metrics, _log, OnFatal);
+            _disk, _counters, _metrics, _log, OnFatal)
+        {
+            Seeds = new SeedNames(_options.Seeds, IPAddress.Parse(_options.Bind), meta),
+        };
         _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost)
         {
             QueueBytesMax = Math.Min(PeerStream.UsualQueueBytes, _options.Memory.OfBuffer),
@@ -259,6 +264,7 @@ public sealed class NodeHost : IAsyncDisposable
         _membership.Changed += _state.OnMembers;
         _membership.Measured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;
+        _membership.Dropped += new DroppedRemover(_state, _log, _stopping.Token).OnDropped;
         _state.Removed += _membership.OnRemovals;
         _state.LevelRaised += _membership.OnLevelRaised;
         _state.AboutMembers += notice => _membership.Feed.Take([notice], HostClock.Now.WallMs);
@@ -275,7 +281,7 @@ public sealed class NodeHost : IAsyncDisposable
             McpPools = _pools.McpPools,
             Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), OnKeysChanged),
             Security = _security,
-            Departure = new Departure(_state, _membership, StopAsync, _stopping.Token),
+            Departure = new Departure(_state, _membership, _log.Ephemeral, StopAsync, _stopping.Token),
         };
         _security?.Start(_state, _membership, _channels, GrpcPort, OnFatal);
         // Last: a call that waits for this would else be an input before the start.

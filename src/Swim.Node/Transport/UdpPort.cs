@@ -13,6 +13,12 @@ internal sealed class UdpPort : IDisposable
     private const int PacketBytesMax = 2_048;
 
     private static readonly TimeSpan ResolveAgainAfter = TimeSpan.FromSeconds(30);
+
+    // A name server may give the old address for as long as it caches one.
+    private static readonly TimeSpan DoubtTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ResolveInDoubtAfter = TimeSpan.FromMilliseconds(500);
+
+    private readonly Dictionary<(string Host, int Port), long> _doubtedSince = [];
     private readonly Socket _socket;
     private readonly Counters _counters;
     private readonly PeerMetrics _metrics;
@@ -58,6 +64,14 @@ internal sealed class UdpPort : IDisposable
         }
     }
 
+    /// <summary>The name may stand for another address now: it is resolved at once, and often for a while. On the thread that sends.</summary>
+    public void Doubt(string host, int port)
+    {
+        if (IPAddress.TryParse(host, out _)) return;
+        _doubtedSince[(host, port)] = HostClock.Now.Ticks;
+        if (_addresses.ContainsKey((host, port))) Resolve(host, port);
+    }
+
     public void Dispose()
     {
         _isStopping = true;
@@ -91,7 +105,7 @@ internal sealed class UdpPort : IDisposable
     private SocketAddress? Resolve(string host, int port)
     {
         var now = HostClock.Now;
-        if (_addresses.TryGetValue((host, port), out var known) && (IPAddress.TryParse(host, out _) || now.Since(known.Ticks) < ResolveAgainAfter)) return known.Address;
+        if (_addresses.TryGetValue((host, port), out var known) && (IPAddress.TryParse(host, out _) || IsFresh())) return known.Address;
         if (IPAddress.TryParse(host, out var ip))
         {
             _addresses[(host, port)] = (AddressOf(ip, port), now.Ticks);
@@ -101,6 +115,10 @@ internal sealed class UdpPort : IDisposable
         _addresses[(host, port)] = (known.Address, now.Ticks);
         _ = ResolveAsync(host, port);
         return known.Address;
+
+        bool IsFresh() => now.Since(known.Ticks) < (known.Address is null || IsDoubted() ? ResolveInDoubtAfter : ResolveAgainAfter);
+
+        bool IsDoubted() => _doubtedSince.TryGetValue((host, port), out var since) && now.Since(since) < DoubtTime;
     }
 
     private async Task ResolveAsync(string host, int port)

@@ -52,11 +52,17 @@ internal sealed class VirtualCluster(ulong seed)
             Known = known is null ? [] : [.. known.Members.Values.Where(member => member.Id != IdOf(number))],
             Meta = new MemberMeta($"n{number}", $"h{number}", 1, 0, number + 1, "", 1) { Versions = Versions, Level = Level },
         };
-        var node = new VirtualNode(number, new MembershipCore(setup, options ?? new SwimOptions(), new Prng(StableHash.Of(seed, (ulong)number, epoch))));
+        var node = new VirtualNode(number, new MembershipCore(Adjust(setup), options ?? new SwimOptions(), new Prng(StableHash.Of(seed, (ulong)number, epoch))));
         Nodes[number] = node;
         Do(node, node.Core.Start);
         return node;
     }
+
+    /// <summary>Has the last word on the setup of the nodes that start from now on.</summary>
+    public Func<MembershipSetup, MembershipSetup> Adjust { get; set; } = static usual => usual;
+
+    /// <summary>What the seeds resolve to for the node with that number.</summary>
+    public Func<int, SeedList?> SeedListOf { get; set; } = static _ => null;
 
     /// <summary>Starts this many nodes; all join through the first.</summary>
     public void StartMany(int count, SwimOptions? options = null)
@@ -115,6 +121,12 @@ internal sealed class VirtualCluster(ulong seed)
                 break;
             case SendPushPull call:
                 CallAll(node, call);
+                break;
+            case ListSeeds:
+                Schedule(Ticks + Delay(), () => Hand(node, (now, outbox) => node.Core.OnSeedsListed(now, SeedListOf(node.Number), outbox)));
+                break;
+            case RemoveDropped dropped:
+                node.Dropped.Add(dropped.Name);
                 break;
             case SendStreamPing ping:
                 Schedule(Ticks + Delay(), () => Ping(node, ping));
@@ -202,6 +214,8 @@ internal sealed class VirtualNode(int number, MembershipCore core)
     public int Number => number;
 
     public MembershipCore Core => core;
+
+    public List<string> Dropped { get; } = [];
 
     public List<Notice> Notices { get; } = [];
 

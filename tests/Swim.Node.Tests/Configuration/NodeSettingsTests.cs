@@ -42,12 +42,27 @@ public sealed class NodeSettingsTests
     [InlineData("SWIM_ORCHESTRATOR", "1", "SWIM_ORCHESTRATOR '1' must be decentralized, centralized or hybrid")]
     [InlineData("SWIM_CENTRE_SHARE", "0.5", "SWIM_CENTRE_SHARE '0.5' is not a whole percentage")]
     [InlineData("SWIM_CENTRE_SHARE", "101", "--centre-share 101 is out of range: give 1 to 100")]
+    [InlineData("SWIM_INITIAL_MEMBERS", "0", "--initial-members 0 is out of range: give 1 to 5000")]
+    [InlineData("SWIM_INITIAL_MEMBERS", "3", "--initial-members 3 needs --seeds")]
+    [InlineData("SWIM_REMOVE_DEAD_AFTER", "10ms", "--remove-dead-after is out of range")]
+    [InlineData("SWIM_LEAVE_TIMEOUT", "2d", "--leave-timeout is out of range")]
     [InlineData("SWIM_LOG_LEVEL", "loud", "SWIM_LOG_LEVEL 'loud' is not a level")]
     [InlineData("SWIM_SEEDS", "https://n1:7400", "has 'https://n1:7400'")]
     public void What_cannot_be_read_is_named(string name, string value, string says)
     {
         var faults = new List<string>();
         NodeSettings.Read(new Dictionary<string, string>(), Of((name, value)), faults);
+        Assert.Contains(says, Assert.Single(faults), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("SWIM_BOOTSTRAP", "true", "leave out --bootstrap")]
+    [InlineData("SWIM_ADVERTISE", "shop-0.shop", "--ephemeral needs an IP address in --advertise, not 'shop-0.shop'")]
+    public void What_does_not_fit_equal_pods_is_named(string name, string value, string says)
+    {
+        var faults = new List<string>();
+        var variables = Of(("SWIM_SEEDS", "shop"), ("SWIM_INITIAL_MEMBERS", "3"), ("SWIM_EPHEMERAL", "true"), (name, value));
+        NodeSettings.Read(new Dictionary<string, string>(), variables, faults);
         Assert.Contains(says, Assert.Single(faults), StringComparison.Ordinal);
     }
 

@@ -68,7 +68,7 @@ public sealed partial class OpenApiTests(LiveNode node) : IClassFixture<LiveNode
         Assert.Equal("bearer", (string)document["components"]!["securitySchemes"]!["token"]!["scheme"]!);
         Assert.Equal("""[{"token":[]},{}]""", document["security"]!.ToJsonString());
         var open = Operations(document).Where(static one => one.Operation["security"] is JsonArray { Count: 0 });
-        Assert.Equal(["/livez", "/readyz", "/startupz"], open.Select(static one => one.Path));
+        Assert.Equal(["/livez", "/readyz", "/settledz", "/startupz"], open.Select(static one => one.Path));
     }
 
     [Fact]

@@ -51,6 +51,9 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
     /// <summary>The percentage of all buckets that it asks to plan, as the <see cref="Centre"/>; 0 where it does not.</summary>
     public int CentreShare { get; init; }
 
+    /// <summary>True where its disk ends with its process: it leaves when it stops, and is removed once it is dead and its platform has dropped it.</summary>
+    public bool IsEphemeral { get; init; }
+
     /// <summary>What a member with a later program says besides.</summary>
     internal LaterFields Later { get; init; }
 

@@ -14,8 +14,8 @@ internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnl
 
 /// <summary>
 /// The bytes of a member record: [id, epoch, incarnation, state, metadata], in a rumour of a suspect also [reporter, …] as a sixth field, where the metadata is a byte string holding
-/// [name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining, leaving, stateSince, tags, weight, versions, level, centreShare, …];
-/// the last nine may be missing. A reader tells on metadata fields it does not know. The byte string
+/// [name, host, grpcPort, httpPort, udpPort, zone, slots, capabilities, draining, leaving, stateSince, tags, weight, versions, level, centreShare,
+/// ephemeral, …]; the last ten may be missing. A reader tells on metadata fields it does not know. The byte string
 /// keeps a stranger's nesting out of the reader's stack. Empty in a rumour: what the reader knows of the member at that epoch and incarnation.
 /// </summary>
 internal static class RecordCodec
@@ -33,7 +33,8 @@ internal static class RecordCodec
     private const int MetaFieldsToWeight = 13;
     private const int MetaFieldsToVersions = 14;
     private const int MetaFieldsToLevel = 15;
-    private const int MetaFields = 16;
+    private const int MetaFieldsToCentreShare = 16;
+    private const int MetaFields = 17;
 
     public static byte[] Encode(MemberRecord record) => record.Bytes;
 
@@ -100,7 +101,8 @@ internal static class RecordCodec
         if (fields >= MetaFieldsToWeight) writer.Write(meta.Weight);
         if (fields >= MetaFieldsToVersions) writer.Write((ushort)((meta.Versions.Oldest << 8) | meta.Versions.Newest));
         if (fields >= MetaFieldsToLevel) writer.Write(meta.Level);
-        if (fields >= MetaFields) writer.Write(meta.CentreShare);
+        if (fields >= MetaFieldsToCentreShare) writer.Write(meta.CentreShare);
+        if (fields >= MetaFields) writer.Write(meta.IsEphemeral);
         if (meta.Later.Count > 0) writer.WriteRaw(Convert.FromBase64String(meta.Later.Base64));
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
@@ -108,7 +110,8 @@ internal static class RecordCodec
 
     // Said only as far as something is so: the bytes of a node of which nothing special is to be said are those of the version before.
     private static int FieldsOf(MemberMeta meta) =>
-        meta.CentreShare > 0 || meta.Later.Count > 0 ? MetaFields
+        meta.IsEphemeral || meta.Later.Count > 0 ? MetaFields
+        : meta.CentreShare > 0 ? MetaFieldsToCentreShare
         : meta.Level > 0 ? MetaFieldsToLevel
         : meta.Versions != PacketVersions.Unsaid ? MetaFieldsToVersions
         : meta.Weight != 1 ? MetaFieldsToWeight
@@ -170,7 +173,8 @@ internal static class RecordCodec
         if (fields >= MetaFieldsToWeight) meta = meta with { Weight = reader.ReadInt32() };
         if (fields >= MetaFieldsToVersions) meta = meta with { Versions = ReadVersions(ref reader) };
         if (fields >= MetaFieldsToLevel) meta = meta with { Level = reader.ReadInt32() };
-        if (fields >= MetaFields) meta = meta with { CentreShare = reader.ReadInt32() };
+        if (fields >= MetaFieldsToCentreShare) meta = meta with { CentreShare = reader.ReadInt32() };
+        if (fields >= MetaFields) meta = meta with { IsEphemeral = reader.ReadBoolean() };
         return fields > MetaFields ? meta with { Later = ReadLater(ref reader, fields - MetaFields) } : meta;
     }
 

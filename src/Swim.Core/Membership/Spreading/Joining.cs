@@ -11,16 +11,27 @@ internal sealed class Joining(Roster roster, Exchange exchange, MembershipSetup 
 {
     private const int ContactsAtOnce = 3;
 
+    // Equal nodes start together, and a name lists each of them a little later: a long pause would hold up the whole start.
+    private static readonly TimeSpan GatherRetryMax = TimeSpan.FromSeconds(2);
+
     private TimeSpan _retry = options.SeedRetryFirst;
 
     /// <summary>True when there is nobody to wait for before serving.</summary>
     public bool IsReadyAtOnce => setup.Bootstrap || setup.WasMember || setup.Seeds.Count == 0;
 
+    /// <summary>True when another member has answered, and as many are known as the node waits for.</summary>
+    public bool HasGathered => exchange.HasJoined && roster.Table.Count >= setup.InitialMembers;
+
+    /// <summary>True when it is enough that the seeds stand for nobody else. A node that another has called is not alone.</summary>
+    public bool MayServeAlone => setup.InitialMembers == 1 && roster.Table.Count == 1;
+
+    private bool IsGathering => setup.InitialMembers > 0 && !IsReadyAtOnce && !HasGathered;
+
     /// <summary>Contacts some now. Returns how long to wait until the next time; null when there is nobody ever to contact.</summary>
     public TimeSpan? Contact(Now now, Outbox outbox)
     {
         if (setup.Seeds.Count == 0 && setup.Known.Count == 0) return null;
-        var isSearching = !exchange.HasJoined || roster.Live.Count == 0;
+        var isSearching = !exchange.HasJoined || roster.Live.Count == 0 || IsGathering;
         foreach (var address in Addresses(isSearching)) exchange.Begin(address, now, outbox);
         return Wait(isSearching);
     }
@@ -40,6 +51,7 @@ internal sealed class Joining(Roster roster, Exchange exchange, MembershipSetup 
     private TimeSpan Wait(bool isSearching)
     {
         var wait = isSearching ? _retry : options.SeedContactWait(roster.LiveCount);
+        if (IsGathering && wait > GatherRetryMax) wait = GatherRetryMax;
         _retry = !isSearching ? options.SeedRetryFirst : 2 * _retry > options.SeedRetryMax ? options.SeedRetryMax : 2 * _retry;
         return prng.Between(wait / 2, 3 * wait / 2);
     }

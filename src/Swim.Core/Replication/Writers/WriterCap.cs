@@ -18,24 +18,34 @@ internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirem
     /// <summary>Writers of a context with which it is full.</summary>
     public const int Full = 64;
 
+    /// <summary>So many times more where members are ephemeral: each that is started is a new writer, for as long as its workflows are kept.</summary>
+    public const int EphemeralFactor = 8;
+
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
     // Of each bucket with many writers how many there were at the last look: a look at all cells is worth it only when there are others.
     private readonly SortedDictionary<int, int> _many = [];
+
+    private readonly SortedSet<int> _told = [];
 
     private long _lookAt;
 
     /// <summary>The most writers that any context here has.</summary>
     public int Most { get; private set; }
 
+    private int Factor => call.Placement.KnowsEphemeral ? EphemeralFactor : 1;
+
+    private int Limit => Factor * call.Settings.WritersFull;
+
     /// <summary>What is said to who asks for new work where <see cref="IsBarred"/>.</summary>
     public Refused Refusal => new(
         RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS",
-        $"The bucket of this workflow has reached {call.Settings.WritersFull} writer IDs, because nodes were restarted very often. Try again; without an idempotency key, the workflow then goes to another bucket.");
+        $"The bucket of this workflow has reached {Limit} writer IDs, because nodes were restarted very often. "
+        + "Try again; without an idempotency key, the workflow then goes to another bucket.");
 
     /// <summary>True where new work would make this node begin an entry in a full context.</summary>
     public bool IsBarred(int bucket) =>
-        store.Find(bucket)?.Context is { } context && context.WriterCount >= call.Settings.WritersFull && context.Highest(store.Writer) == 0
+        store.Find(bucket)?.Context is { } context && context.WriterCount >= Limit && context.Highest(store.Writer) == 0
         && !InjectedBugs.Is(Mutant.FullContextTakesMore);
 
     /// <summary>Time has passed: looks at all contexts once a second.</summary>
@@ -47,7 +57,7 @@ internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirem
         foreach (var bucket in store.Buckets)
         {
             if (bucket.Context.WriterCount >= call.Settings.WritersMany) Relieve(bucket);
-            else _many.Remove(bucket.Number);
+            else if (_many.Remove(bucket.Number)) _told.Remove(bucket.Number);
             Most = Math.Max(Most, bucket.Context.WriterCount);
         }
     }
@@ -58,7 +68,7 @@ internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirem
         retirement.Relieve(bucket);
         var left = bucket.Context.WriterCount;
         if (left < call.Settings.WritersMany) return;
-        if (!_many.ContainsKey(bucket.Number)) call.Outbox.Notify(new ManyWriters(bucket.Number, left));
+        if (left >= Factor * call.Settings.WritersMany && _told.Add(bucket.Number)) call.Outbox.Notify(new ManyWriters(bucket.Number, left));
         _many[bucket.Number] = left;
     }
 }

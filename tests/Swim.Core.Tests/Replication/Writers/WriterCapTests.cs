@@ -52,6 +52,22 @@ public sealed class WriterCapTests
         Assert.False(_cap.IsBarred(Number));
     }
 
+    [Fact]
+    public void With_ephemeral_members_the_alarm_is_at_384_writers_and_the_limit_at_512()
+    {
+        _states.State.Placement = new WriterStates(members: 3, isEphemeral: true).State.Call.Placement;
+        Fill(383);
+        Tend();
+        Assert.Empty(Notices().OfType<ManyWriters>());
+        Fill(511);
+        Tend();
+        Assert.Single(Notices().OfType<ManyWriters>());
+        Assert.False(_cap.IsBarred(Number));
+        Fill(512);
+        Assert.True(_cap.IsBarred(Number));
+        Assert.Contains("512", _cap.Refusal.Message, StringComparison.Ordinal);
+    }
+
     private void Tend()
     {
         _states.State.Now = _states.State.Now with { Ticks = _states.State.Now.Ticks + TimeSpan.TicksPerSecond };

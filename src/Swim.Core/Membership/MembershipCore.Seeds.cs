@@ -1,0 +1,26 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Membership;
+
+/// <content>What the names of the seeds stand for.</content>
+public sealed partial class MembershipCore
+{
+    /// <summary>The answer to <see cref="ListSeeds"/>; null where a name could not be resolved.</summary>
+    public void OnSeedsListed(Now now, SeedList? list, Outbox outbox)
+    {
+        if (!Begin(now, outbox)) return;
+        _isListing = false;
+        if (list is { IsOnlySelf: true } && _joining.MayServeAlone) BecomeReady(now, outbox);
+        _dropped.OnListed(list, now, outbox);
+        Finish(now, outbox);
+    }
+
+    // One at a time: a name server that does not answer must not pile up questions, nor an old answer follow a newer one.
+    private void ListSeedsIfWanted(Now now, Outbox outbox)
+    {
+        if (_isListing || !(IsReady ? _dropped.TakeTurn(now) : _joining.MayServeAlone)) return;
+        _isListing = true;
+        outbox.Add(new ListSeeds());
+    }
+}

@@ -1,0 +1,18 @@
+using Microsoft.Extensions.Logging;
+using Swim.Core.Primitives;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The lines about nodes without a disk.</summary>
+internal sealed partial class EphemeralLog(ILogger logger)
+{
+    [LoggerMessage(1047, LogLevel.Information, "This node is ephemeral: it hands its data over before it stops, for at most {Seconds} s")]
+    public partial void Leaves(long seconds);
+
+    [LoggerMessage(1048, LogLevel.Warning,
+        "This node leaves before it has handed everything over: {Rest}. What only it holds is lost. If the others are up, give it more time to stop")]
+    public partial void LeavesEarly(string rest);
+
+    [LoggerMessage(1049, LogLevel.Warning, "Member {Name} ({Member}) is removed: it is ephemeral and dead, and the seeds no longer list it")]
+    public partial void Dropped(string name, NodeId member);
+}

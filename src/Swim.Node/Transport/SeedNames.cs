@@ -1,0 +1,50 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Swim.Core.Membership;
+using Swim.Node.Configuration;
+
+namespace Swim.Node.Transport;
+
+/// <summary>Resolves the seeds to all that they stand for now, for the node <paramref name="own"/> that listens at <paramref name="bind"/>.</summary>
+internal sealed class SeedNames(IReadOnlyList<HostPort> seeds, IPAddress bind, MemberMeta own)
+{
+    private readonly AddressFamily _family = (IPAddress.TryParse(own.Host, out var advertised) ? advertised : bind).AddressFamily;
+
+    /// <summary>Null where a name could not be resolved: a part of the list would make members look dropped.</summary>
+    public async Task<SeedList?> ListAsync()
+    {
+        var addresses = new SortedSet<string>(StringComparer.Ordinal);
+        var isOnlySelf = true;
+        var ownAddresses = OwnAddresses();
+        foreach (var seed in seeds)
+        {
+            var isName = !IPAddress.TryParse(seed.Host, out var literal);
+            var found = isName ? await ResolveAsync(seed.Host).ConfigureAwait(false) : [literal!];
+            if (found.Length == 0) return null;
+            isOnlySelf &= seed.Port == own.GrpcPort && found.All(ownAddresses.Contains);
+            if (isName) addresses.UnionWith(found.Select(ip => new HostPort(ip.ToString(), seed.Port).ToString()));
+        }
+
+        return new SeedList(addresses, isOnlySelf);
+    }
+
+    private HashSet<IPAddress> OwnAddresses() => bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any)
+        ? [.. NetworkInterface.GetAllNetworkInterfaces().SelectMany(static port => port.GetIPProperties().UnicastAddresses).Select(static one => one.Address)]
+        : [bind];
+
+    // With two families of addresses, a name lists each instance twice, and a member advertises only one.
+    private async Task<IPAddress[]> ResolveAsync(string name)
+    {
+        try
+        {
+            var found = await Dns.GetHostAddressesAsync(name).ConfigureAwait(false);
+            var alike = Array.FindAll(found, ip => ip.AddressFamily == _family);
+            return alike.Length > 0 ? alike : found;
+        }
+        catch (Exception fault) when (fault is SocketException or ArgumentException)
+        {
+            return [];
+        }
+    }
+}

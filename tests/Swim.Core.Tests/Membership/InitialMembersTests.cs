@@ -1,0 +1,73 @@
+using Swim.Core.Membership;
+using Xunit;
+
+namespace Swim.Core.Tests.Membership;
+
+/// <summary>Nodes that all start with the same options, and find each other by one name.</summary>
+public sealed class InitialMembersTests
+{
+    private const string Name = "all:1";
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private readonly VirtualCluster _cluster = new(1);
+
+    [Fact]
+    public void Nobody_serves_before_so_many_know_each_other_and_then_all_do_within_seconds()
+    {
+        Start(3, 0, 1);
+        _cluster.Run(Minute);
+        Assert.All(_cluster.Nodes.Values, static node => Assert.Equal((2, false), (node.Core.LiveCount, node.Core.IsReady)));
+        Start(3, 2);
+        Assert.True(_cluster.RunUntil(() => _cluster.Nodes.Values.All(static node => node.Core.IsReady), TimeSpan.FromSeconds(4)));
+    }
+
+    [Fact]
+    public void Dead_members_count()
+    {
+        Start(3, 0, 1, 2);
+        _cluster.Run(Minute);
+        _cluster.Crash(1);
+        _cluster.Crash(2);
+        _cluster.Run(Minute);
+        Start(3, 3);
+        _cluster.Run(TimeSpan.FromSeconds(1));
+        Assert.True(_cluster.Nodes[3].Core.IsReady);
+    }
+
+    [Fact]
+    public void A_node_that_was_a_member_waits_for_nobody()
+    {
+        _cluster.Adjust = static setup => setup with { InitialMembers = 3, WasMember = true };
+        _cluster.Names[Name] = [0];
+        Assert.True(_cluster.Start(0, seeds: Name).Core.IsReady);
+    }
+
+    [Theory]
+    [InlineData(1, true, true)]
+    [InlineData(1, false, false)]
+    [InlineData(1, null, false)]
+    [InlineData(3, true, false)]
+    [InlineData(0, true, false)]
+    public void It_serves_alone_only_if_one_is_enough_and_the_name_lists_nobody_else(int count, bool? isOnlySelf, bool serves)
+    {
+        _cluster.SeedListOf = _ => isOnlySelf is { } only ? new SeedList(new HashSet<string>(), only) : null;
+        Start(count, 0);
+        _cluster.Run(Minute);
+        Assert.Equal(serves, _cluster.Nodes[0].Core.IsReady);
+    }
+
+    [Fact]
+    public void A_name_that_appears_late_is_noticed_within_seconds()
+    {
+        Start(1, 0);
+        _cluster.Run(Minute);
+        _cluster.SeedListOf = static _ => new SeedList(new HashSet<string>(), IsOnlySelf: true);
+        Assert.True(_cluster.RunUntil(() => _cluster.Nodes[0].Core.IsReady, TimeSpan.FromSeconds(2)));
+    }
+
+    private void Start(int initialMembers, params int[] numbers)
+    {
+        _cluster.Adjust = setup => setup with { InitialMembers = initialMembers };
+        _cluster.Names[Name] = [.. _cluster.Nodes.Keys, .. numbers];
+        foreach (var number in numbers) _cluster.Start(number, seeds: Name);
+    }
+}
