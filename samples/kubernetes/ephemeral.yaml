@@ -77,7 +77,7 @@ spec:
             - { name: SWIM_INITIAL_MEMBERS, value: "3" }
             - { name: SWIM_EPHEMERAL, value: "true" }
             # Each rollout copies all that is kept.
-            - { name: SWIM_RETENTION, value: "2d" }
+            - { name: SWIM_RETENTION, value: "3d" }
             - { name: SWIM_BIND, value: "0.0.0.0" }
             - { name: SWIM_DATA, value: "/data/node" }
             - { name: SWIM_TLS, value: "on" }
