@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Swim.Cli.Backups;
 using Swim.Cli.Commands;
 using Swim.Cli.Dev;
 using Swim.Cli.Graphs;
@@ -92,6 +93,9 @@ public static class CommandLine
         root.Add(DrainCommand.Create(runner));
         root.Add(LeaveCommand.Create(runner));
         root.Add(RemoveCommand.Create(runner));
+        root.Add(BackupCommand.Create(runner));
+        root.Add(new RestoreCommand(runner, terminal).Create());
+        root.Add(ClusterCommand.Create(runner));
         root.Add(new KeysCommand(runner, terminal).Create());
         root.Add(new TokenCommand(runner, connection, terminal).Create());
         root.Add(new LoginCommand(runner, connection, terminal).Create());

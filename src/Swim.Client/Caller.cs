@@ -62,13 +62,17 @@ internal sealed class Caller : IDisposable
         OpenAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).WatchWorkflow(request, call), cancel);
 
     /// <summary><c>WatchMembers</c> of the first server that takes it.</summary>
-    public async Task<ServerStream<WatchMembersResponse>> WatchMembersAsync(CancellationToken cancel)
+    public Task<ServerStream<WatchMembersResponse>> WatchMembersAsync(CancellationToken cancel) =>
+        OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).WatchMembers(new WatchMembersRequest(), call), cancel);
+
+    /// <summary>A stream of the first server that accepts it.</summary>
+    public async Task<ServerStream<T>> OpenOnAnyAsync<T>(Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
     {
         for (var others = _pool.Count - 1; ; others--)
         {
             try
             {
-                return await OpenAsync((invoker, call) => new Cluster.ClusterClient(invoker).WatchMembers(new WatchMembersRequest(), call), cancel).ConfigureAwait(false);
+                return await OpenAsync(call, cancel).ConfigureAwait(false);
             }
             catch (SwimException failure) when (others > 0 && failure.Retryable)
             {

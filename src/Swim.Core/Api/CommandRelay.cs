@@ -126,6 +126,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     {
         var owners = call.Placement.ActingOwners(command.Bucket);
         if (command.OwnerLevel is > 0 and var least) owners = Array.FindAll(owners, one => call.Placement.LevelOf(one) >= least);
+        if (Array.IndexOf(owners, command.FirstAsked) > 0) owners = [.. owners.OrderBy(owner => owner != command.FirstAsked)];
         return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : owners;
     }
 

@@ -128,6 +128,8 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
     private TaskExplanation Ready(WorkflowCells cells, TaskDefinition task, TaskState current, int? ahead)
     {
         var since = call.Now.WallMs - (long)cells.WaitOf(task, call.Now).TotalMilliseconds;
+        if (store.System.Pause.IsOn)
+            return Of(task, current, WaitReason.Paused, "Ready, but the cluster is paused after a restore. 'swim cluster resume' continues it.");
         if (cells.IsPaused) return Of(task, current, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
         if (PlannerOf(cells) is var other && other != call.Self)
             return Of(task, current, WaitReason.Planner, $"Ready. Its planner {Name(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", since);

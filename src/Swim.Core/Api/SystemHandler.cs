@@ -78,6 +78,16 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         return new VotesCounted(Election.Count(store, call.Placement));
     }
 
+    /// <summary>Ends the pause of a restored cluster.</summary>
+    public Reply? Resume(Origin asker)
+    {
+        if (NotOwner is { } refusal) return refusal;
+        var wasPaused = store.System.Pause.IsOn;
+        if (wasPaused) writes.WriteSystem(ClusterPause.Key, ClusterPause.Encode(isOn: false));
+        if (store.Find(Buckets.System)?.Find(SystemCells.Id) is null) return new ClusterResumed(WasPaused: false, AckLevel.All);
+        return Await(asker, level => new ClusterResumed(wasPaused, level));
+    }
+
     /// <summary>Time has passed, or somebody has acknowledged something: answers whoever waited for that.</summary>
     public void Review()
     {

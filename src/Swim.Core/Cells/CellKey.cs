@@ -86,6 +86,9 @@ public enum CellKind : byte
     /// <summary>Register, in the system bucket: the votes for a centre that a member has given and taken back. Subkey (voter).</summary>
     Votes = 0x1C,
 
+    /// <summary>Register, in the system bucket: whether the cluster is paused, as it is after a restore. At most one.</summary>
+    ClusterPaused = 0x1D,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

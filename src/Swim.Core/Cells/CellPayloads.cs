@@ -190,7 +190,7 @@ public static class CellPayloads
             case CellKind.Event: EventValue.Read(ref reader); break;
             case CellKind.PhaseEntered: PhaseEntry.Read(cell, ref reader); break;
             case CellKind.Reopened or CellKind.AttemptPassed: Note.Read(ref reader); break;
-            case CellKind.Paused: reader.ReadBoolean(); break;
+            case CellKind.Paused or CellKind.ClusterPaused: reader.ReadBoolean(); break;
             case CellKind.Intervention: Intervention.Read(ref reader); break;
             case CellKind.Schedule: StoredSchedule.Read(ref reader); break;
             case CellKind.ScheduleProgress: ScheduleProgress.Read(ref reader); break;

@@ -14,6 +14,9 @@ internal sealed class SystemBucket(CellStore store)
     /// <summary>Who was removed.</summary>
     public Removals Removals { get; } = new();
 
+    /// <summary>Whether the cluster is paused.</summary>
+    public ClusterPause Pause { get; } = new(store);
+
     /// <summary>The IDs of the tokens that are refused; the set never changes.</summary>
     public IReadOnlySet<ulong> Revocations => _revocations.In(store);
 

@@ -31,6 +31,9 @@ public abstract record BucketCommand : Command
     /// <summary>The language level of what it stores. The cluster has to use that level first.</summary>
     internal virtual int ClusterLevel => 0;
 
+    /// <summary>The owner that is asked before the others, if it acts for the bucket.</summary>
+    internal virtual NodeId FirstAsked => NodeId.None;
+
     /// <summary>What it may take on an owner that is well: a wait that was asked for, or reading a large document.</summary>
     internal virtual TimeSpan OwnTime => TimeSpan.Zero;
 }

@@ -58,4 +58,6 @@ internal enum MessageType : byte
     MemoryReport = 62,
     BucketsLacked = 63,
     ListUnderWay = 64,
+    WritesAsk = 65,
+    WritesTell = 66,
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Api.Wire;
+using Swim.Core.Backups;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
@@ -31,6 +32,8 @@ internal enum CommandType : byte
     Input = 19,
     Overview = 20,
     Elect = 21,
+    Backup = 22,
+    ResumeCluster = 23,
 }
 
 /// <summary>The same for replies.</summary>
@@ -57,6 +60,8 @@ internal enum ReplyType : byte
     Input = 19,
     Overview = 20,
     VotesCounted = 21,
+    BackupPage = 22,
+    ClusterResumed = 23,
     NamespaceUse = 24,
 }
 
@@ -88,6 +93,8 @@ internal static class Calls
         Add(CommandType.RaiseLevel, RaiseLevelCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.RevokeToken, RevokeTokenCommand.Form, static (api, asker, command) => api.System.Serve(asker, command));
         Add(CommandType.Elect, ElectCommand.Form, static (api, _, command) => api.System.Serve(command));
+        Add(CommandType.ResumeCluster, ResumeClusterCommand.Form, static (api, asker, _) => api.System.Resume(asker));
+        Add(CommandType.Backup, BackupCommand.Form, static (api, asker, command) => api.Backups.Serve(asker, command));
 
         Replies.Add(ReplyType.Submitted, Submitted.Form);
         Replies.Add(ReplyType.ViewWithNames, ForwardCodec.ViewWithNames);
@@ -111,6 +118,8 @@ internal static class Calls
         Replies.Add(ReplyType.LevelAccepted, LevelAccepted.Form);
         Replies.Add(ReplyType.TokenRevoked, TokenRevoked.Form);
         Replies.Add(ReplyType.VotesCounted, VotesCounted.Form);
+        Replies.Add(ReplyType.ClusterResumed, ClusterResumed.Form);
+        Replies.Add(ReplyType.BackupPage, BackupPage.Form);
     }
 
     private delegate Reply? Serving<in T>(CommandParts api, Origin asker, T command);

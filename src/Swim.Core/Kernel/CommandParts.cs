@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -37,6 +38,7 @@ internal sealed class CommandParts
         System = new SystemHandler(call, store, writes, replicator.Acks);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, _relay.AskForPart);
         ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
+        Backups = new BackupServer(call, store, replicator);
         var history = new SealedCommands(call, replicator.Loads);
         Submissions = new Submissions(call, store, writes, Finder, _writesAwaited, _relay)
         {
@@ -72,6 +74,8 @@ internal sealed class CommandParts
     public ScheduleClock Schedules { get; }
 
     public ScheduleServer ScheduleServer { get; }
+
+    public BackupServer Backups { get; }
 
     /// <summary>A command from this node's own API.</summary>
     public void OnCommand(long commandId, Command command)
@@ -121,6 +125,12 @@ internal sealed class CommandParts
             case UsageReport report:
                 Accounts.OnReport(from, report);
                 break;
+            case WritesAsk ask:
+                Backups.Checks.OnAsk(from, ask);
+                break;
+            case WritesTell tell:
+                Backups.Checks.OnTell(from, tell);
+                break;
         }
     }
 
@@ -169,6 +179,7 @@ internal sealed class CommandParts
         _relay.Tend();
         if (!_call.IsDiskFull) System.Review();
         _lists.Tend();
+        Backups.Tend();
     }
 
     private Reply? Serve(Origin asker, BucketCommand command) => Calls.Serve(this, asker, command);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using MessagePack;
 using Swim.Core.Api;
+using Swim.Core.Backups;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Wire;
 using Swim.Core.Primitives;
@@ -35,6 +36,8 @@ public static class PeerCodec
         Messages.Add(MessageType.UsageReport, UsageReport.Form);
         Messages.Add(MessageType.BucketsLacked, BucketsLacked.Form);
         Messages.Add(MessageType.ListUnderWay, ListUnderWay.Form);
+        Messages.Add(MessageType.WritesAsk, WritesAsk.Form);
+        Messages.Add(MessageType.WritesTell, WritesTell.Form);
         Messages.Add(MessageType.PeerBatch, new WireForm<PeerBatch>(1, WriteBatch, ReadBatch));
     }
 

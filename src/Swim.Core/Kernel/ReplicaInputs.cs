@@ -34,6 +34,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     private readonly CellStore _store = parts.Store;
     private readonly Replicator _replicator = parts.Replicator;
     private readonly List<WorkflowId> _changed = [];
+    private bool _wasPaused;
 
     public bool HasOpenTurn { get; private set; }
 
@@ -179,6 +180,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _store.TakeChanged(_changed);
         _changed.SortOnce();
         parts.Commands.Review(_changed);
+        parts.Commands.Backups.Checks.Review();
         parts.Due.RestIfTight();
     }
 
@@ -230,6 +232,13 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
             outbox.Add(new LevelRaised(level.Value));
             // Workflows that came before it may be this node's to plan, where the first owner cannot read them.
             if (_call.Placement is not null) parts.Due.AddAll();
+        }
+
+        if (_store.System.Pause.IsOn != _wasPaused)
+        {
+            _wasPaused = !_wasPaused;
+            outbox.Notify(new ClusterPauseChanged(_wasPaused));
+            if (_call.Placement is not null) parts.OnDutiesChanged();
         }
 
         if (!removals.Refresh(_store)) return;

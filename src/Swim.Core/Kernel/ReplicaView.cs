@@ -125,6 +125,9 @@ public abstract class ReplicaView
     /// <summary>The language level that the cluster uses, as far as this node knows.</summary>
     public int ClusterLevel => Store.System.Level.Value;
 
+    /// <summary>True while the cluster is paused after a restore, as far as this node knows.</summary>
+    public bool IsClusterPaused => Store.System.Pause.IsOn;
+
     /// <summary>True when it plans and serves, but for buckets that <see cref="IsInInitialSync"/>.</summary>
     public bool IsReady => Replicator.Readiness.IsReady;
 

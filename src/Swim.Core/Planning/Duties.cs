@@ -1,7 +1,9 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Repair;
+using Swim.Core.Runs;
 
 namespace Swim.Core.Planning;
 
@@ -13,6 +15,7 @@ internal sealed class Duties(ReplicaCall call, CellStore store, Readiness readin
     {
         var bucket = Buckets.BucketOf(workflow.Place);
         if (!call.PlansSomeOf(bucket, store.System.Level.Value) || !IsComplete(bucket)) return false;
+        if (store.System.Pause.IsOn && !IsEnding(store.Find(workflow))) return false;
         return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || call.Plans(cells);
     }
 
@@ -25,4 +28,8 @@ internal sealed class Duties(ReplicaCall call, CellStore store, Readiness readin
     public bool IsComplete(int bucket) =>
         readiness.IsReady && (!initialSync.IsUnderWay(bucket) || InjectedBugs.Is(Mutant.NewOwnerPlansAtOnce)
             || InjectedBugs.Is(Mutant.PlansBeforeExchange));
+
+    // A paused cluster carries out cancels, and reviews what has ended so that it can be sealed. It starts no task of those either.
+    private static bool IsEnding(WorkflowCells? cells) =>
+        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.Content } root && (root.Phase != WorkflowPhase.Active || !root.IsOpen);
 }

@@ -50,7 +50,7 @@ internal sealed class Planner
         Majority = new MajorityClaims(call, store, acks, Waiting.Credits, Claims);
         Voter = new MajorityVoter(call, store, clock);
         Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
-        _grants = new ClaimGrants(call, writes, Waiting, Claims, Majority, _ends);
+        _grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends);
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
         Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times);

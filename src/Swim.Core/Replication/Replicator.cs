@@ -44,7 +44,7 @@ internal sealed class Replicator
         Refusals = new Refusals(call, store);
         InitialSync = new InitialSync(call, store);
         _lacked = new LackedBuckets(call, InitialSync);
-        var supplier = new Supplier(call);
+        var supplier = new Supplier(call, store);
         Repairer = new Repairer(call, store, supplier, InitialSync, Acks);
         Settling = new Settling(call, Readiness, InitialSync, _lacked, Repairer);
         Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
@@ -389,6 +389,7 @@ internal sealed class Replicator
 
     private void OnRepairCells(NodeId from, RepairCells cells)
     {
+        if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells))) return;
         Repairer.OnCells(from, cells);
         _writer.CheckRollback(from);

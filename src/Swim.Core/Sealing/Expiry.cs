@@ -23,7 +23,7 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
-        if (_isBusy || collector.IsHastened) return;
+        if (_isBusy || collector.IsHastened || store.System.Pause.IsOn) return;
         if (_due.Count > 0) LoadDue();
         else if (_files.Count > 0) SearchNextFile();
         else if (call.Now.Ticks >= _roundTicks) BeginRound();

@@ -22,7 +22,7 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
 
         bool MaySeal(WorkflowCells cells)
         {
-            if (!HasEnded(cells, endedByMs) || isInUse(cells.Id) || !HasAncestors(cells, bucket) || !IsSeen(cells, bucket)) return false;
+            if (!IsOver(cells, bucket, endedByMs) || isInUse(cells.Id) || !IsSeen(cells, bucket)) return false;
             if (!runs.MayHaveWork(cells.Id) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
             // Only its planner can settle that, and does so as soon as it has the cells.
             var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);
@@ -33,6 +33,9 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
         bool MaySealTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= endedByMs && !isInUse(tombstone.Key.Workflow)
             && tombstone.Dot.Seq <= bucket.Context.SeenUpTo(tombstone.Dot.Writer);
     }
+
+    /// <summary>True where the workflow's own cells let it go, and it has ended by that time.</summary>
+    public static bool IsOver(WorkflowCells cells, Bucket bucket, long byMs) => HasEnded(cells, byMs) && HasAncestors(cells, bucket);
 
     // A failed undo is a debt, which is never deleted and which every overview counts.
     private static bool HasEnded(WorkflowCells cells, long byMs) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside

@@ -8,7 +8,7 @@ public static class LanguageLevel
 {
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
-    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, and a centre.
+    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups.
     /// </summary>
     public const int Spoken = 3;
 
@@ -17,6 +17,9 @@ public static class LanguageLevel
 
     /// <summary>From this level on, a node makes its ring with a centre, and counts votes for one.</summary>
     public const int OfCentre = 3;
+
+    /// <summary>From this level on, a node serves backups, and obeys the pause of a restored cluster.</summary>
+    internal const int OfBackups = 3;
 
     /// <summary>From this level on, a node passes over fields at the end of a message that it does not know.</summary>
     internal const int SkipsFields = 3;

@@ -128,6 +128,9 @@ internal static class ApiMethods
         new(Cluster, nameof(ClusterService.UseKey), Role.Admin) { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.RemoveKey), Role.Admin) { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.RevokeToken), Role.Admin),
+        new(Cluster, nameof(ClusterService.Backup), Role.Admin),
+        new(Cluster, nameof(ClusterService.ResumeCluster), Role.Operate,
+            Post("/v1/cluster/resume", "Ends the pause in which a restored cluster starts.", ListRefusals)),
 
         new(Schedules, nameof(SchedulesService.ListSchedules), Role.Read,
             Get("/v1/schedules", "Lists the schedules of a namespace, in pages."))

@@ -127,6 +127,8 @@ internal sealed class EmbeddedNode(
         var why = Running is { } node ? (Options.IsRolledOut ? node.Parts.WhyNotSettled : node.Parts.WhyNotReady)
             : _starting is { IsCompleted: true } ? "The node has stopped. The application's log shows why."
             : "The node has not started yet.";
+        if (why is null && Running is { Parts.State.IsClusterPaused: true })
+            return Task.FromResult(HealthCheckResult.Degraded("The cluster was restored and is paused: no task starts until 'swim cluster resume'."));
         return Task.FromResult(why is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(why));
     }
 

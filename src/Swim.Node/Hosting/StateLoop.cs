@@ -61,6 +61,7 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile string? _whyUnsettled;
     private volatile bool _isClockOff;
+    private volatile bool _isClusterPaused;
     private volatile bool _isDiskFull;
     private volatile bool _waitsForDisk;
     private volatile Refused? _refusal;
@@ -164,6 +165,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
     public bool IsClockOff => _isClockOff;
+
+    /// <summary>True from a restore until the cluster is resumed.</summary>
+    public bool IsClusterPaused => _isClusterPaused;
 
     /// <summary>The node's history files are in this directory; before its log is opened.</summary>
     public void ReadHistoryFrom(IDisk disk)
@@ -396,6 +400,7 @@ internal sealed class StateLoop : IDisposable
         if (_loop.IsAbandoned) return;
         // Before anybody is told of a change of it.
         _flapping = _replica.Placement?.Flapping ?? _flapping;
+        _isClusterPaused = _replica.IsClusterPaused;
         while (_kernel.TryTake(out var output)) Carry(output!);
         _isClockOff = _replica.ClockOffByMs != 0;
         _whyUnsettled = _replica.WhyUnsettled;

@@ -66,6 +66,8 @@ internal sealed partial class NodeLog(ILogger logger)
             case HistoryFailed m: History.Failed(m.Reason); break;
             case HistoryFileDamaged m: History.Damaged(m.File); break;
             case HistoryLost m: History.Lost(m.Packs, m.Bucket); break;
+            case ClusterPauseChanged { IsPaused: true }: History.ClusterPaused(); break;
+            case ClusterPauseChanged: History.ClusterResumed(); break;
             case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;
             case ManyWriters m: ManyWriters(m.Writers, m.Bucket); break;
             case MembersCrowded m: MembersCrowded(m.Members, m.Most, m.Dead); break;

@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Swim.Core.Backups;
 using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
@@ -167,6 +168,7 @@ public sealed class NodeHost : IAsyncDisposable
         MeasureFromHere();
         _disk = LinuxDisk.OpenDirectory(Path.GetFullPath(_options.DataDirectory));
         _disk.OnSynced = _metrics.Log.Synced;
+        RestoreMarks.Check(_disk, _options.Cluster);
         var identity = Identity.Open(_disk);
         Id = identity.Id;
         _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);

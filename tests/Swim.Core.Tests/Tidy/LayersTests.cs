@@ -8,7 +8,7 @@ public sealed class LayersTests
     private static readonly string[] Order =
     [
         "Primitives", "Clocks", "Crdt", "Workflows", "Contract", "Storage", "Ring", "Membership",
-        "Ownership", "Pools", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Schedules", "Sealing", "Kernel",
+        "Ownership", "Pools", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Schedules", "Sealing", "Backups", "Kernel",
     ];
 
     private static readonly Layers Core = new("src/Swim.Core", Order);

@@ -35,10 +35,10 @@ internal static class HistoryFormat
         return block;
     }
 
-    /// <summary>Null where the block is damaged.</summary>
-    public static byte[]? Decompress(ReadOnlySpan<byte> block, int number)
+    /// <summary>Null where the block is damaged, or says that it has more than <paramref name="bytesMax"/>.</summary>
+    public static byte[]? Decompress(ReadOnlySpan<byte> block, int number, int bytesMax = int.MaxValue)
     {
-        if (!IsWhole(block, number)) return null;
+        if (!IsWhole(block, number) || BinaryPrimitives.ReadUInt32LittleEndian(block[NumberBytes..]) > bytesMax) return null;
         var content = new byte[BinaryPrimitives.ReadInt32LittleEndian(block[NumberBytes..])];
         return BrotliDecoder.TryDecompress(block[BlockHeadBytes..], content, out var length) && length == content.Length ? content : null;
     }

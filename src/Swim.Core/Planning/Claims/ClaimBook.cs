@@ -68,6 +68,8 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         if (InjectedBugs.Is(Mutant.SilenceIsLoss) && call.Now.Since(claim.HeardTicks) >= call.Settings.Lease) return true;
         if (IsAwaitedElsewhere(claim)) return false;
         var isOver = call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || call.Placement.HasLeft(claim.Executor) || call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
+        // The members of the cluster before a restore are strangers here.
+        isOver |= call.Placement.Find(claim.Executor) is null && store.System.Removals.Find(claim.Executor)?.Epoch >= claim.ExecutorEpoch;
         return isOver || (claim.MayRunAgain && call.Placement.IsDown(claim.Executor)) || claim.Unanswered * call.Settings.DispatchResend >= PatienceWith(claim);
     }
 

@@ -22,7 +22,7 @@ namespace Swim.Core.Planning.Claims;
 /// it is settled who runs it.
 /// </summary>
 internal sealed class ClaimGrants(
-    ReplicaCall call, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
+    ReplicaCall call, CellStore store, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
 
@@ -51,7 +51,7 @@ internal sealed class ClaimGrants(
     }
 
     /// <summary>
-    /// True while the task's workflow is paused, or an owner's memory is full. It holds nothing meanwhile, and is looked at again.
+    /// True while the task's workflow or the cluster is paused, or an owner's memory is full. It holds nothing meanwhile, and is looked at again.
     /// </summary>
     public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
     {
@@ -62,10 +62,11 @@ internal sealed class ClaimGrants(
             return true;
         }
 
-        if (!cells.IsPaused || (cells.Lineage is not null && InjectedBugs.Is(Mutant.ChildrenIgnorePause))) return false;
+        var isPaused = cells.IsPaused && !(cells.Lineage is not null && InjectedBugs.Is(Mutant.ChildrenIgnorePause));
+        if (!isPaused && !store.System.Pause.IsOn) return false;
         waiting.Leave(new TaskRef(cells.Id, task.Index));
         majority.Forget(cells.Id, task.Index);
-        cells.Root!.Run!.Memory.Paused.Add(cells.Id);
+        if (isPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         return true;
     }
 

@@ -32,7 +32,7 @@ internal sealed class ControlFlow
         Agenda = agenda;
         Rounds = new Rounds(call, writes, ends);
         _ends = new ControlEnds(call, store, writes, agenda, Rounds, ends);
-        _waits = new Waits(call, writes, agenda, _ends, ends);
+        _waits = new Waits(call, _store, writes, agenda, _ends, ends);
         _starts = new ChildStarts(store, writes, agenda, _ends);
         Returns = new ReturnedChildren(call, store, writes, _starts, ends);
         _children = new Children(call, store, writes, agenda, _ends, ends, _starts);
@@ -63,7 +63,7 @@ internal sealed class ControlFlow
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet)
             _writes.WriteStop(cells, StopCause.NotNeeded);
         else if (Rollbacks.IsDoomed(cells, run)) _writes.WriteStop(cells, StopCause.Failed);
-        else if (run.Definition.Timeout is { } timeout) WatchTime(cells, timeout);
+        else if (run.Definition.Timeout is { } timeout && !_store.System.Pause.IsOn) WatchTime(cells, timeout);
         return true;
     }
 

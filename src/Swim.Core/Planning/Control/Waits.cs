@@ -12,7 +12,7 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>Runs <see cref="ControlTools.Wait"/>. A wait costs its status, a timer and an entry under its event's name.</summary>
-internal sealed class Waits(ReplicaCall call, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends)
+internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda, ControlEnds controls, TaskEnds ends)
 {
     public void Begin(ValueScope scope)
     {
@@ -85,7 +85,7 @@ internal sealed class Waits(ReplicaCall call, RunWriter writes, Agenda agenda, C
 
     private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait, ControlEnd then)
     {
-        if (status.State.IsTerminal() || wait.DeadlineMs == 0) return;
+        if (status.State.IsTerminal() || wait.DeadlineMs == 0 || store.System.Pause.IsOn) return;
         if (wait.DeadlineMs > call.Now.WallMs) agenda.After(wait.DeadlineMs - call.Now.WallMs, cells.Id, task.Index);
         else controls.Settle(cells, task, status, then);
     }

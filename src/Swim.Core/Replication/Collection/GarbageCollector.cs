@@ -77,6 +77,7 @@ internal sealed class GarbageCollector(
         if (!readiness.IsReady) return;
         var horizon = store.Writers.Horizon = _horizon.Value;
         Watch(horizon);
+        if (store.System.Pause.IsOn) return;
         if (IsHastened)
         {
             TendHastened(horizon, isComplete);

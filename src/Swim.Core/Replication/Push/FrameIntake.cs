@@ -95,7 +95,8 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
         return count == cells.Count ? (cells, latest) : WellFormed([.. cells.Where(cell => IsWellFormed(cell, bucket))], bucket);
     }
 
-    private static bool IsWellFormed(Cell cell, int bucket) => Belongs(cell.Key, bucket) && cell.TryCheck();
+    /// <summary>True for a cell that this version can hold in that bucket.</summary>
+    public static bool IsWellFormed(Cell cell, int bucket) => Belongs(cell.Key, bucket) && cell.TryCheck();
 
     // All cells of the system bucket stand under one ID: a tombstone there would take the place of each, now and later.
     private static bool Belongs(in CellKey key, int bucket) => bucket == Buckets.System

@@ -7,6 +7,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Writers;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -114,7 +115,12 @@ internal static class RepairCodec
             static (ref from) => new(from.ReadInt64(), DeltaFrameCodec.Read(ref from), ReadDigest(ref from), from.ReadBoolean())
             {
                 Since = from.ReadOptional(DotContext.Read),
-            }));
+            })
+            .Then(
+                LanguageLevel.OfBackups,
+                static cells => cells.Pause is not null,
+                static (ref to, cells) => DeltaFrameCodec.Write(ref to, cells.Pause!),
+                static (ref from, cells) => cells with { Pause = DeltaFrameCodec.Read(ref from) }));
 
         table.Add(MessageType.RepairSketchAsk, new WireForm<RepairSketchAsk>(
             5,

@@ -74,6 +74,11 @@ public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest,
     /// gave the bucket away meanwhile learns nothing from the frame but its cells. Null in an answer.
     /// </summary>
     public DotContext? Since { get; init; }
+
+    /// <summary>
+    /// While the cluster is paused: the cell that says so. It comes with the data, so that no node has restored workflows without it.
+    /// </summary>
+    public DeltaFrame? Pause { get; init; }
 }
 
 /// <summary>Asks for coded symbols over the digests of the cells of a bucket (<see cref="CodedSymbol"/>).</summary>

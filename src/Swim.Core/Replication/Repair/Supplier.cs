@@ -5,7 +5,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>Sends another holder what it lacks of a bucket and did not ask for: what repair sends back, and what is handed over.</summary>
-internal sealed class Supplier(ReplicaCall call)
+internal sealed class Supplier(ReplicaCall call, CellStore store)
 {
     /// <summary>
     /// Sends the cells whose writes are not in <paramref name="theirs"/>, and those with the digests <paramref name="found"/>. False where they are more than
@@ -22,7 +22,8 @@ internal sealed class Supplier(ReplicaCall call)
             return false;
         }
 
-        call.Send(to, new RepairCells(0, DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone()), bucket.Digest, true) { Since = theirs });
+        var frame = DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone());
+        call.Send(to, new RepairCells(0, frame, bucket.Digest, true) { Since = theirs, Pause = store.System.Pause.Frame });
         return true;
     }
 }

@@ -45,6 +45,8 @@ internal sealed class NodeGauges
             description: "Memory that the node may use; it refuses new workflows when they take half.");
         meter.CreateObservableGauge("swim_stalled", () => OfParts(static parts => parts.Watchdog.Stall is null ? 0 : 1),
             description: "1 while a loop of the node stands still.");
+        meter.CreateObservableGauge("swim_cluster_paused", () => OfParts(static parts => parts.State.IsClusterPaused ? 1 : 0),
+            description: "1 from a restore until the cluster is resumed.");
         OfState(meter, "swim_offenders", static look => look.Offenders.Count, "Workflows and schedules set aside for stopping this node.");
         OfState(meter, "swim_cells", static look => look.Cells, "Cells stored here.");
         OfState(

@@ -1,0 +1,90 @@
+using System.CommandLine;
+using System.Globalization;
+using Grpc.Core;
+using Swim.Client;
+using Swim.Core.Backups;
+using Swim.Core.Storage;
+using Swim.Node.Disk;
+
+namespace Swim.Cli.Backups;
+
+/// <summary><c>swim backup</c>: the file appears under its name only when it is whole, and has been read back.</summary>
+internal static class BackupCommand
+{
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("backup", "Writes all workflows, schedules and limits of the running cluster into one file.");
+        var file = new Argument<string>("FILE") { Description = "Where to write, such as shop.swimb; - for standard output. An existing file is replaced." };
+        command.Add(file);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        {
+            if (parsed.GetRequiredValue(file) is var path && path == "-") await WriteToOutputAsync(run, limit).ConfigureAwait(false);
+            else await WriteToFileAsync(run, path, limit).ConfigureAwait(false);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+
+    private static async Task WriteToOutputAsync(CommandRun run, CancellationToken limit)
+    {
+        if (run.Terminal.OutScreen is not null) throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
+        await using var output = run.Terminal.OutBytes();
+        await DownloadAsync(run, output, limit).ConfigureAwait(false);
+    }
+
+    private static async Task WriteToFileAsync(CommandRun run, string path, CancellationToken limit)
+    {
+        if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
+        // Two backups to one name must not write into one file.
+        var temporary = $"{path}.{Environment.ProcessId}.partial";
+        try
+        {
+            long workflows;
+            await using (var output = PrivateFile.Open(temporary, FileMode.Create))
+            {
+                workflows = await DownloadAsync(run, output, limit).ConfigureAwait(false);
+                PrivateFile.Sync(output);
+            }
+
+            var file = ReadBack(temporary, run.Terminal, limit);
+            PrivateFile.Rename(temporary, path);
+            Print(run, file, path, workflows);
+        }
+        catch (Exception fault) when (fault is DiskException || (FileFault.Covers(fault) && !OutputFault.Is(fault)))
+        {
+            throw new BadInputException($"{path} cannot be written: {(fault is DiskException ? fault.Message : FileFault.Describe(path, fault))}.");
+        }
+        finally
+        {
+            if (File.Exists(temporary)) File.Delete(temporary);
+        }
+    }
+
+    private static async Task<long> DownloadAsync(CommandRun run, Stream output, CancellationToken limit)
+    {
+        using var bar = new ProgressBar(run.Terminal, "Backing up");
+        return await run.Client.BackupAsync(output, bar, limit).ConfigureAwait(false);
+    }
+
+    private static BackupFile ReadBack(string path, Terminal terminal, CancellationToken limit)
+    {
+        try
+        {
+            using var written = File.OpenRead(path);
+            return BackupFile.Check(written, terminal, limit);
+        }
+        catch (BackupException fault)
+        {
+            throw new SwimException(StatusCode.DataLoss, "BACKUP_UNREADABLE", $"The backup was not kept. {fault.Message}", retryable: false);
+        }
+    }
+
+    private static void Print(CommandRun run, BackupFile file, string path, long workflows)
+    {
+        var (json, table) = (file.ToJson(path), file.ToTable(path));
+        json["workflows"] = workflows;
+        table.Add("workflows", workflows.ToString(CultureInfo.InvariantCulture));
+        if (run.IsJson) run.Terminal.Out.WriteLine(json.ToJsonString());
+        else table.WriteTo(run.Terminal.Out);
+    }
+}

@@ -1,0 +1,25 @@
+using System.CommandLine;
+using Swim.V1;
+
+namespace Swim.Cli.Backups;
+
+/// <summary><c>swim cluster resume</c>: ends the pause that follows a restore.</summary>
+internal static class ClusterCommand
+{
+    public static Command Create(CommandRunner runner)
+    {
+        var resume = new Command("resume", "Lets a restored cluster start tasks, fire schedules and delete old workflows. It cannot be undone.");
+        resume.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        {
+            run.Print(await run.AskAsync(run.Client.ResumeClusterAsync(limit)).ConfigureAwait(false), Write);
+            return ExitCode.Ok;
+        }, cancel));
+        return new Command("cluster", "Acts on the cluster as a whole.") { resume };
+    }
+
+    private static void Write(TextWriter text, ResumeClusterResponse answer)
+    {
+        text.WriteLine(answer.WasPaused ? "The cluster is resumed." : "The cluster is not paused.");
+        if (!answer.Durable) text.WriteLine("Only one node has stored that so far. The others follow when they can be reached.");
+    }
+}

@@ -1,0 +1,95 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Swim.Cli.Output;
+using Swim.Core.Backups;
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Hosting;
+
+namespace Swim.Cli.Backups;
+
+/// <summary><c>swim restore</c>: checks the whole file, and only then writes the directory. It asks no node.</summary>
+internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
+{
+    private readonly Argument<string> _file = new("FILE") { Description = "A file of 'swim backup'." };
+    private readonly Option<string> _data = new("--data") { Description = "Empty directory for the first node's data.", HelpName = "DIR" };
+    private readonly Option<string> _cluster = new("--cluster") { Description = "Name of the new cluster; not that of the old one.", HelpName = "NAME" };
+    private readonly Option<bool> _check = new("--check") { Description = "Only checks that the file is whole." };
+
+    public Command Create()
+    {
+        var command = new Command("restore", "Makes the first node of a new, paused cluster from a backup.") { _file, _data, _cluster, _check };
+        command.SetAction((parsed, cancel) => runner.RunHereAsync(parsed, isJson => Run(parsed, isJson, cancel)));
+        return command;
+    }
+
+    private static FileStream Open(string path)
+    {
+        var file = path == "-" ? null : File.OpenRead(path);
+        if (file is { CanSeek: true }) return file;
+        file?.Dispose();
+        throw new BadInputException("A backup is read twice, so it cannot come from a pipe. Save it as a file first.");
+    }
+
+    private int Run(ParseResult parsed, bool isJson, CancellationToken cancel)
+    {
+        var path = parsed.GetRequiredValue(_file);
+        try
+        {
+            var node = parsed.GetValue(_check) ? null : NodeOf(parsed);
+            var directory = node is null ? null : new RestoredDirectory(node);
+            directory?.CheckIsFree();
+            using var stream = Open(path);
+            var file = BackupFile.Check(stream, terminal, cancel);
+            var (json, table) = (file.ToJson(path), file.ToTable(path));
+            if (directory is not null) Describe(Write(directory, stream, file, cancel), node!, json, table);
+            if (isJson) terminal.Out.WriteLine(json.ToJsonString());
+            else table.WriteTo(terminal.Out);
+            return ExitCode.Ok;
+        }
+        catch (BackupException fault)
+        {
+            throw new BadInputException($"{path} cannot be restored. {fault.Message}");
+        }
+        catch (DiskException fault)
+        {
+            throw new BadInputException(fault.Message);
+        }
+        catch (Exception fault) when (FileFault.Covers(fault) && !OutputFault.Is(fault))
+        {
+            throw new BadInputException($"{path} cannot be read: {FileFault.Describe(path, fault)}.");
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            terminal.Error.WriteLine(isJson ? JsonText.Error("CANCELLED", "Interrupted.") : "swim: interrupted; nothing was restored");
+            return ExitCode.Interrupted;
+        }
+    }
+
+    private NodeOptions NodeOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(_data) is not { } data || parsed.GetValue(_cluster) is not { } cluster)
+            throw new BadInputException("Give --data DIR and --cluster NAME for the new cluster, or --check to check the file only.");
+        // As 'swim node' reads them, or it would find another name.
+        var node = new NodeOptions { DataDirectory = SettingText.Clean(data), Cluster = SettingText.Clean(cluster) };
+        return node.Validate().FirstOrDefault() is { } fault ? throw new BadInputException(fault) : node;
+    }
+
+    private Restored Write(RestoredDirectory directory, FileStream stream, BackupFile file, CancellationToken cancel)
+    {
+        using var bar = new ProgressBar(terminal, "Restoring");
+        stream.Position = 0;
+        return directory.Write(stream, file.Backup, BackupFile.Follow(bar, stream.Length, cancel));
+    }
+
+    private static void Describe(Restored restored, NodeOptions node, JsonObject json, TextTable table)
+    {
+        json["workflows"] = restored.Workflows;
+        json["open_workflows"] = restored.Open;
+        json["schedules"] = restored.Schedules;
+        table.Add("workflows", FormattableString.Invariant($"{restored.Workflows}, {restored.Open} of them open"));
+        table.Add("schedules", FormattableString.Invariant($"{restored.Schedules}"));
+        table.Add("next", $"start 'swim node --data {node.DataDirectory} --cluster {node.Cluster}', and let empty nodes join it");
+        table.Add("then", "'swim cluster resume', once the old cluster is off: until then nothing runs");
+    }
+}

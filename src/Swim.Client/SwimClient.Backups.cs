@@ -1,0 +1,37 @@
+using Swim.V1;
+
+namespace Swim.Client;
+
+/// <content>Backups, and the pause that follows a restore.</content>
+public sealed partial class SwimClient
+{
+    /// <summary>
+    /// Writes a backup of the whole cluster to <paramref name="destination"/>, for <c>swim restore</c>. It has all that was acknowledged
+    /// before the call. After an exception, what was written is no backup.
+    /// </summary>
+    /// <param name="destination">Gets the bytes of the file, in order. It is neither flushed nor closed.</param>
+    /// <param name="progress">Told how far the backup is, from 0 to 1.</param>
+    /// <param name="cancel">Ends the backup.</param>
+    /// <returns>How many workflows it has, children included; those submitted meanwhile may not be counted.</returns>
+    /// <exception cref="SwimException">As <c>Backup</c> in cluster.proto says, no server answered, or the stream broke off.</exception>
+    public async Task<long> BackupAsync(Stream destination, IProgress<double>? progress = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        using var stream = await _caller.OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).Backup(new(), call), cancel)
+            .ConfigureAwait(false);
+        var workflows = 0L;
+        while (await stream.NextAsync(cancel).ConfigureAwait(false))
+        {
+            await destination.WriteAsync(stream.Current.Data.Memory, cancel).ConfigureAwait(false);
+            progress?.Report(stream.Current.Progress);
+            workflows = stream.Current.Workflows;
+        }
+
+        return workflows;
+    }
+
+    /// <summary>Ends the pause in which a restored cluster starts. It changes nothing in a cluster that is not paused.</summary>
+    /// <exception cref="SwimException">As <c>ResumeCluster</c> in cluster.proto says, or no server answered.</exception>
+    public Task<ResumeClusterResponse> ResumeClusterAsync(CancellationToken cancel = default) =>
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ResumeClusterAsync(new(), call), TimeSpan.Zero, cancel);
+}

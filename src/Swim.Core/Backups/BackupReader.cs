@@ -1,0 +1,129 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Replication.Push;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Backups;
+
+/// <summary>
+/// Reads a backup file from its beginning to its end, one block at a time. Whatever is wrong with it is a <see cref="BackupException"/>.
+/// Format: docs/internals/backups.md.
+/// </summary>
+internal sealed class BackupReader
+{
+    // The last moment that a date can show.
+    private const long TimeMaxMs = 253_402_300_799_999;
+
+    private readonly Stream _file;
+    private readonly XxHash128 _hash = new();
+    private long _blockOffset;
+    private int _blocks;
+
+    public BackupReader(Stream file)
+    {
+        _file = file;
+        ReadVersion();
+        Head = ReadBlock(static (ref from, kind, _) => kind == BackupBlock.Head ? ReadHead(ref from) : throw Unexpected());
+    }
+
+    private delegate T Parsing<out T>(ref MessagePackReader from, BackupBlock kind, byte[] hashBefore);
+
+    public BackupHead Head { get; }
+
+    /// <summary>How many bytes were read.</summary>
+    public long Offset { get; private set; }
+
+    /// <summary>When the backup ended; zero until the end was read.</summary>
+    public long EndedMs { get; private set; }
+
+    /// <summary>The next cells, all of them well-formed. Null at the end, when the whole file has proved to be as it was written.</summary>
+    public BackupCells? Next()
+    {
+        var cells = ReadBlock((ref from, kind, hashBefore) => kind switch
+        {
+            BackupBlock.Cells => ReadCells(ref from),
+            BackupBlock.End => ReadEnd(ref from, hashBefore),
+            _ => throw Unexpected(),
+        });
+        if (cells is null && _file.ReadByte() >= 0)
+            throw new BackupException($"It has further bytes after its end at byte {Offset}: something was appended to it.");
+        return cells;
+    }
+
+    private static MessagePackSerializationException Unexpected() => new("A block is out of place.");
+
+    private static BackupHead ReadHead(ref MessagePackReader from)
+    {
+        var head = new BackupHead(from.ReadText(), from.ReadCount(TimeMaxMs), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadUInt64())));
+        Malformed.Unless(head.Members.All(static member => member is { Id.Value: > 0, Epoch: > 0 }), "a member has an ID and an epoch");
+        return head;
+    }
+
+    private static BackupCells ReadCells(ref MessagePackReader from)
+    {
+        var frame = DeltaFrameCodec.Read(ref from);
+        Malformed.Unless(frame.Cells.All(cell => FrameIntake.IsWellFormed(cell, frame.Bucket)), "all cells are well-formed");
+        if (frame.Cells.Any(static cell => cell.Key is { Kind: CellKind.LevelRaised, Subkey.A: > LanguageLevel.Spoken }))
+            throw new BackupException("Its cluster has used a newer version of the workflow language. Restore it with a newer swim.");
+        return new BackupCells(frame, from.ReadBoolean());
+    }
+
+    private BackupCells? ReadEnd(ref MessagePackReader from, byte[] hashBefore)
+    {
+        EndedMs = from.ReadCount(TimeMaxMs);
+        return from.ReadBinary().AsSpan().SequenceEqual(hashBefore) ? null : throw new BackupException("It is damaged: its checksum is wrong.");
+    }
+
+    private void ReadVersion()
+    {
+        var magic = new byte[BackupFormat.Magic.Length];
+        var count = _file.ReadAtLeast(magic, magic.Length, throwOnEndOfStream: false);
+        if (count == 0) throw new BackupException("It is empty.");
+        if (!BackupFormat.Magic.StartsWith(magic.AsSpan(0, count)))
+            throw new BackupException("It is not a file of 'swim backup'. If it is compressed or encrypted, unpack it first.");
+        Count(magic.AsSpan(0, count));
+        var version = ReadNumber();
+        if (version is 0 or > BackupFormat.Version)
+            throw new BackupException($"It has format {version}, and this program reads format {BackupFormat.Version}. It needs a newer swim, or is damaged.");
+    }
+
+    private T ReadBlock<T>(Parsing<T> parse)
+    {
+        (_blockOffset, var hashBefore) = (Offset, _hash.GetCurrentHash());
+        var length = ReadNumber();
+        if (length > BackupFormat.BlockBytesMax) throw Damaged();
+        var content = HistoryFormat.Decompress(Read((int)length), _blocks++, BackupFormat.BlockBytesMax) ?? throw Damaged();
+        try
+        {
+            var reader = new MessagePackReader(content);
+            reader.ReadArrayHeader();
+            return parse(ref reader, (BackupBlock)reader.ReadByte(), hashBefore);
+        }
+        catch (Exception fault) when (Malformed.Covers(fault))
+        {
+            throw Damaged();
+        }
+    }
+
+    private BackupException Damaged() => new($"It is damaged in the block at byte {_blockOffset}.");
+
+    private uint ReadNumber() => BinaryPrimitives.ReadUInt32LittleEndian(Read(sizeof(uint)));
+
+    private byte[] Read(int length)
+    {
+        var bytes = new byte[length];
+        var count = _file.ReadAtLeast(bytes, length, throwOnEndOfStream: false);
+        Count(bytes.AsSpan(0, count));
+        return count == length ? bytes : throw new BackupException($"It is cut short: it ends after {Offset} bytes, before the end of the backup.");
+    }
+
+    private void Count(ReadOnlySpan<byte> bytes)
+    {
+        _hash.Append(bytes);
+        Offset += bytes.Length;
+    }
+}

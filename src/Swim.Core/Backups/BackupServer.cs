@@ -1,0 +1,131 @@
+using Swim.Core.Api;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Backups;
+
+/// <summary>Gives the buckets that this node owns to a node that makes a backup. Design: docs/internals/backups.md.</summary>
+internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator replicator)
+{
+    // Room for several backups at once.
+    private const int SnapshotsMax = 8 * BackupRun.Window;
+
+    private const string Unreadable = "HISTORY_UNREADABLE";
+
+    // A slow reader comes back within this time.
+    private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
+
+    private static readonly Refused Busy = new(RefusalReason.Unavailable, "BUSY", "This node serves too many backups. Try again later.");
+
+    private readonly SortedDictionary<long, Served> _served = [];
+    private long _snapshots;
+
+    public OwnerChecks Checks { get; } = new(call, store, replicator);
+
+    /// <summary>Gives a refusal, or null: then the answer is sent, now or later.</summary>
+    public Reply? Serve(Origin asker, BackupCommand command)
+    {
+        if (call.IsDiskFull) return DiskFull.CannotSay;
+        if (Find(command) is not { } served) return Begin(asker, command);
+        served.UntilTicks = call.Now.After(Life);
+        served.Asker = asker;
+        // The same page is asked for again where an answer was lost or late.
+        if (command.Place == served.Place) return served.Reply;
+        GoOn(served, command.Place);
+        return null;
+    }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        if (_served.Count == 0) return;
+        foreach (var old in _served.Values.Where(served => served.UntilTicks <= call.Now.Ticks).ToList()) _served.Remove(old.Place.Snapshot);
+    }
+
+    private Served? Find(BackupCommand command)
+    {
+        if (command.Place.Owner != call.Self || _served.GetValueOrDefault(command.Place.Snapshot) is not { } served) return null;
+        var isNext = command.Place.Number == served.Place.Number + 1 && served.Reply is BackupPage;
+        return isNext || command.Place == served.Place ? served : null;
+    }
+
+    private Refused? Begin(Origin asker, BackupCommand command)
+    {
+        if (NeededLevel.WhyNot(call, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
+        // A stand-in goes on only to say which owners are missing.
+        if (!call.Placement.Map.IsHomeOwner(command.Number, call.Self) && !call.Placement.IsOrphan(command.Number)) return OwnerRefusals.NotOwner;
+        if (Checks.Count >= SnapshotsMax) return Busy;
+        Checks.Begin(command.Number, refusal =>
+        {
+            if (refusal is null) TakeSnapshot(asker, command);
+            else asker.Answer(call, refusal);
+        });
+        return null;
+    }
+
+    private void TakeSnapshot(Origin asker, BackupCommand command)
+    {
+        if (_served.Count >= SnapshotsMax) _served.Remove(_served.MinBy(static one => one.Value.UntilTicks).Key);
+        var number = Forward.NumberOf(call.Placement.Epoch, ++_snapshots);
+        var snapshot = new BucketSnapshot(command.Number, store.Find(command.Number), command.SinceMs);
+        _served[number] = new Served(command, snapshot) { Asker = asker, UntilTicks = call.Now.After(Life) };
+        GoOn(_served[number], new PagePlace(call.Self, number, 0));
+    }
+
+    private void GoOn(Served served, PagePlace place)
+    {
+        (served.Place, served.Reply) = (place, null);
+        if (served.Snapshot.MustRead) replicator.Jobs.Start(served.Snapshot.NextRead(replicator.Loads.Options.StepBytes), read => OnRead(served, read));
+        else Answer(served, served.Snapshot.NextPage(place));
+    }
+
+    private void OnRead(Served served, PacksRead? read)
+    {
+        if (read is { Unreadable: [] } && !call.IsDiskFull)
+        {
+            served.Snapshot.OnRead(read);
+            Answer(served, served.Snapshot.NextPage(served.Place));
+            return;
+        }
+
+        var damaged = read?.Unreadable.FindAll(static address => address.IsAlive) ?? [];
+        foreach (var address in damaged)
+        {
+            store.History.SuspectedBuckets.Add(address.Bucket);
+            replicator.Jobs.OnDamaged(address.File);
+        }
+
+        // A file that has died since the snapshot is no fault: the next try takes another one.
+        if (damaged.Count == 0) _served.Remove(served.Place.Snapshot);
+        Answer(served, damaged.Count == 0 ? OwnerRefusals.NotYet : CannotRead(served.Command.Number, damaged[0].File.Name));
+    }
+
+    private void Answer(Served served, Reply reply)
+    {
+        served.Reply = reply;
+        if (reply is BackupPage { IsLast: true }) _served.Remove(served.Place.Snapshot);
+        served.Asker.Answer(call, reply);
+    }
+
+    // The asker tries the next owner only after Unavailable.
+    private Refused CannotRead(int bucket, string file) => new(
+        call.Placement.Map.HomeOwners(bucket).Length > 1 ? RefusalReason.Unavailable : RefusalReason.FailedPrecondition, Unreadable,
+        $"{call.Placement.NameOf(call.Self)} cannot read its history file {file}, so a backup would lack workflows.");
+
+    private sealed record Served(BackupCommand Command, BucketSnapshot Snapshot)
+    {
+        public Origin Asker { get; set; }
+
+        public long UntilTicks { get; set; }
+
+        /// <summary>The page that was asked for last.</summary>
+        public PagePlace Place { get; set; }
+
+        /// <summary>Null while that page is being read.</summary>
+        public Reply? Reply { get; set; }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Backups;
+
+/// <summary>Makes the bytes of a backup file, piece by piece. Format: docs/internals/backups.md.</summary>
+internal sealed class BackupWriter
+{
+    private readonly ArrayBufferWriter<byte> _bytes = new();
+    private readonly ArrayBufferWriter<byte> _content = new();
+    private readonly XxHash128 _hash = new();
+    private int _blocks;
+
+    public void Begin(BackupHead head)
+    {
+        Write(BackupFormat.Magic);
+        WriteNumber(BackupFormat.Version);
+        WriteBlock(BackupBlock.Head, 3, (ref to) =>
+        {
+            to.Write(head.Cluster);
+            to.Write(head.BegunMs);
+            to.WritePairs(head.Members, static (ref into, member) =>
+            {
+                into.Write(member.Id.Value);
+                into.Write(member.Epoch);
+            });
+        });
+    }
+
+    public void Add(BackupCells cells) => WriteBlock(BackupBlock.Cells, 2, (ref to) =>
+    {
+        DeltaFrameCodec.Write(ref to, cells.Frame);
+        to.Write(cells.IsSealed);
+    });
+
+    public void End(long nowMs) => WriteBlock(BackupBlock.End, 2, (ref to) =>
+    {
+        to.Write(nowMs);
+        to.Write(_hash.GetCurrentHash());
+    });
+
+    /// <summary>The bytes since the last call.</summary>
+    public byte[] Take()
+    {
+        var bytes = _bytes.WrittenSpan.ToArray();
+        _bytes.ResetWrittenCount();
+        return bytes;
+    }
+
+    private void WriteBlock(BackupBlock kind, int fields, CellPayloads.WriteBody write)
+    {
+        _content.ResetWrittenCount();
+        var writer = new MessagePackWriter(_content);
+        writer.WriteArrayHeader(1 + fields);
+        writer.Write((byte)kind);
+        write(ref writer);
+        writer.Flush();
+        var block = HistoryFormat.Compress(_content.WrittenSpan, _blocks++);
+        WriteNumber((uint)block.Length);
+        Write(block);
+    }
+
+    private void WriteNumber(uint number)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes, number);
+        Write(bytes);
+    }
+
+    private void Write(ReadOnlySpan<byte> bytes)
+    {
+        _bytes.Write(bytes);
+        _hash.Append(bytes);
+    }
+}

@@ -1,0 +1,45 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Schedules;
+
+namespace Swim.Core.Backups;
+
+/// <summary>
+/// Chooses what the second pass of a backup adds: submissions, new schedules and events, and nothing that has come of them. A later result could again
+/// stand for a job that the backup lacks.
+/// </summary>
+internal static class LateCells
+{
+    /// <summary>True where a file may have some. A workflow ends after its submission and its events.</summary>
+    public static bool MayBeIn(HistoryFile file, long sinceMs) => file.Table is not { } table
+        || table.Sections[(int)SectionKind.Succeeded].LastEndMs >= sinceMs || table.Sections[(int)SectionKind.Unsuccessful].LastEndMs >= sinceMs;
+
+    /// <summary>Of the cells of whole workflows.</summary>
+    public static IEnumerable<Cell> Of(IEnumerable<Cell> cells, long sinceMs) =>
+        cells.GroupBy(static cell => cell.Key.Workflow).SelectMany(workflow => OfWorkflow([.. workflow], sinceMs));
+
+    private static IEnumerable<Cell> OfWorkflow(List<Cell> cells, long sinceMs)
+    {
+        var events = cells.Where(cell => cell.Key.Kind == CellKind.Event && cell.Timestamp.PhysicalMs >= sinceMs);
+        var definition = cells.Find(static cell => cell.Key.Kind == CellKind.Definition);
+        var isChild = cells.Exists(static cell => cell.Key.Kind == CellKind.Lineage);
+        if (definition is null || definition.Timestamp.PhysicalMs < sinceMs || isChild) return events;
+        return ScheduleClock.Has(definition.Key.Workflow)
+            ? cells.Where(static cell => cell.Key.Kind is not (CellKind.ScheduleProgress or CellKind.TriggeredRun))
+            : SubmissionOf(cells, definition).Concat(events);
+    }
+
+    private static IEnumerable<Cell> SubmissionOf(List<Cell> cells, Cell definition)
+    {
+        var submitted = CellPayloads.Definition(definition);
+        var plans = cells.Where(static cell => cell.Key.Kind == CellKind.Plan).Select(CellPayloads.Plan);
+        Blob[] blobs = [submitted.Definition, submitted.Input, .. plans];
+        var chunks = blobs.SelectMany(static blob => Enumerable.Range(0, blob.ChunkCount).Select(blob.KeyOf)).ToHashSet();
+        return cells.Where(cell => cell.Key.Kind switch
+        {
+            CellKind.Definition or CellKind.Plan or CellKind.RunZone or CellKind.Submitter or CellKind.Trace => true,
+            CellKind.Chunk => chunks.Contains(cell.Key.Subkey),
+            _ => false,
+        });
+    }
+}

@@ -1,0 +1,120 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Clocks;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Schedules;
+using Swim.Core.Sealing;
+using Swim.Core.Storage;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Backups;
+
+/// <summary>What a restore has written.</summary>
+/// <param name="Workflows">All, children included.</param>
+/// <param name="Open">The top-level workflows that have not ended.</param>
+/// <param name="Schedules">Those that are not deleted.</param>
+public sealed record Restored(long Workflows, long Open, long Schedules);
+
+/// <summary>Writes a backup into an empty directory, as the state of a paused cluster's first node. Design: docs/internals/backups.md.</summary>
+/// <param name="disk">The directory.</param>
+/// <param name="self">The node that will start from it.</param>
+/// <param name="memoryBytes">What that node may use.</param>
+public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
+{
+    private const long IndexBytes = 16 << 20;
+
+    // The node makes the next file as large as its own options say.
+    private const int SegmentBytes = 64 << 10;
+
+    private readonly CellStore _store = new(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));
+
+    /// <summary>Ended workflows are sealed whenever they take so much memory: 64 MiB, or an eighth of the node's.</summary>
+    public long BatchBytes { get; init; } = Math.Min(64 << 20, memoryBytes / 8);
+
+    /// <summary>Told how many bytes of the file were read. It may throw to end the restore.</summary>
+    public Action<long> OnProgress { get; init; } = static _ => { };
+
+    /// <summary>To be called once. When it returns, all is durable. After an exception the directory is of no use.</summary>
+    /// <exception cref="BackupException">The file is not whole, or its open workflows do not fit into the memory.</exception>
+    /// <exception cref="DiskException">The medium is full or has failed.</exception>
+    public Restored Run(Stream file, Now now, Prng prng)
+    {
+        var reader = new BackupReader(file);
+        using var swap = _store.Commons.Index.Swap = new IndexSwap(disk);
+        _store.ReadHistoryFrom(disk);
+        using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = SegmentBytes }, _store.Receiver, out _);
+        var history = new RestoredHistory(_store, disk, BatchBytes);
+        while (reader.Next() is { } cells)
+        {
+            var bucket = Merge(cells);
+            if (bucket.Number != Buckets.System) history.OnMerged(bucket);
+            if (_store.Commons.Memory.Bytes > _store.Commons.Shares.WaitsAt) throw TooLarge();
+            OnProgress(reader.Offset);
+        }
+
+        BeginCluster(reader.Head, now, prng);
+        _store.ReturnUnsaved(_store.Buckets.Select(static bucket => bucket.Number));
+        Unsealing.WriteCheckpoint(_store, log);
+        return Count();
+    }
+
+    // As the replay of a log does: cells may come twice, and after their workflow was sealed.
+    private Bucket Merge(BackupCells cells)
+    {
+        _store.Merge(DeltaFrame.Repair(cells.Frame.Bucket, [], null));
+        var bucket = _store.Find(cells.Frame.Bucket)!;
+        _store.Packs.LoadAt(bucket, PackPlaces.Of(cells.Frame.Cells));
+        foreach (var cell in cells.Frame.Cells.Where(static cell => cell.Key.Kind != CellKind.Votes))
+        {
+            bucket.Merge(WithOwnVoter(cell));
+            // The old writers never write again, so no gap below their last cell will ever be filled.
+            bucket.Context.AddRange(cell.Dot.Writer, 1, cell.Dot.Seq);
+            _store.Clock.Restore(cell.Timestamp);
+        }
+
+        if (!cells.IsSealed) return bucket;
+        var workflows = cells.Frame.Cells.Select(static cell => cell.Key.Workflow).Distinct();
+        foreach (var workflow in workflows.Select(bucket.Find).OfType<WorkflowCells>()) DerivedRun.Of(workflow).NoteReviewed();
+        return bucket;
+    }
+
+    private Cell WithOwnVoter(Cell cell) => cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } old
+        ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(old with { Voters = [self] }))
+        : cell;
+
+    private void BeginCluster(BackupHead head, Now now, Prng prng)
+    {
+        _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
+        var byAndAt = SystemCells.Encode(self, now.WallMs);
+        Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), byAndAt);
+        Write(ClusterPause.Key, ClusterPause.Encode(isOn: true));
+        foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), byAndAt);
+
+        void Write(CellKey key, byte[] payload)
+        {
+            var stamp = _store.Clock.Tick(now);
+            _store.Write(self, stamp, dot => new Cell(key, stamp, self, dot, payload), Buckets.System);
+        }
+    }
+
+    private Restored Count()
+    {
+        var (workflows, open, schedules) = (_store.WorkflowBuckets.Sum(static bucket => (long)(bucket.Sealed?.Sums.Workflows ?? 0)), 0L, 0L);
+        foreach (var cells in _store.WorkflowBuckets.SelectMany(static bucket => bucket.Workflows))
+        {
+            if (StoredSchedule.Of(cells) is not null) schedules++;
+            if (cells.Submission is null || ScheduleClock.Has(cells.Id)) continue;
+            _store.Budget.Renew();
+            workflows++;
+            if (cells is { Lineage: null, IsOpen: true }) open++;
+            DerivedRun.Of(cells).Rest();
+        }
+
+        return new Restored(workflows, open, schedules);
+    }
+
+    private BackupException TooLarge() => new(
+        $"Its open workflows need more than {MemoryShares.Text(_store.Commons.Shares.WaitsAt)}, three fifths of the node's memory. "
+        + "Restore it on a machine with more memory.");
+}

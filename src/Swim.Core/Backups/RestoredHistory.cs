@@ -1,0 +1,57 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Planning;
+using Swim.Core.Runs;
+using Swim.Core.Sealing;
+using Swim.Core.Storage;
+
+namespace Swim.Core.Backups;
+
+/// <summary>Seals what a restore has read, as a node would, but at once.</summary>
+internal sealed class RestoredHistory(CellStore store, IDisk disk, long batchBytes)
+{
+    private readonly SortedSet<int> _changed = [];
+    private long _keptBytes;
+
+    /// <summary>Cells were merged into the bucket. Writes a history file if enough has come together.</summary>
+    public void OnMerged(Bucket bucket)
+    {
+        while (store.History.Loaded.TryDequeue(out var pack))
+        {
+            if (bucket.IsLoaded(pack)) bucket.Unload(pack);
+        }
+
+        _changed.Add(bucket.Number);
+        if (store.Commons.Memory.Bytes - _keptBytes < batchBytes) return;
+        Seal();
+        _changed.Clear();
+        _keptBytes = store.Commons.Memory.Bytes;
+    }
+
+    private void Seal()
+    {
+        var (content, packs) = (new FileContent(), new List<(Bucket Bucket, PackOutline Outline)>());
+        foreach (var bucket in _changed.Select(number => store.Find(number)!))
+        {
+            foreach (var family in Family.Of(bucket, cells => MaySeal(cells, bucket), static _ => true).Values)
+            {
+                store.Budget.Renew();
+                packs.Add((bucket, content.Add(family).Outline));
+            }
+
+            foreach (var cells in bucket.Workflows) DerivedRun.Of(cells).Rest();
+        }
+
+        if (packs.Count == 0) return;
+        var number = store.History.TakeNumber();
+        var written = new WriteFile(number, content).Run(new HistoryDisk(disk, 0));
+        var file = store.History.Add(new HistoryFile(number, (HistoryTable?)written.Result ?? throw new DiskException(written.Failure!)));
+        foreach (var (ordinal, (bucket, outline)) in packs.Index()) bucket.Seal(new PackAddress(bucket.Number, file, ordinal), outline, 0);
+    }
+
+    private bool MaySeal(WorkflowCells cells, Bucket bucket)
+    {
+        store.Budget.Renew();
+        return SealingRules.IsOver(cells, bucket, long.MaxValue) && !DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells);
+    }
+}

@@ -1,0 +1,61 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Swim.Core.Backups;
+using Swim.Core.Contract;
+using Swim.Node.Calls;
+using Swim.Node.Platform;
+using Swim.Node.Serving;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Drives a <see cref="BackupRun"/> for one call. It asks for more only when the caller has taken what there is.</summary>
+internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupResponse> answers)
+{
+    // Far below the 4 MiB that clients accept by default.
+    private const int PieceBytesMax = 1 << 20;
+
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
+
+    private static readonly Refused Busy = new(RefusalReason.ResourceExhausted, "BUSY", "This node has too much to do. Try again later.");
+
+    public async Task SendAsync(CancellationToken cancel)
+    {
+        var members = parts.Membership.Members.Members.Values.Where(static member => member.Epoch > 0).Select(static member => (member.Id, member.Epoch));
+        var run = new BackupRun(new BackupHead(parts.Options.Cluster, parts.NowMs, [.. members]));
+        var (asked, toldPercent) = (new List<Task<(Command Command, Reply Reply)>>(), -1);
+        while (!run.IsOver)
+        {
+            while (run.TryTakeAsk(out var command)) asked.Add(AskAsync(command, cancel));
+            var answered = await Task.WhenAny(asked).ConfigureAwait(false);
+            asked.Remove(answered);
+            var (ask, reply) = await answered.ConfigureAwait(false);
+            run.OnReply(HostClock.Now, ask, reply);
+            if (run.Failure is { } failure) throw ApiErrors.Of(failure);
+            var (bytes, percent) = (run.TakeBytes(), (int)(100 * run.Progress));
+            if (bytes.Length > 0 || percent != toldPercent) await WriteAsync(run, bytes, cancel).ConfigureAwait(false);
+            toldPercent = percent;
+        }
+    }
+
+    private async Task WriteAsync(BackupRun run, ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    {
+        do
+        {
+            var piece = bytes[..Math.Min(bytes.Length, PieceBytesMax)];
+            bytes = bytes[piece.Length..];
+            var answer = new BackupResponse { Data = UnsafeByteOperations.UnsafeWrap(piece), Progress = run.Progress, Workflows = run.Workflows };
+            await answers.WriteAsync(answer, cancel).ConfigureAwait(false);
+        }
+        while (!bytes.IsEmpty);
+    }
+
+    private async Task<(Command, Reply)> AskAsync(Command command, CancellationToken cancel)
+    {
+        var reply = await parts.AskAsync(command, cancel).ConfigureAwait(false) ?? Busy;
+        // Some refusals come at once, and the run asks again at once.
+        if (reply is Refused) await Task.Delay(BusyPause, cancel).ConfigureAwait(false);
+        return (command, reply);
+    }
+}

@@ -1,0 +1,74 @@
+using System.Security.Cryptography;
+using Swim.Core.Backups;
+using Swim.Core.Clocks;
+using Swim.Core.Primitives;
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Platform;
+
+namespace Swim.Node.Hosting;
+
+/// <summary>Makes the data directory of a new cluster's first node from a backup: whole, or not at all.</summary>
+/// <param name="node">Gives the directory, the new cluster's name and the memory.</param>
+internal sealed class RestoredDirectory(NodeOptions node)
+{
+    private const string LockName = "lock";
+
+    /// <summary>Looks at the directory without changing it.</summary>
+    /// <exception cref="DiskException">It has something that a restore must not touch.</exception>
+    public void CheckIsFree()
+    {
+        var path = node.DataDirectory;
+        if (File.Exists(path)) throw new DiskException($"{path} is a file. Name an empty directory.");
+        if (LinuxDisk.IsInUse(path)) throw new DirectoryInUseException(Path.GetFullPath(path));
+        if (Directory.Exists(path)) CheckIsFree([.. DiskErrors.Translated($"list {path}", () => Directory.GetFiles(path)).Select(Path.GetFileName)!]);
+    }
+
+    /// <summary>After an exception the directory is empty again, as far as the medium allows; no node starts from what is left.</summary>
+    /// <exception cref="BackupException">That backup cannot be restored so.</exception>
+    /// <exception cref="DiskException">The directory cannot be used.</exception>
+    public Restored Write(Stream file, CheckedBackup backup, Action<long> onProgress)
+    {
+        if (WhyNot(backup) is { } reason) throw new BackupException(reason);
+        using var disk = LinuxDisk.OpenDirectory(node.DataDirectory);
+        CheckIsFree(disk.List());
+        RestoreMarks.Begin(disk);
+        try
+        {
+            Empty(disk);
+            var restore = new Restore(disk, Identity.Open(disk).Id, node.Memory.Bytes) { OnProgress = onProgress };
+            var restored = restore.Run(file, HostClock.Now, new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));
+            RestoreMarks.End(disk, node.Cluster);
+            return restored;
+        }
+        catch (Exception failure) when (failure is not DiskSyncException)
+        {
+            Empty(disk);
+            RestoreMarks.GiveUp(disk);
+            throw;
+        }
+    }
+
+    private static void Empty(LinuxDisk disk)
+    {
+        foreach (var name in disk.List().Where(static name => name != LockName && !RestoreMarks.IsUnfinished(name))) disk.Delete(name);
+    }
+
+    // Directories stay, such as lost+found on a volume.
+    private void CheckIsFree(IReadOnlyList<string> files)
+    {
+        if (files.Any(RestoreMarks.IsUnfinished) || files.FirstOrDefault(static name => name != LockName) is not { } name) return;
+        throw new DiskException($"{node.DataDirectory} is not empty: it has the file {name}. Name an empty directory.");
+    }
+
+    private string? WhyNot(CheckedBackup backup)
+    {
+        if (backup.Head.Cluster == node.Cluster)
+            return $"It is of the cluster '{node.Cluster}'. Give the new cluster another name, or surviving nodes of the old one could join it.";
+        var aheadMs = backup.LatestMs - HostClock.Now.WallMs;
+        return aheadMs <= HybridLogicalClock.HoldAheadMs
+            ? null
+            : $"It is {aheadMs / 1_000} s ahead of this machine's clock, so nodes would refuse its data. Correct the clock.";
+    }
+}
