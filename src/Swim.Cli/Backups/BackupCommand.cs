@@ -19,7 +19,7 @@ internal static class BackupCommand
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
         {
             if (parsed.GetRequiredValue(file) is var path && path == "-") await WriteToOutputAsync(run, limit).ConfigureAwait(false);
-            else await WriteToFileAsync(run, path, limit).ConfigureAwait(false);
+            else Print(run, path, await WriteToFileAsync(run, path, limit).ConfigureAwait(false));
             return ExitCode.Ok;
         }, cancel));
         return command;
@@ -32,7 +32,7 @@ internal static class BackupCommand
         await DownloadAsync(run, output, limit).ConfigureAwait(false);
     }
 
-    private static async Task WriteToFileAsync(CommandRun run, string path, CancellationToken limit)
+    private static async Task<Written> WriteToFileAsync(CommandRun run, string path, CancellationToken limit)
     {
         if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
         // Two backups to one name must not write into one file.
@@ -48,9 +48,9 @@ internal static class BackupCommand
 
             var file = ReadBack(temporary, run.Terminal, limit);
             PrivateFile.Rename(temporary, path);
-            Print(run, file, path, workflows);
+            return new Written(file, workflows);
         }
-        catch (Exception fault) when (fault is DiskException || (FileFault.Covers(fault) && !OutputFault.Is(fault)))
+        catch (Exception fault) when (fault is DiskException || FileFault.Covers(fault))
         {
             throw new BadInputException($"{path} cannot be written: {(fault is DiskException ? fault.Message : FileFault.Describe(path, fault))}.");
         }
@@ -79,12 +79,15 @@ internal static class BackupCommand
         }
     }
 
-    private static void Print(CommandRun run, BackupFile file, string path, long workflows)
+    private static void Print(CommandRun run, string path, Written written)
     {
+        var (file, workflows) = written;
         var (json, table) = (file.ToJson(path), file.ToTable(path));
         json["workflows"] = workflows;
         table.Add("workflows", workflows.ToString(CultureInfo.InvariantCulture));
         if (run.IsJson) run.Terminal.Out.WriteLine(json.ToJsonString());
         else table.WriteTo(run.Terminal.Out);
     }
+
+    private sealed record Written(BackupFile File, long Workflows);
 }

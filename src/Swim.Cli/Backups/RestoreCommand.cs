@@ -33,31 +33,15 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
 
     private int Run(ParseResult parsed, bool isJson, CancellationToken cancel)
     {
-        var path = parsed.GetRequiredValue(_file);
+        var (path, node) = (parsed.GetRequiredValue(_file), parsed.GetValue(_check) ? null : NodeOf(parsed));
         try
         {
-            var node = parsed.GetValue(_check) ? null : NodeOf(parsed);
-            var directory = node is null ? null : new RestoredDirectory(node);
-            directory?.CheckIsFree();
-            using var stream = Open(path);
-            var file = BackupFile.Check(stream, terminal, cancel);
+            var (file, restored) = Restore(path, node is null ? null : new RestoredDirectory(node), cancel);
             var (json, table) = (file.ToJson(path), file.ToTable(path));
-            if (directory is not null) Describe(Write(directory, stream, file, cancel), node!, json, table);
+            if (restored is not null) Describe(restored, node!, json, table);
             if (isJson) terminal.Out.WriteLine(json.ToJsonString());
             else table.WriteTo(terminal.Out);
             return ExitCode.Ok;
-        }
-        catch (BackupException fault)
-        {
-            throw new BadInputException($"{path} cannot be restored. {fault.Message}");
-        }
-        catch (DiskException fault)
-        {
-            throw new BadInputException(fault.Message);
-        }
-        catch (Exception fault) when (FileFault.Covers(fault) && !OutputFault.Is(fault))
-        {
-            throw new BadInputException($"{path} cannot be read: {FileFault.Describe(path, fault)}.");
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
@@ -75,11 +59,30 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         return node.Validate().FirstOrDefault() is { } fault ? throw new BadInputException(fault) : node;
     }
 
-    private Restored Write(RestoredDirectory directory, FileStream stream, BackupFile file, CancellationToken cancel)
+    // Without a directory it only checks.
+    private (BackupFile File, Restored? Restored) Restore(string path, RestoredDirectory? directory, CancellationToken cancel)
     {
-        using var bar = new ProgressBar(terminal, "Restoring");
-        stream.Position = 0;
-        return directory.Write(stream, file.Backup, BackupFile.Follow(bar, stream.Length, cancel));
+        try
+        {
+            directory?.CheckIsFree();
+            using var stream = Open(path);
+            var file = BackupFile.Check(stream, terminal, cancel);
+            using var bar = new ProgressBar(terminal, "Restoring");
+            stream.Position = 0;
+            return (file, directory?.Write(stream, file.Backup, BackupFile.Follow(bar, stream.Length, cancel)));
+        }
+        catch (BackupException fault)
+        {
+            throw new BadInputException($"{path} cannot be restored. {fault.Message}");
+        }
+        catch (DiskException fault)
+        {
+            throw new BadInputException(fault.Message);
+        }
+        catch (Exception fault) when (FileFault.Covers(fault))
+        {
+            throw new BadInputException($"{path} cannot be read: {FileFault.Describe(path, fault)}.");
+        }
     }
 
     private static void Describe(Restored restored, NodeOptions node, JsonObject json, TextTable table)

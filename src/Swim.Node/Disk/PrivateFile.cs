@@ -9,6 +9,10 @@ internal static class PrivateFile
     /// <summary>For writing, without a buffer.</summary>
     public static FileStream Open(string path, FileMode mode) => HostPlatform.Current.OpenPrivate(path, mode);
 
+    public static void Sync(FileStream file) => file.Flush(flushToDisk: true);
+
+    public static void Rename(string from, string to) => File.Move(from, to, overwrite: true);
+
     /// <summary>A reader finds the old text or the new one, also after a crash.</summary>
     public static void Replace(string path, string text)
     {
