@@ -37,6 +37,7 @@ short_sweep --scenario steal,priorities,preempt,limits,scheduling --seeds 1-4 --
 short_sweep --scenario flow,retry,returned,sagas-mixed,schedules --seeds 11-14 --nodes 4
 short_sweep --scenario liar --seeds 1-8 --nodes 4
 short_sweep --scenario sealed-disks,sealed-leave,sealed-rot --seeds 1-3 --nodes 5
+short_sweep --scenario restore,sealed-restore --seeds 1-3 --nodes 5
 short_sweep --scenario centre,centre-lost --seeds 3-8 --nodes 6
 short_sweep --scenario slow --seeds 1-12 --nodes 5
 sweep --scenario steal --seeds 3-4 --nodes 100

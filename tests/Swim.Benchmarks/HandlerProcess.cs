@@ -14,6 +14,8 @@ internal sealed class HandlerProcess : IDisposable
 {
     public const int ProgressSteps = 200;
 
+    private const string ClusterVariable = "SWIM_BENCH_CLUSTER";
+
     private readonly Process _process;
 
     private HandlerProcess(params string[] args)
@@ -21,11 +23,12 @@ internal sealed class HandlerProcess : IDisposable
     {
     }
 
-    private HandlerProcess(int? heapMib, string[] args)
+    private HandlerProcess(int? heapMib, string[] args, string? cluster = null)
     {
         string[] all = [typeof(HandlerProcess).Assembly.Location, "serve", .. args];
         var start = new ProcessStartInfo("dotnet", all) { RedirectStandardInput = true, RedirectStandardOutput = true };
         if (heapMib is { } mib) start.Environment["DOTNET_GCHeapHardLimit"] = $"{(long)mib << 20:x}";
+        start.Environment[ClusterVariable] = cluster;
         _process = Process.Start(start)!;
         Server = ServerAddress.Parse(_process.StandardOutput.ReadLine()!);
     }
@@ -43,8 +46,8 @@ internal sealed class HandlerProcess : IDisposable
     }
 
     /// <summary>A node that is alone, or joins the <paramref name="seed"/>. Disposing it kills it.</summary>
-    public static HandlerProcess StartNode(string data, ServerAddress? seed = null, int? heapMib = null, int? retentionDays = null) =>
-        new(heapMib, ["handler", $"{seed}", data, $"{retentionDays}"]);
+    public static HandlerProcess StartNode(string data, ServerAddress? seed = null, int? heapMib = null, int? retentionDays = null, string? cluster = null) =>
+        new(heapMib, ["handler", $"{seed}", data, $"{retentionDays}"], cluster);
 
     /// <summary>Measures so many nodes, through the first, with a worker at the last.</summary>
     public static async Task<T> WithClusterAsync<T>(int nodes, string directory, Func<SwimClient, Task<T>> measure)
@@ -72,7 +75,7 @@ internal sealed class HandlerProcess : IDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var swim = pool == "worker"
             ? builder.Services.AddSwimWorker(server)
-            : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds, node.Node) = (data, 0, [server], Keep));
+            : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds, node.Node) = (data, 0, [server], options => Keep(Named(options))));
         swim.Configure(static options => options.Slots = 64).AddTask($"{pool}:progress", ReportAsync, timeout: "5m")
             .AddTask($"{pool}:echo", static (Echo echo) => Task.FromResult(echo.Value));
         if (pool == "handler") swim.AddTasks<DelayedBenchmark.Reminders>();
@@ -81,6 +84,8 @@ internal sealed class HandlerProcess : IDisposable
         Console.WriteLine(host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value.Servers[0]);
         // A node that has failed stops its application.
         await Task.WhenAny(Task.Run(Console.In.ReadToEnd), host.WaitForShutdownAsync());
+
+        static NodeOptions Named(NodeOptions options) => options with { Cluster = Environment.GetEnvironmentVariable(ClusterVariable) ?? options.Cluster };
 
         NodeOptions Keep(NodeOptions options) => retentionDays is { } days
             ? options with { Forgetting = options.Forgetting with { Retention = TimeSpan.FromDays(days) } }

@@ -23,13 +23,14 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
     private static readonly TimeSpan Age = TimeSpan.FromDays(6);
     private static readonly ParallelOptions Calls = new() { MaxDegreeOfParallelism = 64 };
 
-    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join", "expiry"];
+    public static IReadOnlyList<string> Parts { get; } = ["large", "heap", "join", "expiry", "backup"];
 
     public Task<Measure[]> RunAsync(string part) => part switch
     {
         "large" => LargeAsync(),
         "heap" => SmallHeapAsync(jobs / 25),
         "join" => JoinAsync(jobs / 10),
+        "backup" => BackupAsync(jobs / 10),
         _ => ExpiryAsync(jobs / 10),
     };
 
@@ -187,6 +188,40 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
         using var its = ClientOf(joiner);
         var measures = await load.UntilAsync("join", async () => (await its.StatusAsync()).Workflows >= count + load.Ended);
         return [new("join/jobs", count, "", Better.Higher), new("join/peak_memory", joiner.PeakMiB, "MiB", Better.Lower), .. measures];
+    }
+
+    // Both the node that is backed up and the restore have a small heap, whatever the size of the history.
+    private async Task<Measure[]> BackupAsync(int count)
+    {
+        var (file, data) = (Path.Combine(directory, "backup.swimb"), Path.Combine(directory, "restored"));
+        Measure[] backedUp;
+        using (var old = HandlerProcess.StartNode(await ForgeAsync("backed-up", count), heapMib: SmallHeapMib))
+        using (var client = ClientOf(old))
+        {
+            await RateAsync(client, 1_000);
+            await using var output = File.Create(file);
+            using var load = new JobLoad(() => RunJobAsync(client));
+            var backup = client.BackupAsync(output);
+            backedUp = [.. await load.UntilAsync("backup", () => Task.FromResult(backup.IsCompleted)), new("backup/peak_memory", old.PeakMiB, "MiB", Better.Lower)];
+            Expect(await backup >= count, "the backup counts all jobs");
+        }
+
+        var (took, peakMib) = await RestoreProcess.RunAsync(file, data, SmallHeapMib);
+        var watch = Stopwatch.StartNew();
+        using var node = HandlerProcess.StartNode(data, heapMib: SmallHeapMib, cluster: RestoreProcess.Cluster);
+        using var asker = ClientOf(node);
+        Expect(await asker.FindAsync(HistoryForge.KeyOf(0)) is not null, "the oldest job is found");
+        var start = watch.Elapsed;
+        Expect(await asker.StatusAsync() is { Paused: true } status && status.Workflows >= count + Originals + 1_000, "all jobs are restored");
+        return
+        [
+            new("backup/jobs", count, "", Better.Higher),
+            .. backedUp,
+            new("backup/bytes_per_job", (double)new FileInfo(file).Length / count, "bytes", Better.Lower),
+            new("restore/time", took.TotalSeconds, "s", Better.Lower),
+            new("restore/peak_memory", peakMib, "MiB", Better.Lower),
+            new("restore/start", start.TotalSeconds, "s", Better.Lower),
+        ];
     }
 
     // The retention is half of the history's age.

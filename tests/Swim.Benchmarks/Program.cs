@@ -50,6 +50,12 @@ if (args is ["peers", var ofToday, var scratch, var newLoad, var oldLoad, var pe
     return peers.NotRun.Count == 0 && ratios.All(measure => measure.IsReached) ? 0 : 1;
 }
 
+if (args is ["restore", var backupFile, var restoredData])
+{
+    RestoreProcess.Serve(backupFile, restoredData);
+    return 0;
+}
+
 if (args is ["history", var ofBuild, var home, var size, .. var wanted] && int.TryParse(size, out var ended))
 {
     if (wanted.Except(HistoryBenchmark.Parts).FirstOrDefault() is { } odd)

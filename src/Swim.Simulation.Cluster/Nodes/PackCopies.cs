@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MessagePack;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Sealing;
 
 namespace Swim.Simulation.Nodes;
@@ -16,20 +17,13 @@ internal sealed class PackCopies
     /// <summary>The cells of each pack, by the file's number and then by ordinal. A backup keeps it with the disk.</summary>
     public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
 
-    public void Add(WriteFile write)
-    {
-        var packs = new List<IReadOnlyList<Cell>>();
-        foreach (var block in write.Content.Blocks)
-        {
-            var reader = new MessagePackReader(block.WrittenMemory);
-            while (!reader.End)
-            {
-                var pack = new MessagePackReader(reader.ReadBytes()!.Value);
-                packs.Add(DeltaFrameCodec.Read(ref pack).Cells);
-            }
-        }
+    public void Add(WriteFile write) => Add(write.File, write.Content.Blocks.Select(static block => block.WrittenMemory));
 
-        Files = Files.SetItem(write.File, packs);
+    /// <summary>For files that no node of this run has written.</summary>
+    public void AddAll(HistoryDisk disk)
+    {
+        foreach (var file in disk.ReadTables().ToList())
+            Add(file.Number, Enumerable.Range(0, file.Table!.FirstPacks.Length).Select(block => (ReadOnlyMemory<byte>)disk.ReadBlock(file, block)));
     }
 
     public Bucket WithPacks(Bucket bucket)
@@ -44,5 +38,21 @@ internal sealed class PackCopies
         whole.Forgotten.SetAside(bucket.Forgotten.Aside);
         _wholes[bucket.Number] = (bucket, stand, whole);
         return whole;
+    }
+
+    private void Add(int file, IEnumerable<ReadOnlyMemory<byte>> blocks)
+    {
+        var packs = new List<IReadOnlyList<Cell>>();
+        foreach (var block in blocks)
+        {
+            var reader = new MessagePackReader(block);
+            while (!reader.End)
+            {
+                var pack = new MessagePackReader(reader.ReadBytes()!.Value);
+                packs.Add(DeltaFrameCodec.Read(ref pack).Cells);
+            }
+        }
+
+        Files = Files.SetItem(file, packs);
     }
 }

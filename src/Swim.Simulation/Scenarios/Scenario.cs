@@ -29,6 +29,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         DecayScenario.Scenario,
         FullScenario.Scenario,
         BackupScenario.Scenario,
+        RestoreScenario.Scenario,
         CancelScenario.Scenario,
         ForgetScenario.Scenario,
         StandInScenario.Scenario,

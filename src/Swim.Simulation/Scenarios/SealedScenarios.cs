@@ -22,6 +22,7 @@ internal static class SealedScenarios
         Of(MixedScenario.WithDiskLoss),
         Of(ForgetScenario.Scenario),
         Of(LeaveScenario.Scenario),
+        Of(RestoreScenario.Scenario),
     ];
 
     public static Scenario Of(Scenario plain) => new(Prefix + plain.Name, $"{plain.Summary}; with history files", (prng, nodes) =>

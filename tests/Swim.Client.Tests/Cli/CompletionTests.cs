@@ -27,8 +27,8 @@ public sealed class CompletionTests
     [InlineData("swim completion ", "bash fish zsh")]
     [InlineData("swim comple", "completion")]
     [InlineData("swim no-such ", "")]
-    [InlineData("swim", "approve bulk ca cancel completion context dead-letters delete drain elect explain get graph health history keys leave "
-        + "list log login logs mcp members merges monitor namespace new node pause plan reach remove resume retry ring rollback rtt run "
+    [InlineData("swim", "approve backup bulk ca cancel cluster completion context dead-letters delete drain elect explain get graph health history keys leave "
+        + "list log login logs mcp members merges monitor namespace new node pause plan reach remove restore resume retry ring rollback rtt run "
         + "schedule schema signal status submit token ui validate waive watch workers")]
     public async Task What_may_come_next_is_found(string line, string expected)
     {

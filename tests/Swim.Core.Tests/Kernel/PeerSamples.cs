@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -175,6 +176,13 @@ internal static class PeerSamples
         new ForwardAnswer(1, new Found(Workflow)),
         new Forward(1, new ElectCommand([new Ballot(new NodeId(7), new NodeId(9))])),
         new ForwardAnswer(1, new VotesCounted([new VoteCount(new NodeId(9), 3)])),
+        new Forward(1, new ResumeClusterCommand()),
+        new ForwardAnswer(1, new ClusterResumed(WasPaused: true, AckLevel.K)),
+        new Forward(1, new BackupCommand(17, 1_700_000_000_000, new PagePlace(new NodeId(7), 5, 2))),
+        new ForwardAnswer(1, new BackupPage(new PagePlace(new NodeId(7), 5, 2), DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: false)),
+        new WritesAsk(1, 17),
+        new WritesTell(1, new DotContext(), IsComplete: true),
+        new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { Pause = DeltaFrame.Repair(Buckets.System, [], null) },
         new Forward(1, new InputCommand("default", Workflow, "t", 2)),
         new ForwardAnswer(1, new InputShown("1"u8.ToArray(), "{}"u8.ToArray(), "[]"u8.ToArray(), 2)),
         new Forward(1, new OverviewCommand("default", SomeBuckets())),

@@ -25,8 +25,8 @@ public sealed partial class RoleTests
         ("submit", "SubmitWorkflow SubmitWorkflows CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
             + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
             + "RollbackWorkflow WaiveEffects CancelKeepingEffects"),
-        ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow"),
-        ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace"),
+        ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow ResumeCluster"),
+        ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace Backup"),
     ];
 
     [Fact]

@@ -1,0 +1,82 @@
+using System.Text;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Backups;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Checkers;
+
+/// <summary>
+/// A backup comes about, and is restored into a cluster of its own. That one has every workflow acknowledged before the first pass ended, and
+/// starts no task while nodes join it. After the resume each workflow ends as it must, and no task runs that had succeeded before the backup.
+/// </summary>
+internal sealed class BackupRestoresChecker(Workload work, BackupClient client) : IChecker, IWatcher
+{
+    private static readonly TimeSpan Paused = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(120);
+
+    private readonly Dictionary<(WorkflowId Workflow, int Task), long> _succeededTicks = [];
+    private string? _violation;
+    private bool _isJudged;
+
+    /// <inheritdoc/>
+    public string Name => "BackupRestores";
+
+    /// <inheritdoc/>
+    public bool IsEventual => true;
+
+    /// <inheritdoc/>
+    public void Look(Simulator cluster)
+    {
+        foreach (var run in work.Acked)
+        {
+            var states = cluster.Owners.Of(run.Id).Select(owner => Owners.State(owner, run.Id)).ToList();
+            foreach (var task in Enumerable.Range(0, run.Expected.Tasks.Count).Where(task => states.All(state => state?[task] == TaskState.Succeeded)))
+                _succeededTicks.TryAdd((run.Id, task), cluster.Timeline.Ticks);
+        }
+    }
+
+    /// <inheritdoc/>
+    public string? FindViolation(Simulator cluster)
+    {
+        if (client.Last is not { IsWhole: true } backup) return $"no backup is whole yet {client.Last?.Failure}";
+        if (!_isJudged) (_violation, _isJudged) = (Judge(cluster, backup), true);
+        return _violation;
+    }
+
+    private static string? WhyNotEnded(Simulator cluster, Submission run)
+    {
+        foreach (var owner in cluster.Owners.Of(run.Id))
+        {
+            if (Owners.State(owner, run.Id) is not { } state || !state.Outcome.IsTerminal()) return $"{run.Id} has not ended on the new n{owner.Index}";
+            if (run.CancelAsked || run.HasRival) continue;
+            foreach (var (task, expected) in run.Expected.Tasks.Index())
+            {
+                var output = Encoding.UTF8.GetString((Owners.Cells(owner, run.Id)!.ResultOf(task) ?? default).Span);
+                if (state[task] != expected.State || output != expected.Output) return $"task {expected.Id} of {run.Id} is {state[task]} with '{output}'";
+            }
+        }
+
+        return null;
+    }
+
+    private string? Judge(Simulator old, SimBackup backup)
+    {
+        var prng = old.Draw("restored cluster");
+        var restored = new RestoredCluster(old, backup.File, 2 + prng.Next(4), prng.Chance(300) ? 64 << 20 : 1 + prng.Next(30_000));
+        var cluster = restored.Simulator;
+        var promised = work.Acked.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= backup.FirstPassTicks).ToList();
+        foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
+        cluster.RunFor(Paused);
+        if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null)) is { } lost)
+            return $"{lost.Id} was acked before the first pass ended, and an owner in the restored cluster lacks it";
+        if (restored.Started is [var early, ..]) return $"{early.Attempt} began while the restored cluster was paused";
+        if (restored.Ask(new ResumeClusterCommand(), prng.Next(cluster.Nodes.Count)) is var reply && reply is not ClusterResumed { WasPaused: true })
+            return $"the resume was answered with {reply}";
+
+        string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
+        if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
+        var again = restored.Started.Find(task => _succeededTicks.GetValueOrDefault((task.Attempt.Workflow, task.Attempt.Task), long.MaxValue) <= backup.BegunTicks);
+        return again is null ? null : $"{again.Attempt} ran again, although it had succeeded before the backup";
+    }
+}
