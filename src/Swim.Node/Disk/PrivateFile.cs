@@ -9,9 +9,16 @@ internal static class PrivateFile
     /// <summary>For writing, without a buffer.</summary>
     public static FileStream Open(string path, FileMode mode) => HostPlatform.Current.OpenPrivate(path, mode);
 
-    public static void Sync(FileStream file) => file.Flush(flushToDisk: true);
+    /// <summary>Makes the data of such a file durable.</summary>
+    /// <exception cref="Swim.Core.Storage.DiskException">The medium has failed, or is full.</exception>
+    public static void Sync(FileStream file) => HostPlatform.Current.SyncData(file.SafeFileHandle, file.Name);
 
-    public static void Rename(string from, string to) => File.Move(from, to, overwrite: true);
+    /// <summary>Puts a closed file in the place of another, durably.</summary>
+    public static void Rename(string from, string to)
+    {
+        HostPlatform.Current.Rename(from, to);
+        HostPlatform.Current.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(to))!);
+    }
 
     /// <summary>A reader finds the old text or the new one, also after a crash.</summary>
     public static void Replace(string path, string text)
@@ -24,7 +31,6 @@ internal static class PrivateFile
             file.Flush(flushToDisk: true);
         }
 
-        HostPlatform.Current.Rename(temporary, path);
-        HostPlatform.Current.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        Rename(temporary, path);
     }
 }

@@ -17,6 +17,9 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     /// <summary>Without those that have left. None where the node cannot tell.</summary>
     public IReadOnlyList<Member> Members => members;
 
+    /// <summary>True from a restore until the cluster is resumed.</summary>
+    public bool IsClusterPaused { get; private init; }
+
     /// <summary>The one in the address, else the first that is granted.</summary>
     public string Namespace => address["namespace"] is [_, ..] asked ? asked : visitor.Grants.Namespaces is [var one, ..] ? one : "default";
 
@@ -26,7 +29,7 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
         var members = known.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
         // n2 comes before n10.
         var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
-        return new Visit(visitor, address, PageClock.Of(request, visitor.NowMs()), [.. ordered]);
+        return new Visit(visitor, address, PageClock.Of(request, visitor.NowMs()), [.. ordered]) { IsClusterPaused = known.Value?.Paused == true };
     }
 
     public static string Short(string id) => id[..Math.Min(id.Length, ShortIdLength)];

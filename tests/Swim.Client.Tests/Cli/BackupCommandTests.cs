@@ -47,6 +47,9 @@ public sealed class BackupCommandTests(BackupCommandTests.Shop shop) : IClassFix
         Assert.Equal(WorkflowState.Succeeded, (await client.GetAsync(shop.Ended)).State);
         await client.SignalAsync(new SignalWorkflowRequest { WorkflowId = shop.Open, Name = "go" });
         Assert.Matches("paused +after a restore", (await CliRun.OfAsync(["status", server])).Out);
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{node.HttpPort}") };
+        Assert.Contains("restored and is paused", await http.GetStringAsync(new Uri("/", UriKind.Relative)), StringComparison.Ordinal);
+        Assert.Contains("swim_cluster_paused 1", await http.GetStringAsync(new Uri("/metrics", UriKind.Relative)), StringComparison.Ordinal);
         Assert.Equal(WorkflowState.Running, (await client.GetAsync(shop.Open)).State);
 
         Assert.Equal("The cluster is resumed.", (await CliRun.OfAsync(["cluster", "resume", server])).Out.Trim());
