@@ -202,7 +202,8 @@ internal sealed class HistoryBenchmark(string directory, int jobs)
             await using var output = File.Create(file);
             using var load = new JobLoad(() => RunJobAsync(client));
             var backup = client.BackupAsync(output);
-            backedUp = [.. await load.UntilAsync("backup", () => Task.FromResult(backup.IsCompleted)), new("backup/peak_memory", old.PeakMiB, "MiB", Better.Lower)];
+            var meanwhile = await load.UntilAsync("backup", () => Task.FromResult(backup.IsCompleted));
+            backedUp = [.. meanwhile, new("backup/peak_memory", old.PeakMiB, "MiB", Better.Lower)];
             Expect(await backup >= count, "the backup counts all jobs");
         }
 

@@ -1,7 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
 using Swim.Core.Workflows;

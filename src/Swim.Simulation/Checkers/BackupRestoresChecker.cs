@@ -76,7 +76,8 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
 
         string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
         if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
-        var again = restored.Started.Find(task => _succeededTicks.GetValueOrDefault((task.Attempt.Workflow, task.Attempt.Task), long.MaxValue) <= backup.BegunTicks);
+        var again = restored.Started.Find(
+            task => _succeededTicks.GetValueOrDefault((task.Attempt.Workflow, task.Attempt.Task), long.MaxValue) <= backup.BegunTicks);
         return again is null ? null : $"{again.Attempt} ran again, although it had succeeded before the backup";
     }
 }

@@ -1,6 +1,5 @@
 using Swim.Core.Api;
 using Swim.Core.Backups;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
@@ -28,7 +27,7 @@ public sealed class BackupTests
     {
         var cluster = new SealingCluster(4);
         var ended = cluster.Seal(KeysIn(7, 12).Concat(["a", "b"])).Concat(cluster.Seal(["c"], SealingCluster.Fails)).ToList();
-        var large = cluster.Submit("large", """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"X"}}]}""".Replace("X", new string('x', 700_000), StringComparison.Ordinal));
+        var large = cluster.Submit("large", Echoes(700_000));
         var open = cluster.Submit("open", Waits);
         Assert.IsType<NamespacesShown>(cluster.Ask(new NamespacesCommand(new NamespaceLimits("shop", Workflows: 5))));
         Assert.IsType<TokenRevoked>(cluster.Ask(new RevokeTokenCommand(77)));
@@ -174,7 +173,7 @@ public sealed class BackupTests
         cluster.Simulator.World.OnWire = (_, message) => isHeld && message is WritesAsk { Bucket: Buckets.System } ? Nothing : message;
         var backup = new SimBackup(cluster.Simulator, cluster.Nodes[0]);
         cluster.Run(0.5);
-        var late = cluster.Submit(keys[1], """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"X"}}]}""".Replace("X", new string('x', 70_000), StringComparison.Ordinal));
+        var late = cluster.Submit(keys[1], Echoes(70_000));
         Assert.Null(cluster.Ask(Go(waiting)) as Refused);
         Assert.True(cluster.RunUntil(() => cluster.Nodes.All(static node => node.Replica!.WorkflowCount == 0)));
         isHeld = false;
@@ -187,4 +186,7 @@ public sealed class BackupTests
         Assert.Equal((WorkflowState.Succeeded, WorkflowState.Succeeded), (restored.Show(late).State, restored.Show(waiting).State));
         Assert.Equal(2, restored.Started.Count);
     }
+
+    private static string Echoes(int characters) =>
+        SealingCluster.Succeeds.Replace("1", $"\"{new string('x', characters)}\"", StringComparison.Ordinal);
 }

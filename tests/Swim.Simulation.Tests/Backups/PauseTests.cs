@@ -1,4 +1,4 @@
-using Swim.Core.Backups;
+using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -74,7 +74,8 @@ public sealed class PauseTests
         restored.Run(3);
         Assert.Equal(WorkflowState.Succeeded, restored.Show(signalled).State);
         Assert.True(restored.Show(undone).State.IsTerminal());
-        Assert.Equal(["{\"value\":1}", "{\"value\":2}"], restored.Started.Select(static task => System.Text.Encoding.UTF8.GetString(task.Arguments.Span)).Order());
+        var arguments = restored.Started.Select(static task => Encoding.UTF8.GetString(task.Arguments.Span));
+        Assert.Equal(["{\"value\":1}", "{\"value\":2}"], arguments.Order());
     }
 
     [Fact]
