@@ -31,6 +31,6 @@ public sealed class ApiMethodsTests
         ApiMethods.All, static method => method.Rule is { Audience: Audience.Users or Audience.UsersAndNodes, Role: Role.None });
 
     [Fact]
-    public void Only_following_counts_as_a_watch() => Assert.Equal(
-        ["WatchWorkflow", "WatchMembers"], ApiMethods.All.Where(static one => one.Rule.IsWatch).Select(static one => one.Rule.Name));
+    public void Only_following_and_a_backup_count_as_a_watch() => Assert.Equal(
+        ["WatchWorkflow", "WatchMembers", "Backup"], ApiMethods.All.Where(static one => one.Rule.IsWatch).Select(static one => one.Rule.Name));
 }
