@@ -84,6 +84,8 @@ public sealed class BackupTests
             hasAsked |= message is WritesTell { Seen.IsEmpty: false };
             return !hasAsked && PeerBatch.PartsOf(message).Any(static part => part is RepairCells or PushCells) ? Nothing : message;
         };
+        // Too long ago for the second pass.
+        cluster.Run(15);
         Assert.Null(cluster[lagging].Find(submission.Id));
 
         var restored = cluster.Restore(cluster.BackUp(lagging));
