@@ -35,6 +35,9 @@ internal static class BackupCommand
     private static async Task<Written> WriteToFileAsync(CommandRun run, string path, CancellationToken limit)
     {
         if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
+        // The finished file would take the device's place.
+        if (Path.GetDirectoryName(Path.GetFullPath(path)) is "/dev" or "/dev/fd")
+            throw new BadInputException($"{path} is a device. Give - to write to standard output.");
         // Two backups to one name must not write into one file.
         var temporary = $"{path}.{Environment.ProcessId}.partial";
         try

@@ -10,15 +10,14 @@ internal sealed class CoreCalls(IApiNode node)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    public static RpcException NotJoined() => ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
-        "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
-
     public static RpcException Stopping() => ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
 
     /// <summary>Throws a refusal as the API's error. <paramref name="wait"/> is how long the command itself asks to wait.</summary>
     public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
-        if (!node.HasJoined) throw NotJoined();
+        if (!node.HasJoined)
+            throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
+                "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
         if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         try

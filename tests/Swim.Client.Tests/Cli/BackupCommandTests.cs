@@ -114,6 +114,8 @@ public sealed class BackupCommandTests(BackupCommandTests.Shop shop) : IClassFix
         Assert.Equal([file], Directory.GetFiles(_home.FullName));
         var nowhere = await CliRun.OfAsync(["backup", Path.Combine(Data, "x.swimb"), $"--server={shop.Server}"]);
         Assert.Contains("its directory does not exist", nowhere.Error, StringComparison.Ordinal);
+        if (OperatingSystem.IsWindows()) return;
+        Assert.Contains("is a device", (await CliRun.OfAsync(["backup", "/dev/fd/99", $"--server={shop.Server}"])).Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -79,6 +79,9 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
 
         public Task WriteAsync(T message) => _messages.Writer.WriteAsync(message, Ending).AsTask();
 
+        public async Task WriteAsync(T message, CancellationToken cancellationToken) =>
+            await WriteAsync(message).WaitAsync(cancellationToken).ConfigureAwait(false);
+
         public async Task<bool> MoveNext(CancellationToken cancellationToken)
         {
             if (!await _messages.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false))
