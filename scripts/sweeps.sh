@@ -40,4 +40,6 @@ short_sweep --scenario sealed-disks,sealed-leave,sealed-rot --seeds 1-3 --nodes 
 short_sweep --scenario restore,sealed-restore --seeds 1-3 --nodes 5
 short_sweep --scenario centre,centre-lost --seeds 3-8 --nodes 6
 short_sweep --scenario slow --seeds 1-12 --nodes 5
+short_sweep --scenario rollouts,pods-deleted,pods-split --seeds 1-4 --nodes 3
+sweep --scenario rollouts-100 --seed 1 --nodes 3
 sweep --scenario steal --seeds 3-4 --nodes 100

@@ -59,6 +59,12 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>While it is true, jobs on history files are sometimes slow or fail.</summary>
     public bool HasShakyHistory { get; set; }
 
+    /// <summary>The indexes of the machines that <see cref="NodeSetup.SeedName"/> stands for.</summary>
+    public SortedSet<int> Listed { get; } = [];
+
+    /// <summary>The gRPC address of the node at an index.</summary>
+    public string AddressOf(int index) => nodes[index].Meta.GrpcAddress;
+
     /// <summary>What the nodes reported.</summary>
     public NoticeCounts Notices { get; } = new();
 

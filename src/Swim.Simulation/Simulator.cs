@@ -4,6 +4,7 @@ using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Network;
 using Swim.Simulation.Nodes;
+using Swim.Simulation.Pods;
 using Swim.Simulation.Workers;
 
 namespace Swim.Simulation;
@@ -20,6 +21,7 @@ public sealed class Simulator : SimCluster
     {
         World.Tools = static (node, _, arguments) => TellingTool.Run(node, arguments) ?? ProbeTool.Run(node, arguments);
         Owners = new Owners(this);
+        Service = Nodes;
     }
 
     /// <summary>The cluster that all nodes belong to.</summary>
@@ -30,6 +32,12 @@ public sealed class Simulator : SimCluster
 
     /// <summary>The machines that were removed as members; one that runs again since has come back.</summary>
     internal SortedSet<int> Removed { get; } = [];
+
+    /// <summary>The platform, where the nodes are its pods.</summary>
+    internal Deployment? Deployment { get; set; }
+
+    /// <summary>The machines that clients know: all, or the present pods.</summary>
+    internal IReadOnlyList<SimNode> Service { get; set; }
 
     /// <summary>The faults that have befallen it so far.</summary>
     internal List<Fault> Faults { get; } = [];

@@ -19,6 +19,7 @@ internal static class KernelFactory
         Aging = SimWorld.Aging,
         WritersFull = world.WritersFull,
         Level = setup.Meta.Level,
+        HastensSettling = setup.InitialMembers > 0,
     };
 
     /// <summary>The scheduling core.</summary>

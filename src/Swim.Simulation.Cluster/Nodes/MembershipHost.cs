@@ -58,6 +58,9 @@ internal sealed class MembershipHost
     /// <summary>Told when the others hold that this node was removed, up to which epoch.</summary>
     public Action<ulong>? OnDeclaredLeft { get; set; }
 
+    /// <summary>Told of a dead member that the platform has dropped.</summary>
+    public Action<NodeId>? OnDropped { get; set; }
+
     /// <summary>Begins.</summary>
     public void Start() => Give((now, outbox) => _core.Start(now, outbox));
 
@@ -123,6 +126,12 @@ internal sealed class MembershipHost
             case SendPushPull call:
                 Call(call);
                 break;
+            case ListSeeds:
+                _world.Timeline.After(_world.Network.Delay(), new SimEvent(EventKind.PushPull, _setup.Index, _life, default, AnswerList));
+                break;
+            case RemoveDropped dropped:
+                _world.Timeline.After(TimeSpan.Zero, new SimEvent(EventKind.Client, _setup.Index, _life, default, () => OnDropped?.Invoke(dropped.Id)));
+                break;
             case SendStreamPing ping:
                 Ping(ping);
                 break;
@@ -169,10 +178,22 @@ internal sealed class MembershipHost
         }
     }
 
+    // The name server is on every side of a cut.
+    private void AnswerList()
+    {
+        var list = new SeedList(_world.Listed.Select(_world.AddressOf).ToHashSet(), _world.Listed.SetEquals([_setup.Index]));
+        Give((now, outbox) => _core.OnSeedsListed(now, list, outbox));
+    }
+
     private void Call(SendPushPull call)
     {
+        IEnumerable<int> targets = call.Address == NodeSetup.SeedName ? _world.Listed : [NodeSetup.IndexOf(call.Address)];
+        foreach (var to in targets) Call(call, to);
+    }
+
+    private void Call(SendPushPull call, int to)
+    {
         void Fail() => Give((now, outbox) => _core.OnPushPullFailed(now, call.Address, outbox));
-        var to = NodeSetup.IndexOf(call.Address);
         Invariant.Holds(to >= 0, "every address of a simulated cluster is a node's");
         _world.Network.Call(_setup.Index, to, call.Body, reply => Give((now, outbox) => _core.OnPushPullReply(now, call.Address, reply, outbox)), Fail);
     }
@@ -203,6 +224,7 @@ internal sealed class MembershipHost
             Meta = _setup.Meta with { StateSince = _stateSince },
             ClusterId = _setup.ClusterId,
             Seeds = _setup.Seeds,
+            InitialMembers = _setup.InitialMembers,
             WasMember = wasMember,
             Known = known,
         };

@@ -23,8 +23,14 @@ internal sealed record NodeSetup(
     /// <summary>How many nodes, the first ones, are the seeds of all others.</summary>
     public const int SeedNodes = 3;
 
+    /// <summary>The only seed of pods.</summary>
+    public const string SeedName = "pods:7400";
+
     private const int GrpcPort = 7400;
     private static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>As <see cref="MembershipSetup.InitialMembers"/>.</summary>
+    public int InitialMembers { get; init; }
 
     /// <summary>The setup of node <paramref name="index"/> of a run of <paramref name="nodes"/>.</summary>
     public static NodeSetup Draw(ulong runSeed, int index, int nodes)

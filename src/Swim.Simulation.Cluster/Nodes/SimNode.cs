@@ -198,6 +198,30 @@ public sealed class SimNode : IReceiver
         });
     }
 
+    /// <summary>It is ephemeral, and finds the others by the name of all pods; before its first start.</summary>
+    internal void MakePod(int initialMembers) =>
+        _setup = _setup with { Meta = _setup.Meta with { IsEphemeral = true }, Seeds = [NodeSetup.SeedName], InitialMembers = initialMembers };
+
+    /// <summary>Stops a pod: it leaves, after <paramref name="timeout"/> whatever it still holds.</summary>
+    internal void Terminate(TimeSpan timeout, Action ended)
+    {
+        _process!.BeginLeaving(_world!, Index, End, _world!.Timeline.Ticks + timeout.Ticks);
+
+        void End()
+        {
+            Vanish();
+            ended();
+        }
+    }
+
+    /// <summary>There is no such machine any more, or not yet: like one that has left, it starts only when it is told to.</summary>
+    internal void Vanish()
+    {
+        Crash(losesPower: false);
+        HasLeft = true;
+        HasPower = false;
+    }
+
     /// <summary>Ends the process without warning; nothing happens where it is down.</summary>
     /// <param name="losesPower">True: what the disk had not synced may be lost or torn too.</param>
     public void Crash(bool losesPower)

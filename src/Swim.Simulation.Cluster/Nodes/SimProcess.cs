@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Disk;
 using Swim.Simulation.Time;
@@ -22,6 +23,7 @@ internal sealed class SimProcess
         State.Replica.WatchWrites((cell, now) => world.Observers.OnWriting(setup.Index, cell, now));
         Membership.OnMembers = State.OnMembers;
         Membership.OnRoundTrip = State.Replica.OnRoundTrip;
+        Membership.OnDropped = id => State.Ask(new RemoveMemberCommand(id, Force: true), static _ => { });
         State.OnRemovals = Membership.OnRemovals;
         State.OnLevelRaised = Membership.OnLevelRaised;
     }
@@ -48,8 +50,8 @@ internal sealed class SimProcess
     /// <summary>True while it hands over what it holds, to leave.</summary>
     public bool IsLeaving { get; private set; }
 
-    /// <summary>Begins to leave; <paramref name="hasLeft"/> is called once it has said farewell.</summary>
-    public void BeginLeaving(SimWorld world, int node, Action hasLeft)
+    /// <summary>Begins to leave; <paramref name="hasLeft"/> is called once it has said farewell, at <paramref name="latestTicks"/> at the latest.</summary>
+    public void BeginLeaving(SimWorld world, int node, Action hasLeft, long latestTicks = long.MaxValue)
     {
         if (IsLeaving) return;
         IsLeaving = true;
@@ -59,7 +61,7 @@ internal sealed class SimProcess
 
         void Look() => world.Timeline.After(LookEvery, new SimEvent(EventKind.StateTimer, node, Life, default, () =>
         {
-            if (!State.HasLeftNothing || !Membership.IsHeard)
+            if ((!State.HasLeftNothing || !Membership.IsHeard) && world.Timeline.Ticks < latestTicks)
             {
                 Look();
                 return;

@@ -90,6 +90,7 @@ public sealed record RunResult
             metrics["packs_lost"] = cluster.UpNodes.Sum(static node => node.Replica!.History.PacksLost);
         }
 
+        if (cluster.Deployment is not null) metrics["writers_most"] = cluster.UpNodes.Max(static node => node.Replica!.WritersMost);
         if (work is null) return metrics;
         metrics["submitted"] = work.Submissions.Count;
         metrics["acked"] = work.Acked.Count();

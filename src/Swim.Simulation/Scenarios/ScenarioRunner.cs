@@ -1,6 +1,7 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Network;
+using Swim.Simulation.Pods;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
@@ -18,7 +19,9 @@ public static class ScenarioRunner
 
     private static RunResult RunAsIs(RunSpec spec, Action<Simulator>? prepare)
     {
-        var cluster = new Simulator(spec.Seed, spec.Nodes, spec.Shake);
+        var spares = spec.Scenario.Spares?.Invoke(spec.PlanNodes ?? spec.Nodes) ?? 0;
+        var cluster = new Simulator(spec.Seed, spec.Nodes + spares, spec.Shake);
+        if (spares > 0) cluster.Deployment = new Deployment(cluster, spares);
         prepare?.Invoke(cluster);
         var plan = spec.Plan(cluster.Draw("plan"));
         cluster.World.Forgetting = plan.Forgetting;
@@ -67,7 +70,8 @@ public static class ScenarioRunner
             foreach (var node in cluster.Nodes) node.ClockAhead = clocks.Between(-plan.ClocksApart / 2, plan.ClocksApart / 2);
         }
 
-        foreach (var node in cluster.Nodes.Skip(plan.SeedsMissing).SkipLast(plan.Joining)) cluster.StartNode(node.Index, starts.Between(TimeSpan.Zero, plan.StartWithin));
+        foreach (var node in cluster.Service.Skip(plan.SeedsMissing).SkipLast(plan.Joining))
+            cluster.StartNode(node.Index, starts.Between(TimeSpan.Zero, plan.StartWithin));
         cluster.RunUntil(() => IsBroken(cluster, stopping), plan.HealAt > plan.StartWithin ? plan.HealAt : plan.StartWithin);
         if (!plan.HealsNothing) cluster.Heal();
     }

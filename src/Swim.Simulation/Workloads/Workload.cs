@@ -284,7 +284,7 @@ public sealed class Workload
         });
     }
 
-    private SimNode RandomNode(Submission submission) => _cluster.Nodes[submission.Prng.Next(_cluster.Nodes.Count)];
+    private SimNode RandomNode(Submission submission) => _cluster.Service[submission.Prng.Next(_cluster.Service.Count)];
 
     private void After(TimeSpan delay, Action happen) => _cluster.Post(EventKind.Client, -1, delay, happen);
 }
