@@ -39,6 +39,9 @@ internal sealed class UdpPort : IDisposable
 
     public int Port { get; }
 
+    /// <summary>Resolves a name. Only tests have another source.</summary>
+    public Func<string, AddressFamily, Task<IPAddress[]>> Lookup { get; init; } = static (host, family) => Dns.GetHostAddressesAsync(host, family);
+
     /// <summary>Gives every packet to <paramref name="onPacket"/>, on the receiving thread.</summary>
     public void Start(Action<ReadOnlyMemory<byte>> onPacket)
     {
@@ -125,7 +128,7 @@ internal sealed class UdpPort : IDisposable
     {
         try
         {
-            var found = await Dns.GetHostAddressesAsync(host, HasBoth ? AddressFamily.Unspecified : _socket.AddressFamily).ConfigureAwait(false);
+            var found = await Lookup(host, HasBoth ? AddressFamily.Unspecified : _socket.AddressFamily).ConfigureAwait(false);
             if (found.Length > 0) _addresses[(host, port)] = (AddressOf(found[0], port), HostClock.Now.Ticks);
         }
         catch (Exception fault) when (fault is SocketException or ArgumentException)
