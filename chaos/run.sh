@@ -25,7 +25,8 @@ for file in "$ROOT"/chaos/parts/*.sh "$ROOT"/chaos/scenarios/*.sh; do
 done
 
 readonly CHAOS="$ROOT/chaos/Swim.Chaos/bin/Release/net10.0/swim-chaos.dll"
-readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short partition-symmetric partition-majority payments)
+readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short partition-symmetric partition-majority payments
+  pods pods-application pods-ephemeral pods-ephemeral-node)
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   join-20 clone retry-storm centre)
@@ -125,7 +126,7 @@ run_scenario() {
   say "$SCENARIO: starting ${#NODES[@]} nodes; --seed $SEED"
   if is_among "$SCENARIO" "${MIXED[@]}" soak; then mix_load; fi
   around prepare
-  if ((IN_CONTAINERS)); then start_containers; else start_cluster; fi
+  if ((IN_CONTAINERS)); then start_containers; else "$START_CLUSTER"; fi
   start_bystanders
   if [[ $SCENARIO == soak ]]; then soak; else run_round "$SCENARIO" "fault_${SCENARIO//-/_}" >"$WORK/card"; fi
   compare_owners "$WORK/card"
@@ -152,6 +153,7 @@ finish() {
   kill_jobs
   if [[ -n $TIMELINES && -s $WORK/history ]]; then draw_timeline || say "the timeline could not be drawn"; fi
   if ((IN_CONTAINERS)); then stop_containers; fi
+  kill_pods
   stop_nodes
   network_down
   around release

@@ -4,6 +4,8 @@
 NODES=(n0 n1 n2 n3 n4)
 # NODE_ARGS: options of all nodes. SEALING: the nodes that write history files within seconds. PORTS_FOR: the most nodes that will run.
 NODE_ARGS=() SEALING=() PORTS_FOR=${#NODES[@]}
+# The function that starts them.
+START_CLUSTER=start_cluster
 # By node: words NAME=VALUE for its environment; options of its own; where its HTTP port is reached.
 declare -A NODE_ENV=() OWN_ARGS=() NODE_HTTP=()
 

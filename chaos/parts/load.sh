@@ -3,7 +3,7 @@
 
 RATE=15 CONSISTENCY=any MIX=plain
 # The nodes that the clients know: those of the start.
-readonly SERVING=(n0 n1 n2 n3 n4)
+SERVING=(n0 n1 n2 n3 n4)
 
 # mix_load: with loops, approvals, sagas, workers and a schedule, which take about three times the work.
 mix_load() {

@@ -3,7 +3,7 @@
 # concern only what the nodes send each other.
 
 readonly PEER_NET=10.213.1 CLIENT_NET=10.213.0
-NETWORK='' HAS_BRIDGES=0
+NETWORK='' NETWORK_SIZE=0 HAS_BRIDGES=0
 
 has_network() {
   NEEDS='root, ip and network namespaces' HAS_BRIDGES=1
@@ -19,7 +19,7 @@ has_firewall() {
 
 network_up() {
   if ((IN_CONTAINERS)); then return; fi
-  NETWORK="swim$(($$ % 1000))"
+  NETWORK="swim$(($$ % 1000))" NETWORK_SIZE=${#NODES[@]}
   local i leg bridge
   ip link set lo up
   for bridge in "${NETWORK}a" "${NETWORK}b" "${NETWORK}c"; do ip link add "$bridge" type bridge && ip link set "$bridge" up; done
@@ -40,7 +40,7 @@ network_up() {
 network_down() {
   [[ -n $NETWORK ]] || return 0
   local i bridge
-  for i in "${!NODES[@]}"; do ip netns delete "$NETWORK-$i" 2>/dev/null || true; done
+  for ((i = 0; i < NETWORK_SIZE; i++)); do ip netns delete "$NETWORK-$i" 2>/dev/null || true; done
   for bridge in "${NETWORK}a" "${NETWORK}b" "${NETWORK}c"; do ip link delete "$bridge" 2>/dev/null || true; done
   NETWORK=''
 }
