@@ -31,6 +31,7 @@ public sealed class LinuxDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public void Names_are_listed_in_ordinal_order_after_renames_and_deletions()
     {
         using var disk = LinuxDisk.OpenDirectory(_directory["data/deep"]);
@@ -64,6 +65,7 @@ public sealed class LinuxDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task The_directory_is_free_at_once_while_other_threads_start_programs()
     {
         var starting = Task.Run(static () =>
@@ -82,6 +84,7 @@ public sealed class LinuxDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public void No_space_is_told_apart_from_other_errors()
     {
         using var disk = LinuxDisk.OpenDirectory(_directory.Path);
@@ -91,6 +94,7 @@ public sealed class LinuxDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public void A_failed_sync_is_never_swallowed()
     {
         using var disk = LinuxDisk.OpenDirectory(_directory.Path);

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Disk;
 
+[Trait("Needs", "Linux")]
 public sealed class SyncFailureTests
 {
     /// <summary>The kernel answers the third <c>fdatasync</c> of each thread, and every later one, with EIO.</summary>

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Hosting;
 
+[Trait("Needs", "Linux")]
 public sealed class HostClockTests
 {
     [Fact]

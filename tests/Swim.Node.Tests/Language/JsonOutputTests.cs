@@ -34,6 +34,7 @@ public sealed class JsonOutputTests(TwoNodes nodes)
     [InlineData("", "SHELL_OUTPUT_NOT_JSON")]
     [InlineData("starting\n{}", "SHELL_OUTPUT_NOT_JSON")]
     [InlineData("{}\n{}\n", "SHELL_OUTPUT_NOT_JSON")]
+    [Trait("Needs", "Linux")]
     public async Task A_program_with_output_json_must_print_one_value(string printed, string result)
     {
         var file = nodes.Save("printed", printed);

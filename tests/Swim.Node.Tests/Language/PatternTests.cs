@@ -9,6 +9,7 @@ namespace Swim.Node.Tests.Language;
 public sealed class PatternTests(TwoNodes nodes)
 {
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task Tasks_follow_either_of_two_or_any_end_or_a_failure()
     {
         var run = await nodes.RunAsync("""
@@ -26,6 +27,7 @@ public sealed class PatternTests(TwoNodes nodes)
     [Theory]
     [InlineData("[]", "[]")]
     [InlineData("""["two words", "é", "é"]""", "[9,2,2]")]
+    [Trait("Needs", "Linux")]
     public async Task A_list_that_a_program_prints_becomes_files_that_later_tasks_read(string list, string sizes)
     {
         var run = await nodes.RunAsync("""
@@ -43,6 +45,7 @@ public sealed class PatternTests(TwoNodes nodes)
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task The_steps_of_each_combination_stay_on_one_node()
     {
         var run = await nodes.RunAsync("""
@@ -85,6 +88,7 @@ public sealed class PatternTests(TwoNodes nodes)
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task The_ci_sample_releases_nothing_from_another_branch()
     {
         var run = await nodes.RunAsync(Checkout.Read("samples/control-flow/ci.yaml"), """{"branch": "topic"}""");

@@ -11,6 +11,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Tests.Language;
 
 [Collection(nameof(TwoNodes))]
+[Trait("Needs", "Linux")]
 public sealed class SecretTests
 {
     // No encoding of the secret for JSON or a URL changes this part.

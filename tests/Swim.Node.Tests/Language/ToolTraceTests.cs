@@ -24,6 +24,7 @@ public sealed class ToolTraceTests(TwoNodes nodes)
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task A_program_has_it_in_its_environment()
     {
         var output = await RunAsync("tool: 'shell:exec', arguments: { argv: [printenv, TRACEPARENT, TRACESTATE, A], env: { A: b } }");

@@ -10,7 +10,7 @@ namespace Swim.Node.Tests.Platform;
 
 /// <summary>What of it Linux can run too.</summary>
 [UnsupportedOSPlatform("windows")]
-[Trait("Needs", "Unix")]
+[Trait("Needs", "Linux")]
 public sealed class MacPlatformTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -8,6 +8,7 @@ namespace Swim.Node.Tests.Schedules;
 /// Every zone at every change of its clocks, against a wall clock that is read minute by minute with the offsets of zdump. The years are so
 /// long past that all current versions of tzdata agree about them. Times are seconds since 1970.
 /// </summary>
+[Trait("Needs", "Linux")]
 public sealed class AllZonesTests
 {
     private const long Minute = 60, Hour = 3_600;

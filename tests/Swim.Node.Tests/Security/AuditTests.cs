@@ -50,6 +50,7 @@ public sealed class AuditTests
 
     [Fact]
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    [Trait("Needs", "Linux")]
     public async Task No_key_and_no_token_is_shown_or_left_readable()
     {
         await using var cluster = new ClosedCluster();

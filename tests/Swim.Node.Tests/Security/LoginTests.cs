@@ -11,6 +11,7 @@ namespace Swim.Node.Tests.Security;
 public sealed class LoginTests
 {
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task Who_reads_the_keys_is_admin_and_a_user_needs_only_a_token()
     {
         await using var cluster = await StartAsync(1, static options => options with { KeysFile = null });

@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Node.Tests.Tidy;
 
 /// <summary>The folders of the node have an order, and the code of each uses only those before it.</summary>
+[Trait("Needs", "Linux")]
 public sealed partial class LayersTests
 {
     private static readonly string[] Order =

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Workers;
 
+[Trait("Needs", "Linux")]
 public sealed class ProgramStartTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Workers;
 
+[Trait("Needs", "Linux")]
 public sealed class ShellToolTests
 {
     [Fact]

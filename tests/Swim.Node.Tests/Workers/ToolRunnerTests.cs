@@ -12,6 +12,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Workers;
 
+[Trait("Needs", "Linux")]
 public sealed class ToolRunnerTests : IDisposable
 {
     private readonly Channel<(AttemptId Attempt, AttemptOutcome Outcome)> _ended = Channel.CreateUnbounded<(AttemptId, AttemptOutcome)>();

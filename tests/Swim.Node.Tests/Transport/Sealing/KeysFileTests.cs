@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Node.Tests.Transport.Sealing;
 
 [UnsupportedOSPlatform("windows")]
+[Trait("Needs", "Linux")]
 public sealed class KeysFileTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("swim-keys-");
