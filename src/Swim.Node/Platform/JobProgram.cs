@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Swim.Client.Handlers;
 
 namespace Swim.Node.Platform;
 
@@ -15,11 +16,7 @@ internal sealed partial class JobProgram : IRunningProgram
 {
     private const int CTRL_BREAK_EVENT = 1;
 
-    // Each of the three pipes of a program holds a thread of the pool while it waits, and the pool grows too slowly by itself.
-    private const int Pipes = 3;
-
     private static readonly Lazy<JobObject> OfThisProcess = new(static () => new JobObject(killsOnClose: true), LazyThreadSafetyMode.PublicationOnly);
-    private static readonly Lock PoolGate = new();
 
     private JobObject? _job;
 
@@ -41,7 +38,8 @@ internal sealed partial class JobProgram : IRunningProgram
 
         // In this order, so that its own job lies within the other.
         if (all.TryAdd(Process)) _job.TryAdd(Process);
-        AddThreads(Pipes);
+        // Here each of its three pipes blocks a thread of the pool while it waits.
+        ThreadReserve.Enter();
     }
 
     public Process Process { get; }
@@ -62,17 +60,8 @@ internal sealed partial class JobProgram : IRunningProgram
     private JobObject? TakeJob()
     {
         var job = Interlocked.Exchange(ref _job, null);
-        if (job is not null) AddThreads(-Pipes);
+        if (job is not null) ThreadReserve.Leave();
         return job;
-    }
-
-    private static void AddThreads(int count)
-    {
-        lock (PoolGate)
-        {
-            ThreadPool.GetMinThreads(out var workers, out var others);
-            ThreadPool.SetMinThreads(workers + count, others);
-        }
     }
 
     [LibraryImport("kernel32")]
