@@ -168,9 +168,16 @@ try_kill() {
   start_pings
   kill_node w
   await "they all end with the killed node" none_is_left
-  expect "its files are whole" '^exit 0$' eval 'swim_exe log verify "data\w ü" >verify.err 2>&1; echo "exit $?"'
+  swim_exe log verify 'data\w ü' >verify.err 2>&1 || die "its files are damaged"
+  ok "its files are whole"
   start_windows_node
   expect "it has its first workflow" 'SUCCEEDED' swim get "$FIRST" -s "$WINDOWS" --timeout "${PATIENCE_SECONDS}s"
+}
+
+try_backup() {
+  swim_exe backup all.swimb -s "$WINDOWS" --timeout "${PATIENCE_SECONDS}s" >backup.err 2>&1 || die "the tool makes no backup"
+  swim_exe restore all.swimb --data 'data\restored' --cluster restored >>backup.err 2>&1 || die "the tool restores no backup"
+  ok "the tool makes a backup, and restores it"
 }
 
 is_dead() { swim members -s "$WINDOWS" 2>/dev/null | grep -E '^l .*DEAD' >/dev/null; }
@@ -219,7 +226,7 @@ try_shop() {
   rm ledger/hold-charge
   start_shop
   await "killed during the charge, it ships the order" is_shipped "$order"
-  expect "the card was charged once" '^1$' eval 'find ledger -name "*.charge" | wc -l'
+  expect "the card was charged once" '^x$' find ledger -name '*.charge' -printf x
   interrupt shop
 }
 
@@ -245,6 +252,7 @@ try_programs
 try_secrets
 try_full_disk
 try_kill
+try_backup
 try_cluster
 try_dev
 try_shop

@@ -28,6 +28,7 @@ public sealed partial class SchemaTests
     ];
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task The_published_file_is_what_the_command_prints() => Assert.True(
         Published == (await TwoNodes.SwimAtAsync(null, "schema")).Out, "Run: scripts/swim.sh schema >docs/workflow.schema.json");
 
