@@ -23,7 +23,8 @@ internal static class ProgramFile
         var file = Path.GetFullPath(name.Length == 0 ? "." : name, directory);
         if (OperatingSystem.IsWindows() && ProgramSearch.IsPath(name) && File.Exists(file))
             return $"'{name}' does not end in .exe or .com: name its interpreter in 'argv', as in [python, {name}].";
-        if (ProgramSearch.IsPath(name) && File.Exists(file)) return $"'{name}' has no execute permission on this node: run 'chmod +x {file}' there, or name its interpreter in 'argv', as in [sh, {name}].";
+        if (ProgramSearch.IsPath(name) && File.Exists(file))
+            return $"'{name}' has no execute permission on this node: run 'chmod +x {file}' there, or name its interpreter in 'argv', as in [sh, {name}].";
         if (ProgramSearch.IsPath(name) && Directory.Exists(file)) return $"'{name}' is a directory on this node: name the program in it.";
         return name.Contains(' ', StringComparison.Ordinal)
             ? $"there is no program '{name}' on this node: 'argv' must list the program and each argument separately, not a shell command line."
@@ -39,7 +40,8 @@ internal static class ProgramFile
         _ when EndOfLineFault(file) is { } text => text,
         NoFormat when FirstLine(file).StartsWith(ByteOrderMark, StringComparison.Ordinal) => $"'{file}' starts with a byte order mark, which hides its '#!' line. Save it as UTF-8 without one.",
         NoFormat => $"'{file}' is neither a program for this machine nor a script with a '#!' line. Start it with a line such as '#!/bin/sh', or put the interpreter into 'argv'.",
-        NoFile or NoPermission when InterpreterOf(file) is { Length: > 0 } interpreter && !ProgramSearch.IsProgram(interpreter) => $"'{file}' needs the interpreter '{interpreter}', which is not on this node. Install it, or correct the first line.",
+        NoFile or NoPermission when InterpreterOf(file) is { Length: > 0 } interpreter && !ProgramSearch.IsProgram(interpreter) =>
+            $"'{file}' needs the interpreter '{interpreter}', which is not on this node. Install it, or correct the first line.",
         NoPermission => $"this node may not execute '{file}': check the permissions of the file and of its folders, and that its file system is not mounted with 'noexec'.",
         var code => InSystemWords(file, code),
     };

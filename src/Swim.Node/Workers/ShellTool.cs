@@ -60,7 +60,8 @@ internal static class ShellTool
         }
         catch (Win32Exception fault)
         {
-            return ToolOutcome.Failed(NotStarted, $"shell:exec: {ProgramFile.WhyNotStarted(command.Start.FileName, fault)}", retryable: !ProgramFile.IsTooMuch(fault));
+            var why = ProgramFile.WhyNotStarted(command.Start.FileName, fault);
+            return ToolOutcome.Failed(NotStarted, $"shell:exec: {why}", retryable: !ProgramFile.IsTooMuch(fault));
         }
     }
 
