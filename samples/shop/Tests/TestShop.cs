@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
+using Microsoft.Data.Sqlite;
 using Swim.Testing;
 
 namespace Shop.Tests;
@@ -24,6 +25,8 @@ internal sealed class TestShop(SwimTestOptions? options = null) : WebApplication
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
+        // Windows deletes no file that the pool of connections still has open.
+        using (var database = new SqliteConnection($"Data Source={_ledger.FullName}/shop.db")) SqliteConnection.ClearPool(database);
         if (Directory.Exists(_ledger.FullName)) _ledger.Delete(recursive: true);
     }
 
