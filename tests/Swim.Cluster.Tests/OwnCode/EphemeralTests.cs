@@ -40,7 +40,7 @@ public sealed class EphemeralTests
         await using var cluster = await TestCluster.StartAsync(2);
         using var client = cluster.Client(0);
         using var lines = new KeptLines();
-        await using (var app = await StartAsync(cluster, lines, TimeSpan.FromSeconds(5)))
+        await using (var app = await StartAsync(cluster, lines, TimeSpan.FromSeconds(10)))
         {
             await UntilHealthyAsync(app);
             await cluster.StopNodeAsync(1);
