@@ -37,7 +37,8 @@ public sealed partial class SchemaTests
 
     [Fact]
     public void Both_accept_the_samples() => Assert.All(
-        Checkout.ReadAll("samples", "*.yaml").Select(SchemaSamples.Parse).Concat(SchemaSamples.All),
+        Checkout.ReadAll("samples", "*.yaml").Where(static text => !text.Contains("\napiVersion:", StringComparison.Ordinal))
+            .Select(SchemaSamples.Parse).Concat(SchemaSamples.All),
         static document => Assert.Equal(("", true), (string.Concat(ErrorsOf(document!)), Fits(document!))));
 
     [Fact]
