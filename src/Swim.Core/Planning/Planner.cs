@@ -301,6 +301,7 @@ internal sealed class Planner
         if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.NoteEnded(attempt);
         var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _call.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
         var (code, message) = _call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Losses.Stopped, "The executor was stopped.")
+            : Claims.IsOfFormerCluster(claim) ? (Losses.Stopped, "The executor was a member of the cluster before the restore.")
             : isUnbegun ? (Losses.Unbegun, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
         _ends.Lose(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));

@@ -52,7 +52,8 @@ internal sealed class VirtualCluster(ulong seed)
             Known = known is null ? [] : [.. known.Members.Values.Where(member => member.Id != IdOf(number))],
             Meta = new MemberMeta($"n{number}", $"h{number}", 1, 0, number + 1, "", 1) { Versions = Versions, Level = Level },
         };
-        var node = new VirtualNode(number, new MembershipCore(Adjust(setup), options ?? new SwimOptions(), new Prng(StableHash.Of(seed, (ulong)number, epoch))));
+        var node = new VirtualNode(
+            number, new MembershipCore(Adjust(setup), options ?? new SwimOptions(), new Prng(StableHash.Of(seed, (ulong)number, epoch))));
         Nodes[number] = node;
         Do(node, node.Core.Start);
         return node;

@@ -98,6 +98,30 @@ public sealed class PauseTests
     }
 
     [Fact]
+    public void A_restore_does_not_make_a_task_poisoned()
+    {
+        var cluster = new SealingCluster(3);
+        var id = cluster.Submit("unlucky", Slow);
+        cluster.Run(2);
+        var (old, backup) = (cluster.Simulator, new SimBackup(cluster.Simulator, cluster.Nodes[0]));
+        RestoredCluster restored = null!;
+        // Each restore is the loss of another executor.
+        for (var restores = 0; restores < 3; restores++)
+        {
+            old.RunUntil(() => backup.IsOver, TimeSpan.FromMinutes(1));
+            restored = new RestoredCluster(old, backup.Whole(), nodes: 1, batchBytes: 1);
+            (old = restored.Simulator).Nodes[0].Start();
+            restored.Run(2);
+            restored.Resume();
+            restored.Run(2);
+            backup = new SimBackup(old, old.Nodes[0]);
+        }
+
+        restored.Run(35);
+        Assert.Equal((WorkflowState.Succeeded, 4), (restored.Show(id).State, restored.Started.Single().Attempt.Attempt));
+    }
+
+    [Fact]
     public void A_node_that_has_restored_workflows_knows_of_the_pause_even_without_the_system_bucket()
     {
         var cluster = new SealingCluster();

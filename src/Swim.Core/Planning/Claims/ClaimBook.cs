@@ -68,10 +68,13 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         if (InjectedBugs.Is(Mutant.SilenceIsLoss) && call.Now.Since(claim.HeardTicks) >= call.Settings.Lease) return true;
         if (IsAwaitedElsewhere(claim)) return false;
         var isOver = call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || call.Placement.HasLeft(claim.Executor) || call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
-        // The members of the cluster before a restore are strangers here.
-        isOver |= call.Placement.Find(claim.Executor) is null && store.System.Removals.Find(claim.Executor)?.Epoch >= claim.ExecutorEpoch;
+        isOver |= IsOfFormerCluster(claim);
         return isOver || (claim.MayRunAgain && call.Placement.IsDown(claim.Executor)) || claim.Unanswered * call.Settings.DispatchResend >= PatienceWith(claim);
     }
+
+    /// <summary>True where the executor is a stranger that is written as removed: a member of the cluster before a restore.</summary>
+    public bool IsOfFormerCluster(ClaimWatch claim) =>
+        call.Placement.Find(claim.Executor) is null && store.System.Removals.Find(claim.Executor)?.Epoch >= claim.ExecutorEpoch;
 
     // Whatever became of its node, a worker has its lease to show up at another.
     private bool IsAwaitedElsewhere(ClaimWatch claim) =>

@@ -24,7 +24,8 @@ internal sealed class WriterStates
         State = new LoneReplica(new ReplicaSettings(new NodeId(node), 7), new Prng(node)) { Now = new Now(TimeSpan.TicksPerSecond, WallMs), Outbox = new Outbox() };
         var records = Enumerable.Range(1, members).ToImmutableSortedDictionary(
             static id => new NodeId((ulong)id),
-            id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16) { IsEphemeral = isEphemeral }));
+            id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive,
+                new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16) { IsEphemeral = isEphemeral }));
         State.Placement = Placement.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
         Acks = new ReplicationAcks(State.Call, State.Store);
         Retirement = new WriterRetirement(State.Call, State.Store, Acks);
