@@ -22,6 +22,7 @@ short_sweep() { DOTNET_TieredCompilation=0 sweep "$@"; }
 if [[ ${1:-} == --release ]]; then
   sweep --mutants
   sweep --scenario split-48h --nodes 3
+  sweep --scenario rollouts-100 --seed 1 --nodes 3
   for scenario in cut-48h sweep-full calm-10k join-storm; do sweep --membership "$scenario"; done
   exit
 fi
@@ -41,5 +42,4 @@ short_sweep --scenario restore,sealed-restore --seeds 1-3 --nodes 5
 short_sweep --scenario centre,centre-lost --seeds 3-8 --nodes 6
 short_sweep --scenario slow --seeds 1-12 --nodes 5
 short_sweep --scenario rollouts,pods-deleted,pods-split --seeds 1-4 --nodes 3
-sweep --scenario rollouts-100 --seed 1 --nodes 3
 sweep --scenario steal --seeds 3-4 --nodes 100

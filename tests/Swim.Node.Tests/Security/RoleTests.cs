@@ -18,7 +18,7 @@ public sealed partial class RoleTests
     // Apart from the table under test: what each role adds to those before it.
     private static readonly (string Role, string Adds)[] Ladder =
     [
-        ("none", "GetLive GetReady GetStarted Health"),
+        ("none", "GetLive GetReady GetSettled GetStarted Health"),
         ("read", "GetWorkflow WatchWorkflow ListWorkflows ListMerges ExplainWorkflow ValidateWorkflow GetLogs GetMembers WatchMembers "
             + "GetStatus GetRing GetReach GetRtt GetMetrics GetDescription ServerReflectionInfo ListKeys ListWorkers GetHistory Unknown "
             + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations GetOverview GetReports"),
@@ -99,7 +99,7 @@ public sealed partial class RoleTests
         await using var cluster = await StartAsync(1);
         const string Ping = "/swim.v1.Peer/Ping";
         Assert.Equal(
-            "Exchange GetLive GetReady GetStarted Health ListWorkers Ping PushPull",
+            "Exchange GetLive GetReady GetSettled GetStarted Health ListWorkers Ping PushPull",
             string.Join(' ', await OpenToAsync(cluster, As(7, cluster.Http(null, First)))));
         var local = new V1.ListKeysRequest { Local = true };
         Assert.Equal("", await GrpcAsync(cluster, cluster.Http(null, First), "/swim.v1.Cluster/ListKeys", local));
@@ -138,6 +138,8 @@ public sealed partial class RoleTests
         using var request = new HttpRequestMessage(method, PathOf(route) + query);
         if (route.DisplayName == "SubmitWorkflow") request.Content = new StringContent(Echo, null, "application/yaml");
         using var response = await http.SendAsync(request);
+        // A probe that is not there yet says so in plain text. The gate refuses in JSON.
+        if (response is { StatusCode: HttpStatusCode.ServiceUnavailable, Content.Headers.ContentType.MediaType: "text/plain" }) return "";
         return response.IsSuccessStatusCode ? "" : $"{JsonNode.Parse(await response.Content.ReadAsStringAsync())!["code"]}";
     }
 
