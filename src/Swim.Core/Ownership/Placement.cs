@@ -15,7 +15,6 @@ public sealed class Placement
     private readonly NodeId[]?[] _acting = new NodeId[]?[Buckets.CountOfAll];
     private readonly MembersSnapshot _members;
     private readonly Dictionary<NodeId, MemberRecord> _byId;
-    private bool? _knowsEphemeral;
     private SortedSet<NodeId> _off = [];
     private SortedSet<NodeId> _flapping = [];
     private IReadOnlyDictionary<NodeId, BucketSet> _lacking = NoneLacking;
@@ -202,9 +201,6 @@ public sealed class Placement
 
     /// <summary>The ephemeral member with the lowest ID, down or not; null where there is none.</summary>
     public MemberRecord? Ephemeral => _members.Members.Values.FirstOrDefault(static member => member.Meta.IsEphemeral && member.State != MemberState.Left);
-
-    /// <summary>True where a member is ephemeral, or one that has left was: what it wrote may still be kept.</summary>
-    internal bool KnowsEphemeral => _knowsEphemeral ??= _members.Members.Values.Any(static member => member.Meta.IsEphemeral);
 
     /// <summary>The language level that the member understands; 0 for a stranger.</summary>
     public int LevelOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Level : 0;

@@ -1,6 +1,8 @@
 using Swim.Core.Api;
 using Swim.Core.Backups;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -18,6 +20,30 @@ namespace Swim.Simulation.Tests.Backups;
 public sealed class BackupTests
 {
     private static readonly PeerMessage Nothing = new RepairSymbols(0, 0, 1, 0, []);
+
+    [Fact]
+    public void A_bucket_that_many_pods_have_written_takes_new_work_after_a_restore()
+    {
+        const int Pods = 100;
+        var cluster = new SealingCluster();
+        var keys = KeysIn(7, 2).ToList();
+        var open = cluster.Submit(keys[0], Waits);
+        foreach (var pod in Enumerable.Range(1, Pods))
+        {
+            var cell = cluster.LateCell(open, pod);
+            cluster.Push(new Cell(cell.Key, cell.Timestamp, cell.Node, new Dot(WriterId.Of((ulong)pod, 5), 1), cell.Payload));
+        }
+
+        cluster.Run(1);
+        var restored = cluster.Restore(cluster.BackUp(), nodes: 2);
+        var fresh = SealingCluster.Submission(keys[1]);
+
+        Assert.InRange(restored.Simulator.Nodes[0].Replica!.WritersMost, Pods, Pods + 1);
+        Assert.IsType<Submitted>(restored.Ask(fresh));
+        restored.Resume();
+        restored.Run(3);
+        Assert.Equal(WorkflowState.Succeeded, restored.Show(fresh.Id).State);
+    }
 
     [Theory]
     [InlineData(1)]

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Writers;
@@ -15,11 +16,14 @@ public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 /// </summary>
 internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirement retirement)
 {
-    /// <summary>Writers of a context with which it is full.</summary>
+    /// <summary>Writers of today's members with which a context is full.</summary>
     public const int Full = 64;
 
-    /// <summary>So many times more where members are ephemeral: each that is started is a new writer, for as long as its workflows are kept.</summary>
-    public const int EphemeralFactor = 8;
+    /// <summary>
+    /// So many times more with those of former members, which count for as long as their workflows are kept: every ephemeral pod leaves one
+    /// behind, and a restored cluster inherits all of the old one.
+    /// </summary>
+    public const int FactorWithFormer = 8;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
@@ -33,19 +37,16 @@ internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirem
     /// <summary>The most writers that any context here has.</summary>
     public int Most { get; private set; }
 
-    private int Factor => call.Placement.KnowsEphemeral ? EphemeralFactor : 1;
-
-    private int Limit => Factor * call.Settings.WritersFull;
-
     /// <summary>What is said to who asks for new work where <see cref="IsBarred"/>.</summary>
     public Refused Refusal => new(
         RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS",
-        $"The bucket of this workflow has reached {Limit} writer IDs, because nodes were restarted very often. "
+        $"The bucket of this workflow has reached {call.Settings.WritersFull} writer IDs, or {FactorWithFormer * call.Settings.WritersFull} "
+        + "with those of former members, because nodes were restarted or replaced very often. "
         + "Try again; without an idempotency key, the workflow then goes to another bucket.");
 
     /// <summary>True where new work would make this node begin an entry in a full context.</summary>
     public bool IsBarred(int bucket) =>
-        store.Find(bucket)?.Context is { } context && context.WriterCount >= Limit && context.Highest(store.Writer) == 0
+        store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, call.Settings.WritersFull)
         && !InjectedBugs.Is(Mutant.FullContextTakesMore);
 
     /// <summary>Time has passed: looks at all contexts once a second.</summary>
@@ -68,7 +69,15 @@ internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirem
         retirement.Relieve(bucket);
         var left = bucket.Context.WriterCount;
         if (left < call.Settings.WritersMany) return;
-        if (left >= Factor * call.Settings.WritersMany && _told.Add(bucket.Number)) call.Outbox.Notify(new ManyWriters(bucket.Number, left));
+        if (HasReached(bucket.Context, call.Settings.WritersMany) && _told.Add(bucket.Number)) call.Outbox.Notify(new ManyWriters(bucket.Number, left));
         _many[bucket.Number] = left;
+    }
+
+    private bool HasReached(DotContext context, int limit)
+    {
+        if (context.WriterCount < limit) return false;
+        if (context.WriterCount >= FactorWithFormer * limit) return true;
+        var families = call.Placement.OtherHolders.Append(call.Self).Select(WriterId.FamilyOf).ToHashSet();
+        return context.Vector.Keys.Count(writer => families.Contains(WriterId.FamilyOf(writer))) >= limit;
     }
 }

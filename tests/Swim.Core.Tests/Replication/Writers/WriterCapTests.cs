@@ -53,19 +53,28 @@ public sealed class WriterCapTests
     }
 
     [Fact]
-    public void With_ephemeral_members_the_alarm_is_at_384_writers_and_the_limit_at_512()
+    public void With_writers_of_former_members_the_alarm_is_at_384_and_the_limit_at_512()
     {
-        _states.State.Placement = new WriterStates(members: 3, isEphemeral: true).State.Call.Placement;
-        Fill(383);
+        FillWithFormer(383);
         Tend();
         Assert.Empty(Notices().OfType<ManyWriters>());
-        Fill(511);
+        FillWithFormer(511);
         Tend();
         Assert.Single(Notices().OfType<ManyWriters>());
         Assert.False(_cap.IsBarred(Number));
-        Fill(512);
+        FillWithFormer(512);
         Assert.True(_cap.IsBarred(Number));
         Assert.Contains("512", _cap.Refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Writers_of_former_members_leave_the_members_all_their_room()
+    {
+        FillWithFormer(100);
+        Fill(WriterCap.Full - 1);
+        Assert.False(_cap.IsBarred(Number));
+        Fill(WriterCap.Full);
+        Assert.True(_cap.IsBarred(Number));
     }
 
     private void Tend()
@@ -76,5 +85,13 @@ public sealed class WriterCapTests
 
     private List<Notice> Notices() => [.. _states.State.Outbox.Items.OfType<Notice>()];
 
-    private void Fill(int writers) => _states.Take([.. Enumerable.Range(1, writers).Select(static at => (WriterId.Of((ulong)at, 5), 1UL))]);
+    // Each is named by a cell, or all but the newest would be dropped.
+    private void Fill(int writers)
+    {
+        var ids = Enumerable.Range(1, writers).Select(static birth => WriterId.Of(WriterId.FamilyOf(Other), (ulong)birth)).ToList();
+        _states.Take([.. ids.Select(static id => CellOf(id, 1, at: id))], [.. ids.Select(static id => (id, 1UL))]);
+    }
+
+    private void FillWithFormer(int writers) =>
+        _states.Take([.. Enumerable.Range(1, writers).Select(static at => (WriterId.Of((ulong)at, 5), 1UL))]);
 }
