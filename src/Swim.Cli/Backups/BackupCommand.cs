@@ -29,7 +29,18 @@ internal static class BackupCommand
     {
         if (run.Terminal.OutScreen is not null) throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
         await using var output = run.Terminal.OutBytes();
-        await DownloadAsync(run, output, limit).ConfigureAwait(false);
+        // The console's stream drops what a pipe no longer takes, and reports nothing.
+        var closed = run.Terminal.OutClosed();
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(limit, closed);
+        try
+        {
+            await DownloadAsync(run, output, over.Token).ConfigureAwait(false);
+            closed.ThrowIfCancellationRequested();
+        }
+        catch (OperationCanceledException stopped) when (!limit.IsCancellationRequested)
+        {
+            throw new IOException("The reader of standard output has ended.", stopped);
+        }
     }
 
     private static async Task<Written> WriteToFileAsync(CommandRun run, string path, CancellationToken limit)
