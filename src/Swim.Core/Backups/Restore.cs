@@ -49,7 +49,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         {
             var bucket = Merge(cells);
             if (bucket.Number != Buckets.System) history.OnMerged(bucket);
-            if (_store.Commons.Memory.Bytes > _store.Commons.Shares.WaitsAt) throw TooLarge();
+            CheckMemory();
             OnProgress(reader.Offset);
         }
 
@@ -108,13 +108,19 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             _store.Budget.Renew();
             workflows++;
             if (cells is { Lineage: null, IsOpen: true }) open++;
-            DerivedRun.Of(cells).Rest();
+            // The node will keep the open ones awake, all at once.
+            if (!cells.IsOpen || DerivedRun.Of(cells).State is null) DerivedRun.Of(cells).Rest();
+            CheckMemory();
         }
 
         return new Restored(workflows, open, schedules);
     }
 
-    private BackupException TooLarge() => new(
-        $"Its open workflows need more than {MemoryShares.Text(_store.Commons.Shares.WaitsAt)}, three fifths of the node's memory. "
-        + "Restore it on a machine with more memory.");
+    private void CheckMemory()
+    {
+        var limit = _store.Commons.Shares.WaitsAt;
+        if (_store.Commons.Memory.Bytes <= limit) return;
+        throw new BackupException(
+            $"Its open workflows need more than {MemoryShares.Text(limit)}, three fifths of the node's memory. Restore it on a machine with more memory.");
+    }
 }

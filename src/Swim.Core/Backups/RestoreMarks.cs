@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Storage;
 
 namespace Swim.Core.Backups;
@@ -11,6 +12,12 @@ public static class RestoreMarks
 
     /// <summary>True for the name of the file that shows a restore to be unfinished.</summary>
     public static bool IsUnfinished(string name) => name == Unfinished;
+
+    /// <summary>True for the name of a file that <see cref="Restore"/> or these marks may have written.</summary>
+    public static bool IsOfRestore(string name) =>
+        name is Unfinished or Segment.NextName or Shards.NextName or IndexSwap.FileName
+        || new[] { Finished, CheckpointManifest.Name }.Any(whole => name == whole || name == AtomicFile.TemporaryOf(whole))
+        || Segment.TryParseName(name, out _) || Shards.TryParse(name) is not null || HistoryFile.NumberOf(name) is not null;
 
     /// <summary>Before anything else is written.</summary>
     public static void Begin(IDisk disk)

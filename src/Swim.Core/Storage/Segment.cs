@@ -78,7 +78,8 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
     /// <inheritdoc/>
     public void Dispose() => File.Dispose();
 
-    private static bool TryParseName(string name, out long position)
+    /// <summary>False for the name of any other file.</summary>
+    internal static bool TryParseName(string name, out long position)
     {
         position = 0;
         return name.Length == Prefix.Length + 16 + Suffix.Length

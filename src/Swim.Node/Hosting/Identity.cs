@@ -18,6 +18,9 @@ internal sealed record Identity(NodeId Id, ulong Epoch, bool WasMember, IReadOnl
     public static IReadOnlyCollection<string> Files { get; } =
         [IdentityFile, KnownFile, Stalls.Incidents.FileName, "lock", "address", .. new SecurityFiles("").Names];
 
+    /// <summary>True for the name of a file that <see cref="Open"/> writes.</summary>
+    public static bool IsItsFile(string name) => name == IdentityFile || name == AtomicFile.TemporaryOf(IdentityFile);
+
     /// <summary>Reads it, or makes it in an empty directory; the new epoch is durable before anything uses it.</summary>
     public static Identity Open(IDisk disk)
     {

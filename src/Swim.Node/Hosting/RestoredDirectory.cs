@@ -50,15 +50,18 @@ internal sealed class RestoredDirectory(NodeOptions node)
         }
     }
 
+    private static bool IsOwn(string name) => RestoreMarks.IsOfRestore(name) || Identity.IsItsFile(name);
+
     private static void Empty(LinuxDisk disk)
     {
-        foreach (var name in disk.List().Where(static name => name != LockName && !RestoreMarks.IsUnfinished(name))) disk.Delete(name);
+        foreach (var name in disk.List().Where(static name => IsOwn(name) && !RestoreMarks.IsUnfinished(name))) disk.Delete(name);
     }
 
     // Directories stay, such as lost+found on a volume.
     private void CheckIsFree(IReadOnlyList<string> files)
     {
-        if (files.Any(RestoreMarks.IsUnfinished) || files.FirstOrDefault(static name => name != LockName) is not { } name) return;
+        var isUnfinished = files.Any(RestoreMarks.IsUnfinished);
+        if (files.FirstOrDefault(name => name != LockName && !(isUnfinished && IsOwn(name))) is not { } name) return;
         throw new DiskException($"{node.DataDirectory} is not empty: it has the file {name}. Name an empty directory.");
     }
 

@@ -102,6 +102,30 @@ public sealed class BackupCommandTests(BackupCommandTests.Shop shop) : IClassFix
         Assert.Equal(WorkflowState.Succeeded, (await client.GetAsync(shop.Ended)).State);
     }
 
+    [Theory]
+    [InlineData("shop.swimb")]
+    [InlineData("keys")]
+    [InlineData("state-of-the.part")]
+    public async Task Beside_half_a_restore_no_other_file_is_deleted(string name)
+    {
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Data).FullName, "restoring"), "");
+        File.Copy(shop.File, Path.Combine(Data, name));
+
+        Assert.Contains($"it has the file {name}", (await RestoreAsync(shop.File)).Error, StringComparison.Ordinal);
+        Assert.Equal(2, Directory.GetFiles(Data).Length);
+    }
+
+    [Fact]
+    public async Task A_backup_into_a_pipe_fails_if_its_reader_has_ended()
+    {
+        var terminal = new Terminal(static () => Stream.Null, TextWriter.Null, TextWriter.Null, static _ => null) { OutBytes = static () => Stream.Null };
+        string[] args = ["backup", "-", $"--server={shop.Server}"];
+        Assert.Equal(0, await CommandLine.RunAsync(args, terminal, default));
+
+        var closed = terminal with { OutClosed = static () => new CancellationToken(canceled: true) };
+        Assert.Equal(ExitCode.Failed, await CommandLine.RunAsync(args, closed, default));
+    }
+
     [Fact]
     public async Task A_backup_that_fails_leaves_the_last_one_alone()
     {

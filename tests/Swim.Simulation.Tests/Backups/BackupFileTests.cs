@@ -110,6 +110,35 @@ public sealed class BackupFileTests
         Assert.Contains("more memory", Assert.Throws<BackupException>(() => restore.Run(file, default, new Prng(1))).Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Open_workflows_count_with_the_memory_that_they_take_on_a_running_node()
+    {
+        var cluster = new SealingCluster();
+        var tasks = Enumerable.Range(0, 50).Select(static task => $$$"""{"id":"t{{{task}}}","depends_on":["w"],"wait_for":{"event":"on"}}""");
+        var wide = $$$"""{"tasks":[{"id":"w","wait_for":{"event":"go"}},{{{string.Join(',', tasks)}}}]}""";
+        for (var key = 0; key < 200; key++) cluster.Submit($"k{key}", wide);
+        var (bytes, held) = (cluster.BackUp(), cluster[0].HeldBytes);
+        Restored RestoreWith(long memory) => new Restore(new SimDisk(), new NodeId(1), memory).Run(new MemoryStream(bytes), default, new Prng(1));
+
+        Assert.Throws<BackupException>(() => RestoreWith(held * 3 / 2));
+        Assert.Equal(200, RestoreWith(held * 2).Open);
+    }
+
+    [Fact]
+    public void A_restore_knows_each_file_that_it_writes_as_its_own()
+    {
+        var cluster = new SealingCluster();
+        cluster.SealOne();
+        cluster.Submit("open", BackupTrials.Waits);
+        var disk = new SimDisk();
+        RestoreMarks.Begin(disk);
+        new Restore(disk, new NodeId(1), 1 << 30) { BatchBytes = 1 }.Run(new MemoryStream(cluster.BackUp()), default, new Prng(1));
+        RestoreMarks.End(disk, "new");
+
+        Assert.Contains(disk.List(), static name => name.StartsWith("history-", StringComparison.Ordinal));
+        Assert.All(disk.List(), static name => Assert.True(RestoreMarks.IsOfRestore(name), name));
+    }
+
     private static Cell CellOf(CellKey key, byte[] payload) => new(key, HlcTimestamp.From(1, 0), new NodeId(1), new Dot(1, 1), payload);
 
     private static byte[] FileOf(string cluster, params DeltaFrame[] frames)
