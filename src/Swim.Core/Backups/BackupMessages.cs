@@ -89,15 +89,17 @@ internal sealed record WritesAsk(long Request, int Bucket) : PeerMessage
 /// <param name="Request">The asker's number.</param>
 /// <param name="Seen">The sender's context, without the writers that none of its cells names.</param>
 /// <param name="IsComplete">False while the sender is still copying the bucket.</param>
-internal sealed record WritesTell(long Request, DotContext Seen, bool IsComplete) : PeerMessage
+/// <param name="HasCopiedFromAll">True once the sender has copied from each other owner of the bucket since its start.</param>
+internal sealed record WritesTell(long Request, DotContext Seen, bool IsComplete, bool HasCopiedFromAll) : PeerMessage
 {
     public static WireForm<WritesTell> Form => new(
-        3,
+        4,
         static (ref to, tell) =>
         {
             to.Write(tell.Request);
             tell.Seen.Write(ref to);
             to.Write(tell.IsComplete);
+            to.Write(tell.HasCopiedFromAll);
         },
-        static (ref from) => new(from.ReadInt64(), DotContext.Read(ref from), from.ReadBoolean()));
+        static (ref from) => new(from.ReadInt64(), DotContext.Read(ref from), from.ReadBoolean(), from.ReadBoolean()));
 }

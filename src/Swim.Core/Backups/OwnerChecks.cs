@@ -8,8 +8,8 @@ using Swim.Core.Replication;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Finds out whether this node has every acknowledged write of a bucket, and repairs until it has. Such a write is on two owners, so one
-/// owner may be missing. Design: docs/internals/backups.md.
+/// Finds out whether this node has every acknowledged write of a bucket, and repairs until it has. Such a write is on two members, so one
+/// member may be missing. Design: docs/internals/backups.md.
 /// </summary>
 internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator replicator)
 {
@@ -37,7 +37,7 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
     public void OnAsk(NodeId from, WritesAsk ask)
     {
         var isComplete = replicator.Readiness.HasState && !replicator.InitialSync.IsUnderWay(ask.Bucket);
-        call.Send(from, new WritesTell(ask.Request, WritesOf(store.Find(ask.Bucket)), isComplete));
+        call.Send(from, new WritesTell(ask.Request, WritesOf(store.Find(ask.Bucket)), isComplete, HasCopiedFromAll(ask.Bucket)));
     }
 
     public void OnTell(NodeId from, WritesTell tell)
@@ -61,8 +61,10 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
     private void Review(Check check)
     {
         var homes = call.Placement.Map.HomeOwners(check.Bucket).ToArray();
-        var missing = Array.FindAll(homes, owner => !IsVouchedFor(check, owner));
-        var isEnough = homes.Contains(call.Self) && missing.Length <= 1 && !missing.Contains(call.Self);
+        // Any member may have stood in for an owner.
+        var missing = homes.Where(owner => !IsVouchedFor(check, owner)).Union(call.Placement.OtherHolders.Where(call.Placement.IsDown)).ToArray();
+        var isEnough = homes.Contains(call.Self) && missing.Length <= 1 && !missing.Contains(call.Self)
+            && missing.Intersect(homes).All(owner => IsDispensable(check, owner));
         var others = Array.FindAll(call.Placement.ActingOwners(check.Bucket), owner => owner != call.Self);
         var isOver = call.Now.Ticks >= check.UntilTicks;
         if (isOver || (isEnough && others.All(owner => HasAllOf(check, owner))))
@@ -89,6 +91,13 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
     private bool IsVouchedFor(Check check, NodeId owner) => owner == call.Self
         ? !replicator.InitialSync.IsUnderWay(check.Bucket)
         : HasAllOf(check, owner) && check.Told[owner].IsComplete;
+
+    // What a member took while it was the only one is on no second disk until another has copied from it.
+    private bool IsDispensable(Check check, NodeId owner) => HasAllOf(check, owner) || replicator.HasCopiedFrom(owner)
+        || check.Told.Any(told => told.Value.HasCopiedFromAll && HasAllOf(check, told.Key));
+
+    private bool HasCopiedFromAll(int bucket) => call.Placement.Map.HomeOwners(bucket).ToArray() is var homes
+        && homes.Contains(call.Self) && homes.All(owner => owner == call.Self || replicator.HasCopiedFrom(owner));
 
     private bool HasAllOf(Check check, NodeId owner) => check.Told.TryGetValue(owner, out var told)
         && (told.Seen.IsEmpty || store.Find(check.Bucket)?.Context.Covers(told.Seen) == true);

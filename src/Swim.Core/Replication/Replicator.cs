@@ -16,6 +16,7 @@ namespace Swim.Core.Replication;
 /// <summary>Puts the parts together that keep this node's buckets equal to the other owners', and takes their messages.</summary>
 internal sealed class Replicator
 {
+    private readonly SortedSet<NodeId> _copiedFrom = [];
     private readonly ReplicaCall _call;
     private readonly CellStore _store;
     private readonly MemoryRoom _memory;
@@ -129,7 +130,11 @@ internal sealed class Replicator
         foreach (var peer in asked) Repairer.OpenAnew(peer);
         foreach (var peer in awaited.Union(strangers)) Repairer.Open(peer);
         Collector.OnPlacement();
+        _copiedFrom.RemoveWhere(peer => placement.Find(peer) is null);
     }
+
+    /// <summary>True once this node has had, since its start, all that the member held for it at some moment.</summary>
+    public bool HasCopiedFrom(NodeId peer) => _copiedFrom.Contains(peer);
 
     /// <summary>The node was suspended. Others may have planned in its place, so first it hears where they are.</summary>
     public void AskAfterPause(TimeSpan away)
@@ -326,6 +331,7 @@ internal sealed class Replicator
         var (peer, exchange, hasAll) = ended;
         if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
         if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
+        if (hasAll && !exchange.IsMend) _copiedFrom.Add(peer);
         if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
     }
 

@@ -135,6 +135,49 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public void Two_members_may_not_be_down_even_if_they_own_nothing_together()
+    {
+        var cluster = new SealingCluster(4, adjust: static world => world.Replicas = 2);
+        var others = Enumerable.Range(0, 4).Except(cluster.OwnersOf(7)).ToList();
+        foreach (var node in others) cluster.Nodes[node].Crash(losesPower: true);
+        cluster.Run(20);
+
+        var reply = cluster.Ask(new BackupCommand(7, 0), cluster.OwnersOf(7)[0]);
+
+        Assert.Equal("OWNERS_MISSING", Assert.IsType<Refused>(reply).Code);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_member_may_not_be_down_before_another_has_copied_from_it(int nodes)
+    {
+        var isMute = true;
+        var cluster = new SealingCluster(nodes, adjust: world => world.OnWire = (from, message) => isMute && from == 0 ? Nothing : message);
+        cluster.Nodes[0].Crash(losesPower: true);
+        cluster.Run(40);
+        Assert.Equal("OWNERS_MISSING", cluster.TryBackUp(1).Failure?.Code);
+
+        isMute = false;
+        cluster.Nodes[0].Start();
+        cluster.Run(20);
+        var id = cluster.SealOne();
+        cluster.Nodes[0].Crash(losesPower: true);
+        Assert.Equal(WorkflowState.Succeeded, cluster.Restore(cluster.BackUp(1)).Show(id).State);
+    }
+
+    [Fact]
+    public void One_owner_may_restart_while_another_is_down()
+    {
+        var cluster = new SealingCluster(3);
+        var id = cluster.SealOne();
+        cluster.Nodes[2].Crash(losesPower: true);
+        cluster.Restart(0);
+        cluster.Run(20);
+        Assert.Equal(WorkflowState.Succeeded, cluster.Restore(cluster.BackUp()).Show(id).State);
+    }
+
+    [Fact]
     public void The_only_owner_may_not_be_down()
     {
         var cluster = new SealingCluster(2, adjust: static world => world.Replicas = 1);
