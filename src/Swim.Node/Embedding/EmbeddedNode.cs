@@ -35,8 +35,10 @@ internal sealed class EmbeddedNode(
     private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource<NodeParts> _parts = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
     private Task<NodeHost>? _starting;
+    private Task? _stopping;
     private long _stoppingSince;
     private ServerAddress? _address;
 
@@ -106,20 +108,16 @@ internal sealed class EmbeddedNode(
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
         _stoppingSince = Stopwatch.GetTimestamp();
+        if (Running is not null && Options.Ephemeral) _stopping ??= StopInTimeAsync(cancellationToken);
         return Task.CompletedTask;
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task StoppedAsync(CancellationToken cancellationToken)
+    public Task StoppedAsync(CancellationToken cancellationToken)
     {
-        if (Running is { } node)
-        {
-            var drained = node.Faults.TryAsync("Draining", () => DrainAsync(node, cancellationToken));
-            await Task.WhenAny(drained, node.Completion).ConfigureAwait(false);
-        }
-
-        await DisposeAsync().ConfigureAwait(false);
+        _othersStopped.TrySetResult();
+        return _stopping ??= StopNodeAsync(cancellationToken);
     }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -172,6 +170,24 @@ internal sealed class EmbeddedNode(
         await node.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (node.Completion.IsFaulted) Environment.ExitCode = 1;
         application.StopApplication();
+    }
+
+    // One long request holds the web server until the ShutdownTimeout, and would leave no time to hand the data over.
+    private async Task StopInTimeAsync(CancellationToken cancel)
+    {
+        await _othersStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await StopNodeAsync(cancel).ConfigureAwait(false);
+    }
+
+    private async Task StopNodeAsync(CancellationToken cancel)
+    {
+        if (Running is { } node)
+        {
+            var drained = node.Faults.TryAsync("Draining", () => DrainAsync(node, cancel));
+            await Task.WhenAny(drained, node.Completion).ConfigureAwait(false);
+        }
+
+        await DisposeAsync().ConfigureAwait(false);
     }
 
     // The handlers have ended by now, and workers outside continue at other nodes. Built-in tools get what is left of the time.

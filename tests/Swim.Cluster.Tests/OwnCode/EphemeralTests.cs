@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -31,6 +32,39 @@ public sealed class EphemeralTests
 
         Assert.DoesNotContain(lines.All, static line => line.Event == LeavesEarly);
         await UntilLeftAsync(client);
+        foreach (var id in ids) Assert.Equal(WorkflowState.Succeeded, (await client.WaitAsync(id)).State);
+    }
+
+    [Fact]
+    public async Task It_hands_over_while_a_request_holds_the_web_server_and_that_request_can_still_submit()
+    {
+        await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { Replicas = 1 });
+        using var client = cluster.Client(0);
+        using var lines = new KeptLines();
+        var (begun, released) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var app = await TestApp.NodeAsync(
+            swim => Prepare(swim, lines, 3 * TestApp.Patience).Configure<SwimWorkerOptions>(static worker => worker.DrainTimeout = TimeSpan.Zero),
+            web => web.MapGet("/", async (SwimClient own) =>
+            {
+                begun.SetResult();
+                await released.Task;
+                return await SubmitAsync(own);
+            }),
+            $"ConnectionStrings:swim={cluster.Address(0)}", "Swim:Node:Replicas=1");
+        await UntilHealthyAsync(app);
+        var ids = new List<string>();
+        for (var i = 0; i < 40; i++) ids.Add(await SubmitAsync(app.Client));
+        using var http = new HttpClient { Timeout = 3 * TestApp.Patience };
+        var request = http.GetStringAsync(new Uri(app.Web.Urls.Single()));
+        await begun.Task.WaitAsync(TestApp.Patience);
+
+        var stopped = app.Web.StopAsync();
+        await UntilLeftAsync(client);
+        released.SetResult();
+        ids.Add(await request);
+        await stopped;
+
+        Assert.DoesNotContain(lines.All, static line => line.Event == LeavesEarly);
         foreach (var id in ids) Assert.Equal(WorkflowState.Succeeded, (await client.WaitAsync(id)).State);
     }
 
@@ -85,10 +119,10 @@ public sealed class EphemeralTests
     private static Task<TestApp> StartAsync(TestCluster cluster, KeptLines lines, TimeSpan shutdown, params string[] settings) =>
         TestApp.NodeAsync(swim => Prepare(swim, lines, shutdown), null, [$"ConnectionStrings:swim={cluster.Address(0)}", .. settings]);
 
-    private static void Prepare(SwimBuilder swim, KeptLines lines, TimeSpan shutdown) => swim.Services
+    private static IServiceCollection Prepare(SwimBuilder swim, KeptLines lines, TimeSpan shutdown) => swim.Services
         .Configure<HostOptions>(host => host.ShutdownTimeout = shutdown)
         .AddLogging(logging => logging.AddProvider(new NeverDisposed(lines)))
-        .AddSwimNode(static node => (node.Name, node.Ephemeral, node.RemoveDeadAfter) = ("pod", true, TimeSpan.FromMinutes(5)));
+        .AddSwimNode(static node => (node.Name, node.Ephemeral, node.RemoveDeadAfter) = ("pod", true, TimeSpan.FromMinutes(5))).Services;
 
     private static async Task<string> SubmitAsync(SwimClient client)
     {
