@@ -16,6 +16,8 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
         IAsyncStreamReader<PeerFrames> requestStream, IServerStreamWriter<PeerCredit> responseStream, ServerCallContext context)
     {
         var from = SenderOf(context);
+        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } recipient && recipient != parts.Self.ToString())
+            throw new RpcException(new Status(StatusCode.NotFound, "Another node has this address."));
         ulong taken = 0;
         // The streams of others stay open as long as they run; a node that stops would wait for them.
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);

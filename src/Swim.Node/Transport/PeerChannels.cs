@@ -33,6 +33,13 @@ internal sealed class PeerChannels : IDisposable
         _ = Task.Delay(Overlap).ContinueWith(_ => old.Close(), TaskScheduler.Default);
     }
 
+    /// <summary>That channel leads to the wrong node. The next call opens another, and so resolves the name again.</summary>
+    public void Drop(string address, GrpcChannel channel)
+    {
+        if (_current.Channels.TryRemove(KeyValuePair.Create(address, channel)))
+            _ = Task.Delay(Overlap).ContinueWith(_ => channel.Dispose(), TaskScheduler.Default);
+    }
+
     public void Dispose() => _current.Close();
 
     private GrpcChannel Open(string address) => GrpcChannel.ForAddress($"http://{address}", new GrpcChannelOptions

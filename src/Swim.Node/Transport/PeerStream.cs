@@ -47,6 +47,9 @@ internal sealed class PeerStream : IAsyncDisposable
     /// <summary>Is told of what broke a stream, unless that was the network.</summary>
     public Action<Exception> OnFault { get; init; } = static _ => { };
 
+    /// <summary>Is told, on any thread, that another node than the peer has answered.</summary>
+    public Action OnWrongNode { get; init; } = static () => { };
+
     /// <summary>Queues a frame.</summary>
     public void Send(byte[] frame)
     {
@@ -142,6 +145,11 @@ internal sealed class PeerStream : IAsyncDisposable
             }
 
             throw new RpcException(new Status(StatusCode.Unavailable, "The peer closed the stream."));
+        }
+        catch (RpcException refusal) when (refusal.StatusCode == StatusCode.NotFound)
+        {
+            OnWrongNode();
+            throw;
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Grpc.Core;
+using Grpc.Net.Client;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
@@ -21,6 +22,9 @@ internal sealed class PeerStreams(
 
     /// <summary>Header: of which cluster.</summary>
     public const string ClusterHeader = "swim-cluster-id";
+
+    /// <summary>Header: for whom a stream is meant. Nodes before 0.4 send none.</summary>
+    public const string RecipientHeader = "swim-recipient-id";
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];
     private (PeerMessage? Message, int Level, byte[] Frame) _lastPush;
@@ -55,14 +59,7 @@ internal sealed class PeerStreams(
         }
 
         var address = member.Meta.GrpcAddress;
-        if (!_streams.TryGetValue((to, address, message.Lane), out var stream))
-            _streams[(to, address, message.Lane)] = stream = new PeerStream(
-                () => new Peer.PeerClient(channels.To(address)), identity, counters, () => onClosed(to))
-            {
-                Replaced = () => channels.Replaced,
-                QueueBytesMax = QueueBytesMax,
-                OnFault = OnFault,
-            };
+        if (!_streams.TryGetValue((to, address, message.Lane), out var stream)) _streams[(to, address, message.Lane)] = stream = Open(to, address);
         metrics.FrameSent(message, frame.Length);
         stream.Send(frame);
     }
@@ -80,6 +77,23 @@ internal sealed class PeerStreams(
     public async ValueTask DisposeAsync()
     {
         foreach (var stream in _streams.Values) await stream.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private PeerStream Open(NodeId to, string address)
+    {
+        GrpcChannel? used = null;
+        Metadata headers = [.. identity, new(RecipientHeader, to.ToString())];
+        return new PeerStream(() => new Peer.PeerClient(used = channels.To(address)), headers, counters, () => onClosed(to))
+        {
+            Replaced = () => channels.Replaced,
+            QueueBytesMax = QueueBytesMax,
+            OnFault = OnFault,
+            // A name server gave an old address, which another node has by now. The name of a dead member may belong to its successor.
+            OnWrongNode = () =>
+            {
+                if (members().Members.GetValueOrDefault(to) is { IsLive: true }) channels.Drop(address, used!);
+            },
+        };
     }
 
     // One push goes to several owners in a row.
