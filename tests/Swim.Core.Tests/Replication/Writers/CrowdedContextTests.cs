@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -14,8 +15,10 @@ public sealed class CrowdedContextTests
     private const string Short = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";
     private const int Stranger = 99;
 
-    [Fact]
-    public void A_full_context_takes_no_new_work_and_its_planner_stays_who_it_was()
+    [Theory]
+    [InlineData(64, true)]
+    [InlineData(512, false)]
+    public void A_full_context_takes_no_new_work_and_its_planner_stays_who_it_was(int writers, bool areOfMembers)
     {
         var cluster = new KernelCluster(3);
         var known = KernelCluster.Submission(Short, "known");
@@ -28,8 +31,11 @@ public sealed class CrowdedContextTests
         cluster.Revive(first);
         cluster.RunFor(3_000);
         // The second owner writes there, the first does not.
-        Tell(cluster, bucket, [1, 2, 3], Enumerable.Range(1, 63).Select(static at => WriterId.Of((ulong)at, 5)));
+        var others = Enumerable.Range(1, writers - 1).Select(static at => (ulong)at);
+        if (areOfMembers) TellWithCells(cluster, known.Id, others.Select(birth => WriterId.Of(WriterId.FamilyOf(acting[2]), birth)));
+        else Tell(cluster, bucket, [1, 2, 3], others.Select(static family => WriterId.Of(family, 5)));
         cluster.RunFor(300);
+        Assert.Equal(writers, cluster.Replicas[acting[0]].Held.Single(held => held.Number == bucket).Context.WriterCount);
         Assert.All(cluster.Replicas.Values, replica => Assert.Equal(acting, replica.Placement!.ActingOwners(bucket)));
         Assert.Equal("TOO_MANY_WRITERS", Assert.IsType<Refused>(cluster.Ask(1, AnotherIn(bucket))).Code);
         Assert.True(Assert.IsType<Submitted>(cluster.Ask(1, known)).Existing);
@@ -57,11 +63,19 @@ public sealed class CrowdedContextTests
         }
     }
 
-    private static void Tell(KernelCluster cluster, int bucket, int[] nodes, IEnumerable<ulong> writers)
+    // Of the writers of one member, all but the newest are dropped unless a cell names them.
+    private static void TellWithCells(KernelCluster cluster, WorkflowId workflow, IEnumerable<ulong> writers)
+    {
+        var cells = writers.Select(writer => new Cell(
+            new CellKey(workflow, (CellKind)0x9E, new Subkey(writer)), HlcTimestamp.From(cluster.NowMs, 0), new NodeId(Stranger), new Dot(writer, 1), new byte[] { 1 }));
+        Tell(cluster, Buckets.BucketOf(workflow.Place), [1, 2, 3], writers, [.. cells]);
+    }
+
+    private static void Tell(KernelCluster cluster, int bucket, int[] nodes, IEnumerable<ulong> writers, params Cell[] cells)
     {
         var context = new DotContext();
         foreach (var writer in writers) context.AddRange(writer, 1, 2);
-        foreach (var node in nodes) cluster.Give(Stranger, node, new RepairCells(0, DeltaFrame.Repair(bucket, [], context.Clone()), 0, true));
+        foreach (var node in nodes) cluster.Give(Stranger, node, new RepairCells(0, DeltaFrame.Repair(bucket, cells, context.Clone()), 0, true));
         cluster.RunFor(10);
     }
 
