@@ -14,31 +14,29 @@ public sealed class CrowdedContextTests
 {
     private const string Short = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";
     private const int Stranger = 99;
+    private const CellKind UnknownKind = (CellKind)0x9E;
 
-    [Theory]
-    [InlineData(64, true)]
-    [InlineData(512, false)]
-    public void A_full_context_takes_no_new_work_and_its_planner_stays_who_it_was(int writers, bool areOfMembers)
+    private static SubmitCommand Known => KernelCluster.Submission(Short, "known");
+
+    private static int KnownBucket => Buckets.BucketOf(Known.Id.Place);
+
+    [Fact]
+    public void With_64_writers_of_members_a_context_takes_no_new_work_and_its_planner_stays_who_it_was()
     {
-        var cluster = new KernelCluster(3);
-        var known = KernelCluster.Submission(Short, "known");
-        var bucket = Buckets.BucketOf(known.Id.Place);
-        var acting = cluster.Replicas[new NodeId(1)].Placement!.ActingOwners(bucket);
-        var first = (int)acting[0].Value;
-        cluster.Kill(first);
-        Assert.IsType<Submitted>(cluster.Ask((int)acting[1].Value, known));
-        cluster.RunFor(2_000);
-        cluster.Revive(first);
-        cluster.RunFor(3_000);
-        // The second owner writes there, the first does not.
-        var others = Enumerable.Range(1, writers - 1).Select(static at => (ulong)at);
-        if (areOfMembers) TellWithCells(cluster, known.Id, others.Select(birth => WriterId.Of(WriterId.FamilyOf(acting[2]), birth)));
-        else Tell(cluster, bucket, [1, 2, 3], others.Select(static family => WriterId.Of(family, 5)));
-        cluster.RunFor(300);
-        Assert.Equal(writers, cluster.Replicas[acting[0]].Held.Single(held => held.Number == bucket).Context.WriterCount);
-        Assert.All(cluster.Replicas.Values, replica => Assert.Equal(acting, replica.Placement!.ActingOwners(bucket)));
-        Assert.Equal("TOO_MANY_WRITERS", Assert.IsType<Refused>(cluster.Ask(1, AnotherIn(bucket))).Code);
-        Assert.True(Assert.IsType<Submitted>(cluster.Ask(1, known)).Existing);
+        var (cluster, acting) = WrittenBySecondOwnerOnly();
+        var family = WriterId.FamilyOf(acting[2]);
+        var writers = Enumerable.Range(1, 63).Select(birth => WriterId.Of(family, (ulong)birth)).ToList();
+        // Of the writers of one member, all but the newest are dropped unless a cell names them.
+        Tell(cluster, KnownBucket, [1, 2, 3], writers, [.. writers.Select(writer => CellBy(writer, cluster.NowMs))]);
+        AssertFull(cluster, acting, 64);
+    }
+
+    [Fact]
+    public void With_writers_of_former_members_the_same_holds_at_512()
+    {
+        var (cluster, acting) = WrittenBySecondOwnerOnly();
+        Tell(cluster, KnownBucket, [1, 2, 3], Enumerable.Range(1, 511).Select(static family => WriterId.Of((ulong)family, 5)));
+        AssertFull(cluster, acting, 512);
     }
 
     [Fact]
@@ -63,12 +61,32 @@ public sealed class CrowdedContextTests
         }
     }
 
-    // Of the writers of one member, all but the newest are dropped unless a cell names them.
-    private static void TellWithCells(KernelCluster cluster, WorkflowId workflow, IEnumerable<ulong> writers)
+    private static (KernelCluster Cluster, NodeId[] Acting) WrittenBySecondOwnerOnly()
     {
-        var cells = writers.Select(writer => new Cell(
-            new CellKey(workflow, (CellKind)0x9E, new Subkey(writer)), HlcTimestamp.From(cluster.NowMs, 0), new NodeId(Stranger), new Dot(writer, 1), new byte[] { 1 }));
-        Tell(cluster, Buckets.BucketOf(workflow.Place), [1, 2, 3], writers, [.. cells]);
+        var cluster = new KernelCluster(3);
+        NodeId[] acting = [.. cluster.Replicas[new NodeId(1)].Placement!.ActingOwners(KnownBucket)];
+        var first = (int)acting[0].Value;
+        cluster.Kill(first);
+        Assert.IsType<Submitted>(cluster.Ask((int)acting[1].Value, Known));
+        cluster.RunFor(2_000);
+        cluster.Revive(first);
+        cluster.RunFor(3_000);
+        return (cluster, acting);
+    }
+
+    private static void AssertFull(KernelCluster cluster, NodeId[] acting, int writers)
+    {
+        cluster.RunFor(300);
+        Assert.Equal(writers, cluster.Replicas[acting[0]].Held.Single(static held => held.Number == KnownBucket).Context.WriterCount);
+        Assert.All(cluster.Replicas.Values, replica => Assert.Equal(acting, replica.Placement!.ActingOwners(KnownBucket)));
+        Assert.Equal("TOO_MANY_WRITERS", Assert.IsType<Refused>(cluster.Ask(1, AnotherIn(KnownBucket))).Code);
+        Assert.True(Assert.IsType<Submitted>(cluster.Ask(1, Known)).Existing);
+    }
+
+    private static Cell CellBy(ulong writer, long nowMs)
+    {
+        var key = new CellKey(Known.Id, UnknownKind, new Subkey(writer));
+        return new Cell(key, HlcTimestamp.From(nowMs, 0), new NodeId(Stranger), new Dot(writer, 1), new byte[] { 1 });
     }
 
     private static void Tell(KernelCluster cluster, int bucket, int[] nodes, IEnumerable<ulong> writers, params Cell[] cells)
@@ -82,7 +100,9 @@ public sealed class CrowdedContextTests
     private static SubmitCommand AnotherIn(int bucket)
     {
         var definition = KernelCluster.Submission(Short).Definition.ToArray();
-        var key = Enumerable.Range(0, 1_000_000).Select(static at => $"other-{at}").First(key => Buckets.BucketOf(WorkflowId.FromKey("default", key, definition, []).Place) == bucket);
+        var key = Enumerable.Range(0, 1_000_000)
+            .Select(static at => $"other-{at}")
+            .First(key => Buckets.BucketOf(WorkflowId.FromKey("default", key, definition, []).Place) == bucket);
         return KernelCluster.Submission(Short, key);
     }
 }
