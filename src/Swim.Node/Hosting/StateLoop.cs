@@ -68,7 +68,7 @@ internal sealed class StateLoop : IDisposable
     private volatile BucketMap? _mapWhileIdle;
     private long _framesBytes;
     private bool _isToldFull;
-    private long? _timerTicks;
+    private long _timerTicks;
 
     public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
@@ -241,6 +241,7 @@ internal sealed class StateLoop : IDisposable
     public void Start(DiskWriter disk, PeerStreams peers)
     {
         (_disk, _peers, _revoked) = (disk, peers, _replica.RevokedTokens);
+        _timerTicks = HostClock.Now.Ticks;
         Post(_kernel.Start);
         _loop.Start();
     }
@@ -369,7 +370,7 @@ internal sealed class StateLoop : IDisposable
 
     private void OnTimer(Now now, NodeTimer timer)
     {
-        if (now.Since(_timerTicks ?? now.Ticks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
+        if (now.Since(_timerTicks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
         _timerTicks = now.Ticks;
         _historyWatch.Tend(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);

@@ -138,16 +138,25 @@ public sealed class OwnClientTests
     [Fact]
     public async Task Time_at_a_breakpoint_counts_only_without_a_debugger()
     {
-        var ends = await Task.WhenAll(StandStillAsync(isDebugged: true), StandStillAsync(isDebugged: false));
+        List<Task<V1.Task>> runs = [StandStillAsync(isDebugged: false, new())];
+        // One after another: the later nodes start so quickly that they stand still before their first timer.
+        for (var node = 0; node < 6; node++)
+        {
+            var holding = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            runs.Add(StandStillAsync(isDebugged: true, holding));
+            await Task.WhenAny(holding.Task, runs[^1]);
+        }
 
-        Assert.Equal(V1.TaskState.Succeeded, ends[0].State);
-        Assert.Equal("TIMEOUT", ends[1].Error.Code);
+        var ends = await Task.WhenAll(runs);
+
+        Assert.Equal("TIMEOUT", ends[0].Error.Code);
+        Assert.All(ends[1..], static end => Assert.Equal((V1.TaskState.Succeeded, null), (end.State, end.Error?.Code)));
     }
 
     private static void AddMailer(SwimBuilder swim) => swim.AddTasks<Mailer>().Services.AddSingleton<Journal>();
 
     // The state loop stands still for longer than the attempt may take, and the handler goes on a moment after it.
-    private static async Task<V1.Task> StandStillAsync(bool isDebugged)
+    private static async Task<V1.Task> StandStillAsync(bool isDebugged, TaskCompletionSource holding)
     {
         await using var app = await TestApp.NodeAsync(swim => swim.AddTask("a:slow", HoldAsync, timeout: "10s").Services
             .AddSwimNode(options => options.Node = node => node with { IsDebugged = () => isDebugged }));
@@ -156,8 +165,9 @@ public sealed class OwnClientTests
         async Task HoldAsync(TaskContext task)
         {
             var parts = await task.Services.GetRequiredService<EmbeddedNode>().Parts;
-            await parts.State.LookAtRingAsync(static (ring, _) =>
+            await parts.State.LookAtRingAsync((ring, _) =>
             {
+                holding.TrySetResult();
                 Thread.Sleep(TimeSpan.FromSeconds(11));
                 return ring;
             });
