@@ -497,6 +497,69 @@ internal enum Mutant : byte
 
     /// <summary>A new owner does not say which buckets it is still copying.</summary>
     NobodyPlansForNewOwner,
+
+    /// <summary>A tombstone deletes a workflow that was submitted after it.</summary>
+    TombstoneBuriesLaterWork,
+
+    /// <summary>An owner acknowledges cells that it has refused.</summary>
+    DiscardedIsAcknowledged,
+
+    /// <summary>A node with an old copy of its directory runs workflows that another owner refuses.</summary>
+    OldCopyPlansAtOnce,
+
+    /// <summary>A node does not tell its peers that its clock has stepped forward, so each waits for the others.</summary>
+    StepIsNotTold,
+
+    /// <summary>A node is ready although its stamps are so far ahead that the others refuse its writes.</summary>
+    StampsAheadAreReady,
+
+    /// <summary>A deadline begins by a stamp and ends by the wall clock.</summary>
+    DeadlineOfTwoClocks,
+
+    /// <summary>A schedule waits for a last tick that a wrong clock has put into the future.</summary>
+    ScheduleWaitsForFutureTick,
+
+    /// <summary>Deadlines are not looked at when the clock has jumped.</summary>
+    JumpWakesNobody,
+
+    /// <summary>A large workflow is copied whole on its way into a history file.</summary>
+    PackIsHeldWhole,
+
+    /// <summary>A node that is short of memory waits for the usual threshold before it seals.</summary>
+    FullNodeSealsNothing,
+
+    /// <summary>No task starts once open workflows alone fill the memory for tasks.</summary>
+    FullNodeStartsNothing,
+
+    /// <summary>A node goes on copying buckets although its disk is nearly full.</summary>
+    CopyFillsShortDisk,
+
+    /// <summary>A log file that was cut counts as an interrupted write.</summary>
+    CutLogPasses,
+
+    /// <summary>A directory whose log is missing counts as new.</summary>
+    MissingLogPasses,
+
+    /// <summary>A schedule waits for a run whose history cannot be read.</summary>
+    UnreadableRunHoldsSchedule,
+
+    /// <summary>A workflow whose history cannot be read outlives its retention.</summary>
+    UnreadableNeverExpires,
+
+    /// <summary>History files are given up when their index is lost.</summary>
+    LostIndexLosesHistory,
+
+    /// <summary>An effect that succeeds after its undo has begun counts as undone.</summary>
+    LateEffectCountsAsUndone,
+
+    /// <summary>One failed undo holds back the undos of independent elements.</summary>
+    FailedUndoHoldsAll,
+
+    /// <summary>An attempt that an orderly stop has interrupted counts as a loss.</summary>
+    OrderlyStopCounts,
+
+    /// <summary>A task is poisoned by the crashes that another task has caused.</summary>
+    BystanderIsPoisoned,
 }
 
 /// <summary>
@@ -520,6 +583,10 @@ internal static class InjectedBugs
     /// <summary>One for each rule of history files. <c>HistoryRuleTests</c> sets up the moment that each needs.</summary>
     public static IReadOnlyList<Mutant> OfHistory { get; } =
         [.. Enum.GetValues<Mutant>().Where(static bug => bug is >= Mutant.SealedKeyIsFree and <= Mutant.NobodyPlansForNewOwner)];
+
+    /// <summary>The faults of long operation: reused keys, wrong clocks, full nodes, damage and deployments. Each has a test that plants it.</summary>
+    public static IReadOnlyList<Mutant> OfLongOperation { get; } =
+        [.. Enum.GetValues<Mutant>().Where(static bug => bug > Mutant.NobodyPlansForNewOwner)];
 
     /// <summary>True when that bug is planted.</summary>
     public static bool Is(Mutant mutant) => _mutant == mutant;
