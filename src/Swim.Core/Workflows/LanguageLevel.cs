@@ -8,9 +8,9 @@ public static class LanguageLevel
 {
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
-    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups; 4 adds what release 0.5 tells its peers.
+    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups.
     /// </summary>
-    public const int Spoken = 4;
+    public const int Spoken = 3;
 
     /// <summary>The level of the fields that answer failures.</summary>
     internal const int OfFailures = 3;

@@ -11,7 +11,7 @@ internal static class MutantHunt
 
     /// <summary>All bugs that need a stored seed, in the order of the list.</summary>
     public static IReadOnlyList<Mutant> All { get; } =
-        [.. Enum.GetValues<Mutant>().Except([Mutant.None, .. InjectedBugs.OfTurns, .. InjectedBugs.OfHistory])];
+        [.. Enum.GetValues<Mutant>().Except([Mutant.None, .. InjectedBugs.OfTurns, .. InjectedBugs.OfHistory, .. InjectedBugs.OfLongOperation])];
 
     /// <summary>The bug of that name, or null.</summary>
     public static Mutant? Find(string name)
