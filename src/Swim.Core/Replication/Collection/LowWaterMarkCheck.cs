@@ -9,7 +9,8 @@ namespace Swim.Core.Replication.Collection;
 /// <summary>
 /// Keeps what was forgotten from coming back: looks at the cells of other nodes before they are merged. One of a workflow that was
 /// collected is answered with its tombstone; a workflow that is unknown here and was submitted below the floor is refused, and its
-/// sender told. Where anything is refused nothing is marked seen: the context stays behind the cells.
+/// sender told. Where anything is refused nothing is marked seen: the context stays behind the cells. A key that has become free gives
+/// the same ID again, while other owners may still have the old tombstone. That tombstone gives way to the new workflow.
 /// </summary>
 internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
 {
@@ -19,12 +20,42 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
     /// <summary>The part of a frame that may be merged. Its cells were checked and ascend by key.</summary>
     public DeltaFrame Pass(NodeId from, DeltaFrame frame)
     {
-        if (store.Find(frame.Bucket) is not { } bucket || (bucket.Forgotten.Floor == HlcTimestamp.Zero && bucket.Forgotten.TombstoneCount == 0)) return frame;
-        var pass = new Passing(bucket);
+        if (store.Find(frame.Bucket) is not { } bucket || !IsAboutDeletion(bucket, frame)) return frame;
+        DropOutlivedTombstones(bucket, frame);
+        var pass = new Passing(bucket, call.Settings.Forgetting.Grace);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
         if (!pass.IsWhole) return new DeltaFrame(frame.Bucket, 0, 0, 0, pass.Passed, null);
         return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
+    }
+
+    private static bool IsAboutDeletion(Bucket bucket, DeltaFrame frame)
+    {
+        if (bucket.Forgotten.Floor != HlcTimestamp.Zero || bucket.Forgotten.TombstoneCount > 0) return true;
+        for (var at = 0; at < frame.Cells.Count; at++)
+        {
+            if (frame.Cells[at].Key.Kind == CellKind.Tombstone) return true;
+        }
+
+        return false;
+    }
+
+    // No owner drops a tombstone within the grace period. What is written after that may belong to a new use of the key.
+    private static bool Outlives(HlcTimestamp written, Cell tombstone, TimeSpan grace) =>
+        written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds
+        && !InjectedBugs.Is(Mutant.TombstoneBuriesLaterWork);
+
+    private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame)
+    {
+        if (bucket.Forgotten.TombstoneCount == 0) return;
+        var outlived = frame.Cells
+            .Where(cell => cell.Key.Kind == CellKind.Definition && bucket.Forgotten.Find(cell.Key.Workflow) is { } tombstone
+                && Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace))
+            .Select(static cell => cell.Key.Workflow).ToList();
+        if (outlived.Count == 0) return;
+        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, outlived, []));
+        // Replay applies the cells of a record before what it forgets, so the new cells need a later record.
+        store.Cut?.Invoke();
     }
 
     private void Answer(NodeId to, Bucket bucket, Passing pass)
@@ -36,7 +67,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
         foreach (var ids in pass.Refused.Chunk(WorkflowsRefused.CountMax)) call.Send(to, new WorkflowsRefused(bucket.Number, ids));
     }
 
-    private sealed class Passing(Bucket bucket)
+    private sealed class Passing(Bucket bucket, TimeSpan grace)
     {
         public List<Cell> Passed { get; } = [];
         public List<Cell> Tombstones { get; } = [];
@@ -46,11 +77,22 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
         public void Judge(IReadOnlyList<Cell> cells)
         {
             var id = cells[0].Key.Workflow;
-            if (bucket.Forgotten.Find(id) is { } tombstone && cells[0].Key.Kind != CellKind.Tombstone) Tombstones.Add(tombstone);
+            if (IsOfEarlierUse(cells[0])) return;
+            if (bucket.Forgotten.Find(id) is { } tombstone && cells[0].Key.Kind != CellKind.Tombstone)
+            {
+                Tombstones.Add(tombstone);
+                // Their definition may still be on its way. They are neither marked seen nor acknowledged, so repair brings them again.
+                var mayBeOfNewUse = cells.Any(cell => Outlives(cell.Timestamp, tombstone, grace));
+                if (mayBeOfNewUse && !InjectedBugs.Is(Mutant.DiscardedIsAcknowledged)) IsWhole = false;
+            }
+
             var isKnown = bucket.Forgotten.Find(id) is not null || bucket.Find(id)?.Submission is not null;
             if (isKnown || bucket.Forgotten.Floor == HlcTimestamp.Zero) Passed.AddRange(cells);
             else JudgeUnknown(id, cells);
         }
+
+        private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
+            && bucket.Find(cell.Key.Workflow) is { Submission: not null } held && Outlives(held.Created, cell, grace);
 
         private void JudgeUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
         {
