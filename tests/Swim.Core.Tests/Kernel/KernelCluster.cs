@@ -230,6 +230,13 @@ internal sealed partial class KernelCluster
         Revive(node);
     }
 
+    /// <summary>A dead node gets an old copy of its log back, which has so many records.</summary>
+    public void SetLogBack(int node, int records)
+    {
+        var log = _logs[new NodeId((ulong)node)];
+        log.RemoveRange(records, log.Count - records);
+    }
+
     /// <summary>A node announces that it leaves, or takes that back.</summary>
     public void SetLeaving(int node, bool isLeaving)
     {

@@ -37,6 +37,21 @@ internal sealed class Refusals(ReplicaCall call, CellStore store)
         }
     }
 
+    /// <summary>
+    /// True where every other owner that is up refuses the workflow. It has probably ended and been deleted, and only an old copy of a
+    /// directory still has it. It is not planned until an owner that is down has had its say.
+    /// </summary>
+    public bool IsInDoubt(WorkflowId id)
+    {
+        if (_words.Count == 0 || _ring != call.Placement.Map.Fingerprint || !_words.TryGetValue(id, out var words)) return false;
+        foreach (var home in call.Placement.Map.HomeOwners(Buckets.BucketOf(id.Place)))
+        {
+            if (home != call.Self && !words.Contains(home) && !call.Placement.IsDown(home)) return false;
+        }
+
+        return !InjectedBugs.Is(Mutant.OldCopyPlansAtOnce);
+    }
+
     private bool IsRefusedByAll(NodeId from, WorkflowId id, int bucket)
     {
         if (!_words.TryGetValue(id, out var words))

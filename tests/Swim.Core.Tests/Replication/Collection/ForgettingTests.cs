@@ -2,6 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Collection;
@@ -96,6 +97,39 @@ public sealed class ForgettingTests
         cluster.RunFor(60_000);
         Assert.IsType<Refused>(Get(cluster, 1, id));
         Assert.Equal(0, cluster.Replicas.Values.Sum(static replica => replica.BelowFloorCount + replica.SetAsideCount));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_old_copy_of_a_log_runs_no_deleted_job_again(bool isOneOwnerDown) => Assert.Equal((0, 0), StartFromOldCopy(isOneOwnerDown));
+
+    [Fact]
+    public void An_old_copy_that_ignores_a_refusal_runs_deleted_jobs_again() =>
+        Assert.NotEqual(0, InjectedBugs.Run(Mutant.OldCopyPlansAtOnce, static () => StartFromOldCopy(isOneOwnerDown: true)).Repeated);
+
+    private static (int Repeated, long Held) StartFromOldCopy(bool isOneOwnerDown)
+    {
+        const string Mail = """
+            {"tasks":[{"id":"w","wait_for":{"delay":"10s"}},{"id":"a","depends_on":["w"],"tool":"builtin:echo","arguments":{"value":1}}]}
+            """;
+        var cluster = new KernelCluster(3, forgetting: _quick);
+        cluster.RunFor(2_000);
+        Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Spoken)));
+        for (var key = 0; key < 30; key++) Submit(cluster, Mail, $"mail-{key}");
+        cluster.RunFor(1_000);
+        var copied = cluster.LogOf(3).Count;
+        cluster.RunFor(200_000);
+        Assert.Equal(30, cluster.StartsMs.Count);
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(0, replica.WorkflowCount + replica.TombstoneCount));
+        if (isOneOwnerDown) cluster.Kill(2);
+        cluster.Kill(3);
+        cluster.SetLogBack(3, copied);
+        cluster.Restart(3);
+        cluster.RunFor(30_000);
+        if (isOneOwnerDown) cluster.Revive(2);
+        cluster.RunFor(30_000);
+        return (cluster.StartsMs.Count - 30, cluster.Replicas[new NodeId(3)].WorkflowCount);
     }
 
     private static WorkflowId Submit(KernelCluster cluster, string json, string key = "k", int node = 1) =>

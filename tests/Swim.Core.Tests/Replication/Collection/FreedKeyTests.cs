@@ -6,7 +6,6 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Replication.Collection;
