@@ -560,6 +560,12 @@ internal enum Mutant : byte
 
     /// <summary>A task is poisoned by the crashes that another task has caused.</summary>
     BystanderIsPoisoned,
+
+    /// <summary>A step that has returned null fails the undo that reads its result.</summary>
+    NullFailsUndo,
+
+    /// <summary>A rollback begins all of its undos at once, however many they are.</summary>
+    UndosWithoutBound,
 }
 
 /// <summary>

@@ -8,9 +8,9 @@ public static class LanguageLevel
 {
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
-    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups.
+    /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups; 4 adds what keeps a cluster going through a long life.
     /// </summary>
-    public const int Spoken = 3;
+    public const int Spoken = 4;
 
     /// <summary>The level of the fields that answer failures.</summary>
     internal const int OfFailures = 3;
@@ -23,6 +23,9 @@ public static class LanguageLevel
 
     /// <summary>From this level on, a node passes over fields at the end of a message that it does not know.</summary>
     internal const int SkipsFields = 3;
+
+    /// <summary>From this level on, a node understands the messages and cells that release 0.5 has added.</summary>
+    internal const int OfLongOperation = 4;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;
