@@ -61,11 +61,16 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
     private void Review(Check check)
     {
         var homes = call.Placement.Map.HomeOwners(check.Bucket).ToArray();
-        // Any member may have stood in for an owner.
-        var missing = homes.Where(owner => !IsVouchedFor(check, owner)).Union(call.Placement.OtherHolders.Where(call.Placement.IsDown)).ToArray();
+        // Any member may have stood in for an owner, and may not have handed the bucket over yet.
+        var others = InjectedBugs.Is(Mutant.BackupSkipsStandIns)
+            ? Array.FindAll(call.Placement.ActingOwners(check.Bucket), owner => owner != call.Self)
+            : [.. call.Placement.LivePeers];
+        var missing = homes.Where(owner => !IsVouchedFor(check, owner))
+            .Union(call.Placement.OtherHolders.Where(call.Placement.IsDown))
+            .Union(others.Where(other => !HasAllOf(check, other)))
+            .ToArray();
         var isEnough = homes.Contains(call.Self) && missing.Length <= 1 && !missing.Contains(call.Self)
             && missing.Intersect(homes).All(owner => IsDispensable(check, owner));
-        var others = Array.FindAll(call.Placement.ActingOwners(check.Bucket), owner => owner != call.Self);
         var isOver = call.Now.Ticks >= check.UntilTicks;
         if (isOver || (isEnough && others.All(owner => HasAllOf(check, owner))))
         {

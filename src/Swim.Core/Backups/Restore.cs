@@ -65,7 +65,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         _store.Merge(DeltaFrame.Repair(cells.Frame.Bucket, [], null));
         var bucket = _store.Find(cells.Frame.Bucket)!;
         _store.Packs.LoadAt(bucket, PackPlaces.Of(cells.Frame.Cells));
-        foreach (var cell in cells.Frame.Cells.Where(static cell => cell.Key.Kind != CellKind.Votes))
+        foreach (var cell in cells.Frame.Cells.Where(static cell => !IsOfOldMembers(cell)))
         {
             bucket.Merge(WithOwnVoter(cell));
             // The old writers never write again, so no gap below their last cell will ever be filled.
@@ -78,6 +78,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         foreach (var workflow in workflows.Select(bucket.Find).OfType<WorkflowCells>()) DerivedRun.Of(workflow).NoteReviewed();
         return bucket;
     }
+
+    private static bool IsOfOldMembers(Cell cell) => cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
 
     private Cell WithOwnVoter(Cell cell) => cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } old
         ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(old with { Voters = [self] }))

@@ -89,6 +89,12 @@ public enum CellKind : byte
     /// <summary>Register, in the system bucket: whether the cluster is paused, as it is after a restore. At most one.</summary>
     ClusterPaused = 0x1D,
 
+    /// <summary>Register, in the system bucket: a cluster has stored work by itself. Subkey (the member that wrote it).</summary>
+    ClusterOrigin = 0x1E,
+
+    /// <summary>Register, in the system bucket: when clusters with separate origins became one. Subkey (how many origins).</summary>
+    ClustersJoined = 0x1F,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 

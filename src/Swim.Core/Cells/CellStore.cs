@@ -225,6 +225,15 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         _record.AddForgetting(forgetting);
     }
 
+    /// <summary>Drops tombstones because workflows with the same IDs are about to be stored.</summary>
+    public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows)
+    {
+        if (workflows.Count == 0) return;
+        Forget(new Forgetting(bucket, HlcTimestamp.Zero, workflows, []));
+        // Replay applies the cells of a record before what it forgets, so the new cells need a later record.
+        Cut?.Invoke();
+    }
+
     /// <summary>
     /// Drops all cells of a bucket and what was seen of it, in the record of this call; others must hold them. Nothing of it may be
     /// part of the record already: see <see cref="CanDrop"/>. The number of this node's last write in it is kept for ever.

@@ -17,6 +17,9 @@ internal sealed class SystemBucket(CellStore store)
     /// <summary>Whether the cluster is paused.</summary>
     public ClusterPause Pause { get; } = new(store);
 
+    /// <summary>The clusters that this one is made of.</summary>
+    public ClusterOrigins Origins { get; } = new(store);
+
     /// <summary>The IDs of the tokens that are refused; the set never changes.</summary>
     public IReadOnlySet<ulong> Revocations => _revocations.In(store);
 

@@ -89,6 +89,9 @@ public sealed record WorkflowRefused(WorkflowId Workflow, NodeId From) : Notice;
 /// <param name="Workflow">Which one.</param>
 public sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
 
+/// <summary>Clusters that had each stored work have become one, and merge all of it.</summary>
+public sealed record ClustersJoined : Notice;
+
 /// <summary>This node cannot forget: some member was not heard of for more than twice the grace. Said once, and again after it had caught up.</summary>
 /// <param name="Lag">How far the horizon is behind.</param>
 public sealed record FloorLagging(TimeSpan Lag) : Notice;

@@ -18,7 +18,7 @@ internal sealed class ReplicaParts : IReplicationListener
         Store = new CellStore(new HybridLogicalClock(), new Commons(settings.Level, settings.MemoryBytes, settings.Sealing?.Index));
         Writes = new RunWriter(Call, Store);
         Replicator = new Replicator(Call, Store, Writes, this);
-        Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals);
+        Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
         Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks);
         Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner.Claims, Runs));
         Inbox = new PlannerInbox(Call, Planner, Duties, Due);

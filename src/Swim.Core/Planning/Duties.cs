@@ -9,14 +9,15 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning;
 
 /// <summary>What this node may do for a workflow, as members and data stand.</summary>
-internal sealed class Duties(ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Refusals refusals)
+internal sealed class Duties(
+    ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Refusals refusals, Takeover takeover)
 {
     /// <summary>True where this node plans the workflow.</summary>
     public bool Plans(WorkflowId workflow)
     {
         var bucket = Buckets.BucketOf(workflow.Place);
         if (!call.PlansSomeOf(bucket, store.System.Level.Value) || !IsComplete(bucket)) return false;
-        if (refusals.IsInDoubt(workflow)) return false;
+        if (takeover.IsUnderWay(bucket) || refusals.IsInDoubt(workflow)) return false;
         if (store.System.Pause.IsOn && !IsEnding(store.Find(workflow))) return false;
         return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || call.Plans(cells);
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -48,10 +49,20 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
     public void WriteChild(WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
+        DropOutlivedTombstone(id, lineage);
         var value = parent with { Key = "", Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
         Write(new CellKey(id, CellKind.Lineage, default), lineage);
         Write(new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(Blob.Of(default)));
         Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
+    }
+
+    // A key becomes free with the tombstone of its workflow. Those of the children are written later, and may still be here.
+    private void DropOutlivedTombstone(WorkflowId child, byte[] lineage)
+    {
+        if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket || bucket.Forgotten.Find(child) is not { } tombstone) return;
+        var reader = new MessagePackReader(lineage);
+        if (bucket.Find(Lineage.Read(ref reader).Root) is { Submission: not null } root && Forgotten.IsOfEarlierTree(tombstone, root.Created))
+            Store.DropOutlived(bucket.Number, [child]);
     }
 
     /// <summary>

@@ -507,6 +507,21 @@ internal enum Mutant : byte
     /// <summary>A node with an old copy of its directory runs workflows that another owner refuses.</summary>
     OldCopyPlansAtOnce,
 
+    /// <summary>A node with an old copy of its directory plans without asking whether the others still know its workflows.</summary>
+    OldCopyAsksNobody,
+
+    /// <summary>A low-water mark refuses the older work of a cluster that has joined.</summary>
+    MarkOutlivesJoin,
+
+    /// <summary>The tombstone of a child buries the same child of a later use of its key.</summary>
+    TombstoneBuriesLaterChild,
+
+    /// <summary>A backup does not ask for what stand-ins still hold.</summary>
+    BackupSkipsStandIns,
+
+    /// <summary>The next owner plans as soon as the planner is down, without what only other owners have received.</summary>
+    NewPlannerSkipsRepair,
+
     /// <summary>A node does not tell its peers that its clock has stepped forward, so each waits for the others.</summary>
     StepIsNotTold,
 

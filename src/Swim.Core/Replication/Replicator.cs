@@ -22,6 +22,7 @@ internal sealed class Replicator
     private readonly MemoryRoom _memory;
     private readonly IReplicationListener _listener;
     private readonly OwnWriter _writer;
+    private readonly OriginWriter _origins;
     private readonly RepairRounds _rounds;
     private readonly RepairAnswers _answers;
     private readonly GossipHandler _gossip;
@@ -40,13 +41,15 @@ internal sealed class Replicator
         Intake = new FrameIntake(call, store, Clock, Arrivals);
         Readiness = new Readiness(call) { Clock = Clock };
         Retirement = new WriterRetirement(call, store, Acks);
-        Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement);
+        _origins = new OriginWriter(call, store, writes);
+        Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement, _origins);
         Cap = new WriterCap(call, store, Retirement);
-        Refusals = new Refusals(call, store);
         InitialSync = new InitialSync(call, store);
+        Refusals = new Refusals(call, store, InitialSync, HasCopiedFrom);
+        Takeover = new Takeover(call);
         _lacked = new LackedBuckets(call, InitialSync);
         var supplier = new Supplier(call, store);
-        Repairer = new Repairer(call, store, supplier, InitialSync, Acks);
+        Repairer = new Repairer(call, store, supplier, InitialSync, Acks, Refusals);
         Settling = new Settling(call, Readiness, InitialSync, _lacked, Repairer);
         Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
         Lost = new UnreplicatedData(call, store);
@@ -82,6 +85,8 @@ internal sealed class Replicator
     public Refusals Refusals { get; }
 
     public InitialSync InitialSync { get; }
+
+    public Takeover Takeover { get; }
 
     public Repairer Repairer { get; }
 
@@ -124,6 +129,7 @@ internal sealed class Replicator
         if (previous is null) Start(isAlone: awaited.Count == 0);
         Readiness.Await(awaited);
         var asked = InitialSync.OnPlacement(begins ? null : previous);
+        if (previous is not null) asked.UnionWith(Takeover.OnPlacement(previous));
         EndInitialSync();
         if (previous?.Map != placement.Map) Handoff.OnRing();
         Acks.OnPlacement(previous);
@@ -166,6 +172,8 @@ internal sealed class Replicator
         if (Clock.Tend()) OnClocks();
         if (_lacked.Tend()) OnLacked();
         if (Readiness.Expire()) BecomeReady();
+        if (Takeover.Expire() is { } taken) _listener.OnSynced(taken.Members);
+        if (Refusals.TryForget()) _listener.OnDutiesChanged();
         Repairer.Tend();
         PassOn();
         foreach (var peer in InitialSync.Awaited.ToList()) Repairer.Open(peer);
@@ -234,6 +242,7 @@ internal sealed class Replicator
                 Repairer.OnDigests(from, digests);
                 break;
             case RepairAsk ask:
+                Intake.RefuseForgotten(from, ask);
                 _answers.OnAsk(from, ask);
                 break;
             case RepairCells cells:
@@ -285,6 +294,7 @@ internal sealed class Replicator
     {
         Clock.Begin();
         _writer.Begin();
+        _origins.OnStart();
         if (_call.Placement.OtherHolders.Any(_call.Placement.IsDown)) Readiness.Miss();
         if (!isAlone) return;
         Readiness.StartAlone();
@@ -333,6 +343,7 @@ internal sealed class Replicator
         if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
         if (hasAll && !exchange.IsMend) _copiedFrom.Add(peer);
         if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
+        if (!exchange.IsMend && Takeover.OnExchanged(peer) is { } taken) _listener.OnSynced(taken.Members);
     }
 
     // A member with a full disk answers no exchange until it has room again, so it is not waited for as a slow member is.

@@ -60,6 +60,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;
             case WorkflowRefused m: Work.BelowFloor(m.Workflow, m.From); break;
+            case ClustersJoined: Work.ClustersJoined(); break;
             case WorkflowSetAside m: Work.SetAside(m.Workflow); break;
             case MemoryFull { IsFull: true } m: Limits.MemoryFull(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;

@@ -25,7 +25,8 @@ public sealed class FirstReleaseTests
         nameof(CellKind.OutputTail), nameof(CellKind.Displaced), nameof(CellKind.LevelRaised), nameof(CellKind.Plan),
         nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
         "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed", "Reopened", "Paused", "Intervention", "AttemptPassed",
-        "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "Votes", "ClusterPaused"];
+        "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "Votes", "ClusterPaused",
+        "ClusterOrigin", "ClustersJoined"];
 
     public static TheoryData<string> Kinds => [.. Then.Select(static sample => sample.Key)];
 

@@ -180,6 +180,7 @@ internal static class PeerSamples
         new ForwardAnswer(1, new ClusterResumed(WasPaused: true, AckLevel.K)),
         new Forward(1, new BackupCommand(17, 1_700_000_000_000, new PagePlace(new NodeId(7), 5, 2))),
         new ForwardAnswer(1, new BackupPage(new PagePlace(new NodeId(7), 5, 2), DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: false)),
+        new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
         new WritesAsk(1, 17),
         new WritesTell(1, new DotContext(), IsComplete: true, HasCopiedFromAll: false),
         new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { Pause = DeltaFrame.Repair(Buckets.System, [], null) },

@@ -14,7 +14,8 @@ namespace Swim.Core.Replication.Collection;
 /// raises the bucket's floor with it. Goes round all buckets again and again, a few at a time. Design: docs/internals/state.md.
 /// </summary>
 internal sealed class GarbageCollector(
-    ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement)
+    ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement,
+    OriginWriter origins)
 {
     /// <summary>Workflows collected in one call, which makes one record of the log.</summary>
     public const int CollectsMax = 128;
@@ -40,6 +41,8 @@ internal sealed class GarbageCollector(
     public int TombstoneCount => store.Buckets.Sum(static bucket => bucket.TombstoneCount);
 
     public Horizon Horizon => _horizon;
+
+    private ClusterOrigins Origins => store.System.Origins;
 
     /// <summary>How long it takes to go round all buckets.</summary>
     public TimeSpan RoundTime =>
@@ -77,6 +80,7 @@ internal sealed class GarbageCollector(
         if (!readiness.IsReady) return;
         var horizon = store.Writers.Horizon = _horizon.Value;
         Watch(horizon);
+        origins.Tend();
         if (store.System.Pause.IsOn) return;
         if (IsHastened)
         {
@@ -92,7 +96,9 @@ internal sealed class GarbageCollector(
             {
                 if (call.PlansSomeOf(_next, store.System.Level.Value) && isComplete(_next)) left -= Collect(bucket, horizon, left);
                 if (left == 0) Hasten(_next);
+                origins.Look(bucket);
                 Drop(bucket, horizon);
+                RenewFloor(bucket, horizon);
                 retirement.Tend(bucket);
             }
 
@@ -163,8 +169,16 @@ internal sealed class GarbageCollector(
     }
 
     // A child goes after its parent. One whose parent is unknown may have come first, unless all that is as old is known.
-    private static bool IsOrphan(WorkflowCells child, WorkflowId parent) => child is { Submission: not null, Home: { } bucket }
-        && (bucket.Forgotten.Find(parent) is not null || (bucket.Find(parent) is null && child.Created < bucket.Forgotten.Floor));
+    private bool IsOrphan(WorkflowCells child, WorkflowId parent) => child is { Submission: not null, Home: { } bucket }
+        && (bucket.Forgotten.Find(parent) is not null || (bucket.Find(parent) is null && child.Created < Origins.FloorOf(bucket)));
+
+    // A mark from before a join counts again once all that the join has brought is known here.
+    private void RenewFloor(Bucket bucket, HlcTimestamp horizon)
+    {
+        var floor = bucket.Forgotten.Floor;
+        if (floor == HlcTimestamp.Zero || !Origins.HasJoinAfter(floor) || Origins.HasJoinAfter(horizon)) return;
+        if (call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) store.Forget(new Forgetting(bucket.Number, horizon, [], []));
+    }
 
     private void Drop(Bucket bucket, HlcTimestamp horizon)
     {

@@ -22,11 +22,21 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
     {
         if (store.Find(frame.Bucket) is not { } bucket || !IsAboutDeletion(bucket, frame)) return frame;
         DropOutlivedTombstones(bucket, frame);
-        var pass = new Passing(bucket, call.Settings.Forgetting.Grace);
+        var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
         if (!pass.IsWhole) return new DeltaFrame(frame.Bucket, 0, 0, 0, pass.Passed, null);
         return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
+    }
+
+    /// <summary>Tells another owner which of its workflows are unknown here although they were submitted below the floor.</summary>
+    public void RefuseForgotten(NodeId to, int number, IReadOnlyList<OldWorkflow> workflows)
+    {
+        if (workflows.Count == 0 || store.Find(number) is not { } bucket) return;
+        var floor = store.System.Origins.FloorOf(bucket);
+        var forgotten = workflows.Where(workflow => workflow.Created < floor).Select(static workflow => workflow.Id)
+            .Where(id => bucket.Find(id)?.Submission is null && bucket.Forgotten.Find(id) is null && !bucket.MustLoad(id.Place));
+        Refuse(to, number, [.. forgotten]);
     }
 
     private static bool IsAboutDeletion(Bucket bucket, DeltaFrame frame)
@@ -49,25 +59,36 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
     {
         if (bucket.Forgotten.TombstoneCount == 0) return;
         var outlived = frame.Cells
-            .Where(cell => cell.Key.Kind == CellKind.Definition && bucket.Forgotten.Find(cell.Key.Workflow) is { } tombstone
-                && Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace))
-            .Select(static cell => cell.Key.Workflow).ToList();
-        if (outlived.Count == 0) return;
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, outlived, []));
-        // Replay applies the cells of a record before what it forgets, so the new cells need a later record.
-        store.Cut?.Invoke();
+            .Where(cell => bucket.Forgotten.Find(cell.Key.Workflow) is { } tombstone && Replaces(cell, tombstone))
+            .Select(static cell => cell.Key.Workflow).Distinct().ToList();
+        store.DropOutlived(bucket.Number, outlived);
+
+        bool Replaces(Cell cell, Cell tombstone) => cell.Key.Kind switch
+        {
+            CellKind.Definition => Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace),
+            CellKind.Lineage => Forgotten.IsOfEarlierTree(tombstone, CreatedOf(CellPayloads.Read(cell, Lineage.Read).Root)),
+            _ => false,
+        };
+
+        HlcTimestamp CreatedOf(WorkflowId root) => bucket.Find(root) is { Submission: not null } held
+            ? held.Created
+            : frame.Cells.FirstOrDefault(cell => cell.Key.Workflow == root && cell.Key.Kind == CellKind.Definition)?.Timestamp ?? default;
     }
 
     private void Answer(NodeId to, Bucket bucket, Passing pass)
     {
         if (pass.Tombstones.Count > 0) call.Send(to, new PushCells([DeltaFrame.Repair(bucket.Number, pass.Tombstones, null)]));
-        if (pass.Refused.Count == 0) return;
-        RefusedCount += pass.Refused.Count;
-        foreach (var id in pass.Refused) call.Outbox.Notify(new WorkflowRefused(id, to));
-        foreach (var ids in pass.Refused.Chunk(WorkflowsRefused.CountMax)) call.Send(to, new WorkflowsRefused(bucket.Number, ids));
+        Refuse(to, bucket.Number, pass.Refused);
     }
 
-    private sealed class Passing(Bucket bucket, TimeSpan grace)
+    private void Refuse(NodeId to, int bucket, List<WorkflowId> workflows)
+    {
+        RefusedCount += workflows.Count;
+        foreach (var id in workflows) call.Outbox.Notify(new WorkflowRefused(id, to));
+        foreach (var ids in workflows.Chunk(WorkflowsRefused.CountMax)) call.Send(to, new WorkflowsRefused(bucket, ids));
+    }
+
+    private sealed class Passing(Bucket bucket, HlcTimestamp floor, TimeSpan grace)
     {
         public List<Cell> Passed { get; } = [];
         public List<Cell> Tombstones { get; } = [];
@@ -87,19 +108,21 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
             }
 
             var isKnown = bucket.Forgotten.Find(id) is not null || bucket.Find(id)?.Submission is not null;
-            if (isKnown || bucket.Forgotten.Floor == HlcTimestamp.Zero) Passed.AddRange(cells);
+            if (isKnown || floor == HlcTimestamp.Zero) Passed.AddRange(cells);
             else JudgeUnknown(id, cells);
         }
 
         private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
-            && bucket.Find(cell.Key.Workflow) is { Submission: not null } held && Outlives(held.Created, cell, grace);
+            && bucket.Find(cell.Key.Workflow) is { Submission: not null } held
+            && (Outlives(held.Created, cell, grace)
+                || (held is { Lineage: not null, Root: { Submission: not null } root } && Forgotten.IsOfEarlierTree(cell, root.Created)));
 
         private void JudgeUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
         {
             // One that everybody had once and dropped: it comes from somebody who has not, is not taken again, and counts as seen.
-            if (cells[0].Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cells[0]).Created < bucket.Forgotten.Floor) return;
+            if (cells[0].Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cells[0]).Created < floor) return;
             var definition = cells.FirstOrDefault(static cell => cell.Key.Kind is CellKind.Definition or CellKind.Tombstone);
-            if (definition is not null && Created(definition) >= bucket.Forgotten.Floor)
+            if (definition is not null && Created(definition) >= floor)
             {
                 Passed.AddRange(cells);
                 return;
@@ -107,7 +130,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
 
             // Without its definition nobody can tell how old it is. It is not marked seen, so repair brings it, definition first.
             IsWhole = false;
-            if (definition is not null || cells.Any(cell => cell.Timestamp < bucket.Forgotten.Floor)) Refused.Add(id);
+            if (definition is not null || cells.Any(cell => cell.Timestamp < floor)) Refused.Add(id);
         }
 
         private static HlcTimestamp Created(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;

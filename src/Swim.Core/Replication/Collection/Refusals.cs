@@ -2,6 +2,8 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Repair;
+using Swim.Core.Runs;
 
 namespace Swim.Core.Replication.Collection;
 
@@ -9,32 +11,41 @@ namespace Swim.Core.Replication.Collection;
 /// What other home owners refuse of this node's workflows. One that all of them refuse is set aside: it is on this node's disk and shown to
 /// nobody. The word of one is never enough where there are more. Kept in memory: whoever refuses says so again.
 /// </summary>
-internal sealed class Refusals(ReplicaCall call, CellStore store)
+internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync initialSync, Predicate<NodeId> hasCopiedFrom)
 {
-    /// <summary>Workflows for which words are counted at once; others wait.</summary>
-    public const int CountMax = 4_096;
-
-    private readonly SortedDictionary<WorkflowId, SortedSet<NodeId>> _words = [];
-    private ulong _ring;
+    // By bucket, and only for workflows that are held here, which bounds it.
+    private readonly SortedDictionary<int, SortedDictionary<WorkflowId, NodeId[]>> _words = [];
 
     /// <summary>Workflows set aside here since the start.</summary>
     public long SetAsideCount { get; private set; }
 
+    // The refusing owner may not have heard of the join yet.
+    private bool IsJoining => store.System.Origins.HasJoinAfter(GraceAgo);
+
+    private HlcTimestamp GraceAgo =>
+        HlcTimestamp.From(Math.Max(0, call.Now.WallMs - (long)call.Settings.Forgetting.Grace.TotalMilliseconds), 0);
+
     /// <summary>A node refuses workflows that this one offered.</summary>
     public void OnRefused(NodeId from, WorkflowsRefused refused)
     {
-        if (_ring != call.Placement.Map.Fingerprint) _words.Clear();
-        _ring = call.Placement.Map.Fingerprint;
-        if (!call.Placement.Map.IsHomeOwner(refused.Bucket, from) || store.Find(refused.Bucket) is not { } bucket) return;
-        var aside = refused.Workflows.Where(id => bucket.Find(id) is not null && IsRefusedByAll(from, id, refused.Bucket)).Distinct().ToList();
-        if (aside.Count == 0) return;
-        store.Forget(new Forgetting(refused.Bucket, HlcTimestamp.Zero, [], aside));
-        SetAsideCount += aside.Count;
-        foreach (var id in aside)
-        {
-            _words.Remove(id);
-            call.Outbox.Notify(new WorkflowSetAside(id));
-        }
+        if (IsJoining || !call.Placement.Map.IsHomeOwner(refused.Bucket, from) || store.Find(refused.Bucket) is not { } bucket) return;
+        if (!_words.TryGetValue(refused.Bucket, out var words)) _words[refused.Bucket] = words = [];
+        var held = refused.Workflows.Where(id => bucket.Find(id) is not null).Distinct().ToList();
+        foreach (var id in held) words[id] = [.. words.GetValueOrDefault(id, []).Union([from])];
+        // An exchange brings the origin of the other's cluster. Before it, nobody knows whose mark has refused.
+        var others = OtherOwners(refused.Bucket);
+        var aside = others.TrueForAll(hasCopiedFrom) ? held.FindAll(id => others.TrueForAll(words[id].Contains)) : [];
+        if (aside.Count > 0) SetAside(refused.Bucket, aside);
+        foreach (var id in words.Keys.Where(id => bucket.Find(id) is null).ToList()) words.Remove(id);
+        if (words.Count == 0) _words.Remove(refused.Bucket);
+    }
+
+    /// <summary>Forgets all refusals while clusters are joining. True where that frees a workflow from doubt.</summary>
+    public bool TryForget()
+    {
+        if (_words.Count == 0 || !IsJoining) return false;
+        _words.Clear();
+        return true;
     }
 
     /// <summary>
@@ -43,29 +54,38 @@ internal sealed class Refusals(ReplicaCall call, CellStore store)
     /// </summary>
     public bool IsInDoubt(WorkflowId id)
     {
-        if (_words.Count == 0 || _ring != call.Placement.Map.Fingerprint || !_words.TryGetValue(id, out var words)) return false;
-        foreach (var home in call.Placement.Map.HomeOwners(Buckets.BucketOf(id.Place)))
-        {
-            if (home != call.Self && !words.Contains(home) && !call.Placement.IsDown(home)) return false;
-        }
-
-        return !InjectedBugs.Is(Mutant.OldCopyPlansAtOnce);
+        var bucket = Buckets.BucketOf(id.Place);
+        if (_words.Count == 0 || _words.GetValueOrDefault(bucket)?.GetValueOrDefault(id) is not { } refusers) return false;
+        var others = OtherOwners(bucket);
+        return others.Exists(refusers.Contains)
+            && others.TrueForAll(owner => refusers.Contains(owner) || call.Placement.IsDown(owner))
+            && !InjectedBugs.Is(Mutant.OldCopyPlansAtOnce);
     }
 
-    private bool IsRefusedByAll(NodeId from, WorkflowId id, int bucket)
+    /// <summary>
+    /// The workflows about which another owner is asked before they are planned. Repair alone would not offer them, since that owner has
+    /// seen their writes.
+    /// </summary>
+    public IReadOnlyList<OldWorkflow> ToAskAbout(int number)
     {
-        if (!_words.TryGetValue(id, out var words))
-        {
-            if (_words.Count >= CountMax) return false;
-            _words[id] = words = [];
-        }
+        if (store.Find(number) is not { } bucket || InjectedBugs.Is(Mutant.OldCopyAsksNobody)) return [];
+        if (!initialSync.IsUnderWay(number) && !_words.ContainsKey(number)) return [];
+        var old = GraceAgo;
+        return [.. bucket.Workflows
+            .Where(cells => cells.Submission is not null && cells.Created < old && !HasEnded(cells))
+            .Take(WorkflowsRefused.CountMax)
+            .Select(static cells => new OldWorkflow(cells.Id, cells.Created))];
+    }
 
-        words.Add(from);
-        foreach (var home in call.Placement.Map.HomeOwners(bucket))
-        {
-            if (home != call.Self && !words.Contains(home)) return false;
-        }
+    private static bool HasEnded(WorkflowCells cells) =>
+        cells.Id.Content != ScheduleCommand.Content && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
 
-        return true;
+    private List<NodeId> OtherOwners(int bucket) => [.. call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self)];
+
+    private void SetAside(int bucket, List<WorkflowId> workflows)
+    {
+        store.Forget(new Forgetting(bucket, HlcTimestamp.Zero, [], workflows));
+        SetAsideCount += workflows.Count;
+        foreach (var id in workflows) call.Outbox.Notify(new WorkflowSetAside(id));
     }
 }

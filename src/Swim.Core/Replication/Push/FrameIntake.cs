@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Packs;
+using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
 
 namespace Swim.Core.Replication.Push;
@@ -42,6 +43,9 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
 
     /// <summary>How far the frame merged last knew a writer whose entry was not learned: this node holds all that its sender does of it.</summary>
     public ulong SkippedUpTo(ulong writer) => _writers.SkippedUpTo(writer);
+
+    /// <summary>Tells the asker which of the old workflows that it names would be refused here.</summary>
+    public void RefuseForgotten(NodeId from, RepairAsk ask) => _guard.RefuseForgotten(from, ask.Bucket, ask.Old);
 
     /// <summary>The next message that was held and is due; give it in again as if it came now.</summary>
     public bool TryTakeDue(out NodeId from, out PeerMessage message) => _held.TryTakeDue(clock.SharedNow, out from, out message);

@@ -100,7 +100,12 @@ internal static class RepairCodec
                 WriteDigests(ref to, ask.Wants);
             },
             static (ref from) =>
-                new(from.ReadInt64(), Buckets.Read(ref from), DotContext.Read(ref from), ReadKey(ref from), ReadDigests(ref from))));
+                new(from.ReadInt64(), Buckets.Read(ref from), DotContext.Read(ref from), ReadKey(ref from), ReadDigests(ref from)))
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static ask => ask.Old.Count > 0,
+                static (ref to, ask) => OldWorkflow.WriteList(ref to, ask.Old),
+                static (ref from, ask) => ask with { Old = OldWorkflow.ReadList(ref from) }));
 
         table.Add(MessageType.RepairCells, new WireForm<RepairCells>(
             5,

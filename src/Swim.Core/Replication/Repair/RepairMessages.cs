@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Collection;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -55,6 +56,9 @@ public readonly record struct BucketDigest(int Bucket, ulong Digest);
 /// <param name="Wants">Digests of cells that the asker lacks though it has seen their writes.</param>
 public sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
 {
+    /// <summary>Workflows of the asker. Those that the answerer has forgotten are refused before the answer is sent.</summary>
+    internal IReadOnlyList<OldWorkflow> Old { get; init; } = [];
+
     /// <summary>True for a cell that is still to come, and whose write the asker has not seen.</summary>
     internal bool Lacks(Cell cell) => (After is not { } after || cell.Key > after) && !Context.Contains(cell.Dot);
 

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Push;
 
 namespace Swim.Core.Replication.Repair;
@@ -11,7 +12,8 @@ namespace Swim.Core.Replication.Repair;
 /// writes and still differ, coded symbols tell the cells; where those do not, everything is sent. When it ends the opener holds all
 /// that the other held when it answered.
 /// </summary>
-internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier supplier, InitialSync initialSync, ReplicationAcks acks)
+internal sealed class Repairer(
+    ReplicaCall call, CellStore store, Supplier supplier, InitialSync initialSync, ReplicationAcks acks, Refusals refusals)
 {
     /// <summary>Buckets exchanged at once with one peer, at most.</summary>
     public const int Window = 32;
@@ -141,8 +143,9 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
         if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) FoundAllEqual(from, common);
         var differing = digests.Equal ? [] : Differing(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
-        // Of a bucket that only this node has, nothing is to come.
-        differing.IntersectWith(digests.Buckets.Select(static digest => digest.Bucket));
+        // Of a bucket that only this node has, nothing is to come but refusals of its old workflows.
+        var theirs = digests.Buckets.Select(static digest => digest.Bucket).ToHashSet();
+        differing.RemoveWhere(bucket => !theirs.Contains(bucket) && refusals.ToAskAbout(bucket).Count == 0);
         initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == call.Placement.Map.Fingerprint);
         Continue(from, exchange);
     }
@@ -293,7 +296,8 @@ internal sealed class Repairer(ReplicaCall call, CellStore store, Supplier suppl
     {
         repair.Request = ++_requests;
         var seen = repair.IsWhole ? null : store.Find(repair.Bucket)?.Context.Clone();
-        call.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), repair.After, repair.Wants));
+        var old = repair.After is null ? refusals.ToAskAbout(repair.Bucket) : [];
+        call.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), repair.After, repair.Wants) { Old = old });
     }
 
     private void AskWaiting(NodeId peer, RepairExchange exchange)

@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Repair;
 using Swim.Core.Tests.Kernel;
 using Swim.Core.Workflows;
 using Xunit;
@@ -108,12 +109,16 @@ public sealed class ForgettingTests
     public void An_old_copy_that_ignores_a_refusal_runs_deleted_jobs_again() =>
         Assert.NotEqual(0, InjectedBugs.Run(Mutant.OldCopyPlansAtOnce, static () => StartFromOldCopy(isOneOwnerDown: true)).Repeated);
 
+    [Fact]
+    public void An_old_copy_that_does_not_ask_runs_deleted_jobs_again() =>
+        Assert.NotEqual(0, InjectedBugs.Run(Mutant.OldCopyAsksNobody, static () => StartFromOldCopy(isOneOwnerDown: true)).Repeated);
+
     private static (int Repeated, long Held) StartFromOldCopy(bool isOneOwnerDown)
     {
         const string Mail = """
             {"tasks":[{"id":"w","wait_for":{"delay":"10s"}},{"id":"a","depends_on":["w"],"tool":"builtin:echo","arguments":{"value":1}}]}
             """;
-        var cluster = new KernelCluster(3, forgetting: _quick);
+        var cluster = new KernelCluster(3, adjust: static (_, usual) => usual with { Forgetting = _quick });
         cluster.RunFor(2_000);
         Assert.IsType<LevelAccepted>(cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.Spoken)));
         for (var key = 0; key < 30; key++) Submit(cluster, Mail, $"mail-{key}");
@@ -125,8 +130,11 @@ public sealed class ForgettingTests
         if (isOneOwnerDown) cluster.Kill(2);
         cluster.Kill(3);
         cluster.SetLogBack(3, copied);
+        // What repair sends back unasked comes too late, if at all.
+        cluster.IsLost = static (from, _, message) => from.Value == 3 && PeerBatch.PartsOf(message).Any(static part => part is RepairCells);
         cluster.Restart(3);
         cluster.RunFor(30_000);
+        cluster.IsLost = static (_, _, _) => false;
         if (isOneOwnerDown) cluster.Revive(2);
         cluster.RunFor(30_000);
         return (cluster.StartsMs.Count - 30, cluster.Replicas[new NodeId(3)].WorkflowCount);

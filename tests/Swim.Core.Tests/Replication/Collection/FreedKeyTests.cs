@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Tests.Kernel;
 using Xunit;
 
@@ -40,6 +41,37 @@ public sealed class FreedKeyTests
     {
         Assert.False(IsLateCellAcknowledged());
         Assert.True(InjectedBugs.Run(Mutant.DiscardedIsAcknowledged, IsLateCellAcknowledged));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_child_runs_at_once_although_its_earlier_tombstone_is_still_there(int nodes)
+    {
+        Assert.True(ChildStays(nodes));
+        Assert.False(InjectedBugs.Run(Mutant.TombstoneBuriesLaterChild, () => ChildStays(nodes)));
+    }
+
+    private static bool ChildStays(int nodes)
+    {
+        var loop = KernelCluster.Submission("""{"tasks":[{"id":"a","foreach":[1,2],"tool":"builtin:echo","arguments":{"value":1}}]}""");
+        var earlier = new KernelCluster(1);
+        earlier.Ask(1, loop);
+        earlier.RunFor(1_000);
+        var child = earlier.Replicas.Values.Single().Find(loop.Id)!.ChildIdOf(0)!.Value;
+
+        var cluster = new KernelCluster(nodes);
+        cluster.RunFor(1_000);
+        var deleted = HlcTimestamp.From(cluster.NowMs - 500, 0);
+        var payload = CellPayloads.Encode(new TombstoneValue(deleted, WorkflowState.Succeeded));
+        var tombstone = new Cell(new CellKey(child, CellKind.Tombstone, default), deleted, new NodeId(9), new(77, 1), payload);
+        for (var node = 1; node <= nodes; node++)
+            cluster.Give(9, node, new PushCells([new DeltaFrame(Buckets.BucketOf(child.Place), 77, 1, 1, [tombstone], null)]));
+        cluster.RunFor(10);
+        Assert.IsType<Submitted>(cluster.Ask(1, loop));
+        cluster.RunFor(3_000);
+        var replicas = cluster.Replicas.Values.Concat(Enumerable.Range(1, nodes).Select(cluster.Recovered));
+        return replicas.All(replica => replica.Find(child) is not null && replica.Find(loop.Id)?.Run?.Outcome == WorkflowState.Succeeded);
     }
 
     private static bool IsLateCellAcknowledged()

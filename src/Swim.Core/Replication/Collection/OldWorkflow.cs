@@ -1,0 +1,30 @@
+using MessagePack;
+using Swim.Core.Clocks;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Collection;
+
+/// <summary>An open workflow that is old enough for the other owners to have finished and forgotten it.</summary>
+internal readonly record struct OldWorkflow(WorkflowId Id, HlcTimestamp Created)
+{
+    private const int Fields = 3;
+
+    public static List<OldWorkflow> ReadList(ref MessagePackReader reader)
+    {
+        var fields = reader.ReadArrayHeader();
+        Malformed.Unless(fields % Fields == 0 && fields <= Fields * WorkflowsRefused.CountMax, "old workflows are a short list of triples");
+        var workflows = new List<OldWorkflow>();
+        for (; fields > 0; fields -= Fields) workflows.Add(new(Packed.ReadIdFields(ref reader), new HlcTimestamp(reader.ReadUInt64())));
+        return workflows;
+    }
+
+    public static void WriteList(ref MessagePackWriter writer, IReadOnlyList<OldWorkflow> workflows)
+    {
+        writer.WriteArrayHeader(Fields * workflows.Count);
+        foreach (var workflow in workflows)
+        {
+            Packed.WriteIdFields(ref writer, workflow.Id);
+            writer.Write(workflow.Created.Value);
+        }
+    }
+}
