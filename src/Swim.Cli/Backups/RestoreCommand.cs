@@ -15,10 +15,14 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
     private readonly Option<string> _data = new("--data") { Description = "Empty directory for the first node's data.", HelpName = "DIR" };
     private readonly Option<string> _cluster = new("--cluster") { Description = "Name of the new cluster; not that of the old one.", HelpName = "NAME" };
     private readonly Option<bool> _check = new("--check") { Description = "Only checks that the file is whole." };
+    private readonly Option<bool> _restamp = new("--restamp") { Description = "Accepts a backup that was made while the clock was ahead." };
 
     public Command Create()
     {
-        var command = new Command("restore", "Makes the first node of a new, paused cluster from a backup.") { _file, _data, _cluster, _check };
+        var command = new Command("restore", "Makes the first node of a new, paused cluster from a backup.")
+        {
+            _file, _data, _cluster, _check, _restamp,
+        };
         command.SetAction((parsed, cancel) => runner.RunHereAsync(parsed, isJson => Run(parsed, isJson, cancel)));
         return command;
     }
@@ -36,7 +40,8 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         var (path, node) = (parsed.GetRequiredValue(_file), parsed.GetValue(_check) ? null : NodeOf(parsed));
         try
         {
-            var (file, restored) = Restore(path, node is null ? null : new RestoredDirectory(node), cancel);
+            var directory = node is null ? null : new RestoredDirectory(node) { TrustsClock = parsed.GetValue(_restamp) };
+            var (file, restored) = Restore(path, directory, cancel);
             var (json, table) = (file.ToJson(path), file.ToTable(path));
             if (restored is not null) Describe(restored, node!, json, table);
             if (isJson) terminal.Out.WriteLine(json.ToJsonString());

@@ -8,7 +8,7 @@ using Command = System.CommandLine.Command;
 
 namespace Swim.Cli.Logs;
 
-/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. Only <c>unseal</c> changes it.</summary>
+/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. <c>unseal</c> and <c>restamp</c> change it.</summary>
 internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
 {
     public Command Create()
@@ -22,6 +22,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
             return look.Faults.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
         }));
         command.Add(Unsealer());
+        command.Add(new RestampCommand(runner, terminal, static directory => Look(directory, StoredBuckets.Verify)).Create(Directory()));
         return command;
     }
 

@@ -34,7 +34,7 @@ internal sealed class CommandServer(
         if (offenders.WhyNot(command, id) is { } setAside) return setAside;
         // Also by a node that is not ready: that may be the reason.
         if (command is ExplainCommand) return serve(asker, command);
-        if (readiness is { HasState: true, IsClockOff: true } && !command.IsRead) return ClockMonitor.Refusal;
+        if (readiness is { HasState: true, IsClockOff: true } && !command.IsRead) return readiness.Clock.Refusal;
         if (!readiness.HasState || (!readiness.IsReady && !command.IsRead))
         {
             if (_deferred.Count < CommandRelay.PendingMax) _deferred.Add((asker, command));

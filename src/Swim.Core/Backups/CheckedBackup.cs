@@ -6,6 +6,9 @@ namespace Swim.Core.Backups;
 /// <param name="Bytes">Its size.</param>
 public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
 {
+    /// <summary>When it ended, by the clock of the node that made it.</summary>
+    public long EndedMs { get; init; } = LatestMs;
+
     /// <summary>Reads all of <paramref name="file"/>, and tells <paramref name="onProgress"/> how many bytes were read.</summary>
     /// <exception cref="BackupException">It is damaged, cut short, or not a backup that this version can restore.</exception>
     public static CheckedBackup Of(Stream file, Action<long> onProgress)
@@ -17,6 +20,6 @@ public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
             onProgress(reader.Offset);
         }
 
-        return new CheckedBackup(reader.Head, Math.Max(latestMs, reader.EndedMs), reader.Offset);
+        return new CheckedBackup(reader.Head, Math.Max(latestMs, reader.EndedMs), reader.Offset) { EndedMs = reader.EndedMs };
     }
 }

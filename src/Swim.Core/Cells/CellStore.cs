@@ -314,6 +314,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var wasUnsaved = _unsaved.Contains(frame.Bucket);
         Merge(IsPossiblyDamaged(frame.Bucket) ? frame with { Context = null } : frame);
         ForgettingCodec.ReadState(ref reader, Open(frame.Bucket).Forgotten, IsPossiblyDamaged(frame.Bucket));
+        clock.Restore(Open(frame.Bucket).Forgotten.Floor);
         if (frame.Context is not null) Packs.ReadIndex(ref reader, Open(frame.Bucket));
         EndRecovery();
         if (!wasUnsaved && !IsPossiblyDamaged(frame.Bucket)) _unsaved.Remove(frame.Bucket);
@@ -385,6 +386,8 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     private void Recover(Forgetting forgetting)
     {
         Packs.LoadAt(Find(forgetting.Bucket), forgetting.Dropped.Concat(forgetting.SetAside).Select(static id => id.Place));
+        // Otherwise a floor that a wrong clock has raised would lie above this node's next submissions.
+        clock.Restore(forgetting.Floor);
         Apply(IsPossiblyDamaged(forgetting.Bucket) ? forgetting with { Floor = HlcTimestamp.Zero } : forgetting);
     }
 

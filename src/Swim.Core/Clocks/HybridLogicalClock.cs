@@ -64,6 +64,13 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
         _ => SkewVerdict.Refuse,
     };
 
+    /// <summary>When something happens that gets this stamp now: at the stamp's time, unless a wrong clock has left the stamps ahead.</summary>
+    internal static long TimeOf(Now now, HlcTimestamp stamp) =>
+        Judge(now, stamp) == SkewVerdict.Accept || InjectedBugs.Is(Mutant.DeadlineOfTwoClocks) ? stamp.PhysicalMs : now.WallMs;
+
+    /// <summary>All that was stamped later than this has been stamped anew.</summary>
+    internal void SetBack(HlcTimestamp latest) => Last = Bound = latest;
+
     /// <summary>Starts no lower than a stamp found in this node's own log.</summary>
     public void Restore(HlcTimestamp durable)
     {

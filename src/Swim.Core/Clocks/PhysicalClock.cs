@@ -1,9 +1,11 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Clocks;
 
 /// <summary>
 /// The physical part of the hybrid logical clock: milliseconds since 1970 that run with the time since boot, suspension included, from the
-/// wall clock's value at the start. So they never go back; a step of the wall clock to an earlier time is not followed at all, and one
-/// forward by more than <see cref="StepMs"/> only on the word of who asked the other nodes (<see cref="Follow"/>): a clock set wrong marks nothing.
+/// wall clock's value at the start. A step of the wall clock by more than <see cref="StepMs"/> is followed only on the word of who asked the
+/// other nodes (<see cref="Follow"/>, <see cref="TakeBack"/>): a clock set wrong marks nothing.
 /// Owned by one caller; it holds no clock itself.
 /// </summary>
 /// <param name="wallMs">The wall clock at the start.</param>
@@ -14,6 +16,7 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
     public const long StepMs = 500;
 
     private long _offsetMs = wallMs - bootMs;
+    private bool _isSlewing;
 
     /// <summary>The milliseconds for this reading of the time since boot.</summary>
     public long Read(long bootMs) => bootMs + _offsetMs;
@@ -23,4 +26,23 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
 
     /// <summary>Takes over a step forward; one that is gone by now is not followed, nor is any backward.</summary>
     public void Follow(long wallMs, long bootMs) => _offsetMs += SteppedMs(wallMs, bootMs);
+
+    /// <summary>How far the wall clock was set back behind them. Once a part of a step is taken back, the rest counts however small.</summary>
+    public long SetBackMs(long wallMs, long bootMs)
+    {
+        var behindMs = Read(bootMs) - wallMs;
+        return behindMs > (_isSlewing ? 0 : StepMs) ? behindMs : 0;
+    }
+
+    /// <summary>Takes over up to <paramref name="mostMs"/> of a step back.</summary>
+    public void TakeBack(long wallMs, long bootMs, long mostMs)
+    {
+        var behindMs = SetBackMs(wallMs, bootMs);
+        _offsetMs -= Math.Min(behindMs, mostMs);
+        _isSlewing = behindMs > mostMs;
+    }
+
+    /// <summary>The time of an input, with the step that was not followed.</summary>
+    public Now NowAt(long ticks, long wallMs, long bootMs) =>
+        new(ticks, Read(bootMs)) { SteppedMs = SteppedMs(wallMs, bootMs), SetBackMs = SetBackMs(wallMs, bootMs) };
 }

@@ -136,7 +136,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
     public void Begin(Now now, Outbox outbox)
     {
-        var away = _call.Placement is null ? TimeSpan.Zero : now.Since(_call.Now.Ticks);
+        var away = _call.Placement is null ? TimeSpan.Zero : SinceLastInput(now);
         _call.Begin(now, outbox);
         if (!HasOpenTurn) _store.Budget.Renew();
         if (away >= PauseMin) _replicator.AskAfterPause(away);
@@ -153,6 +153,14 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         HasOpenTurn = false;
         TellOfSystem(_call.Outbox);
         parts.Planner.Waiting.Tell();
+    }
+
+    // The monotonic clock stands still while the machine sleeps. A step that was followed is no absence.
+    private TimeSpan SinceLastInput(Now now)
+    {
+        var last = _call.Now;
+        var sleptMs = Math.Clamp(now.WallMs - last.WallMs - last.SteppedMs, 0, int.MaxValue);
+        return new TimeSpan(Math.Max(now.Ticks - last.Ticks, sleptMs * Now.TicksPerMs));
     }
 
     private void GoOnOrEnd()

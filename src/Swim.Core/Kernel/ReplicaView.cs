@@ -53,6 +53,12 @@ public abstract class ReplicaView
     /// <summary>How far this node's clock is ahead of the others', in milliseconds, behind where negative, while it is off and originates nothing; 0 while it is not.</summary>
     public long ClockOffByMs => Replicator.Clock.OffByMs;
 
+    /// <summary>How far this node's latest stamp is ahead of the time, in milliseconds, where that is more than 10 s; else 0.</summary>
+    public long StampsAheadMs => Replicator.Clock.StampsAheadMs;
+
+    /// <summary>True while it originates nothing, since its stamps are so far ahead that the other members refuse them.</summary>
+    public bool AreStampsRefused => Replicator.Clock.AreStampsRefused;
+
     /// <summary>How many members refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
     public int RefusedByCount => Replicator.Clock.RefusedBy;
 

@@ -10,6 +10,9 @@ public readonly record struct Now(long Ticks, long WallMs)
     /// <summary>How far the machine's wall clock has stepped ahead of <see cref="WallMs"/>, which does not follow by itself; 0 where it has not.</summary>
     public long SteppedMs { get; init; }
 
+    /// <summary>How far the machine's wall clock was set back behind <see cref="WallMs"/>; 0 where it was not.</summary>
+    public long SetBackMs { get; init; }
+
     /// <summary>Ticks of 100 ns in a millisecond.</summary>
     public const long TicksPerMs = TimeSpan.TicksPerMillisecond;
 

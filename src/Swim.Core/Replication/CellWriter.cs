@@ -18,6 +18,9 @@ internal class CellWriter(ReplicaCall call, CellStore store)
     /// <summary>The stamp of the next write.</summary>
     public HlcTimestamp Tick() => store.Clock.Tick(call.Now);
 
+    /// <inheritdoc cref="HybridLogicalClock.TimeOf"/>
+    public long TimeOf(HlcTimestamp stamp) => HybridLogicalClock.TimeOf(call.Now, stamp);
+
     public Dot Write(CellKey key, byte[] payload) => Write(Tick(), key, payload);
 
     public Dot Write(HlcTimestamp stamp, CellKey key, byte[] payload) => store.Write(call.Self, stamp, key, payload);

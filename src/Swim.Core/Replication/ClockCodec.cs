@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
@@ -22,7 +23,12 @@ internal static class ClockCodec
                 to.Write(tell.WallMs);
                 to.Write(tell.IsRight);
             },
-            static (ref from) => new(from.ReadInt64(), ReadMs(ref from), from.ReadBoolean())));
+            static (ref from) => new(from.ReadInt64(), ReadMs(ref from), from.ReadBoolean()))
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static tell => tell.StepMs != 0,
+                static (ref to, tell) => to.Write(tell.StepMs),
+                static (ref from, tell) => tell with { StepMs = ReadMs(ref from) }));
 
         // Every release takes a clock that is off by one millisecond for a full disk.
         table.Add(MessageType.ClockOff, new WireForm<ClockOff>(

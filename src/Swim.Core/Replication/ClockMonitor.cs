@@ -8,9 +8,9 @@ namespace Swim.Core.Replication;
 /// <summary>
 /// Compares this node's clock with its peers', by asking some of them (Cristian 1989, "Probabilistic Clock Synchronization": their time lies
 /// within half the round trip). While it is off their median by more than <see cref="OffMs"/> this node originates nothing and says so, and others
-/// plan for it; it merges and answers reads. Most of its peers also decide whether a step of its wall clock forward is right.
+/// plan for it; it merges and answers reads. Most of its peers also decide whether a step of its wall clock is right.
 /// </summary>
-internal sealed class ClockMonitor(ReplicaCall call)
+internal sealed partial class ClockMonitor(ReplicaCall call)
 {
     /// <summary>A clock further from the median than this is off: 500 ms, as far ahead as a stamp may be.</summary>
     public const long OffMs = HybridLogicalClock.AcceptAheadMs;
@@ -18,14 +18,12 @@ internal sealed class ClockMonitor(ReplicaCall call)
     /// <summary>How many peers are asked at once.</summary>
     public const int AskedMax = 8;
 
-    /// <summary>What a command that would write is told while the clock is off.</summary>
-    public static readonly Refused Refusal = new(RefusalReason.Unavailable, "CLOCK_OFF", "This node's clock differs from the cluster's by more than 500 ms; it accepts no writes. Correct the clock, or use another node.");
+    private static readonly Refused OffRefusal = new(RefusalReason.Unavailable, "CLOCK_OFF", "This node's clock differs from the cluster's by more than 500 ms; it accepts no writes. Correct the clock, or use another node.");
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UrgentPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SampleLife = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan RoundTripMax = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan StepHold = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OffWordLife = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan RefusalLife = TimeSpan.FromSeconds(60);
 
@@ -34,10 +32,9 @@ internal sealed class ClockMonitor(ReplicaCall call)
     private readonly SortedDictionary<NodeId, long> _refusedBy = [];
     private SortedSet<NodeId> _awaited = [];
     private long _judgeBy, _askAt;
-    private long? _steppedSince;
     private bool _wasRight;
 
-    private readonly record struct Sample(long OffsetMs, bool IsRight, long AtTicks);
+    private readonly record struct Sample(long OffsetMs, bool IsRight, long AtTicks, long StepMs);
 
     /// <summary>How far this clock is ahead of the others', in milliseconds, while it is off; behind where negative; 0 while it is not off.</summary>
     public long OffByMs { get; private set; }
@@ -51,11 +48,17 @@ internal sealed class ClockMonitor(ReplicaCall call)
     /// <summary>How many members refused what this node wrote, in the last minute, since its stamps were too far ahead of their clocks.</summary>
     public int RefusedBy => _refusedBy.Count;
 
-    /// <summary>True once the clock was compared, or there was nobody to ask, and while it is not off.</summary>
-    public bool AcceptsWrites => IsJudged && OffByMs == 0;
+    /// <summary>True once the clock was compared, or there was nobody to ask, and while it is not off and its stamps are not refused.</summary>
+    public bool AcceptsWrites => IsJudged && AheadMs == 0;
+
+    /// <summary>What a command that would write is told while the clock is off, or the stamps are refused.</summary>
+    public Refused Refusal => AreStampsRefused ? StampsRefusal : OffRefusal;
+
+    // What the others are told: to them, stamps that are ahead are the same as a clock that is.
+    private long AheadMs => AreStampsRefused ? StampsAheadMs : OffByMs;
 
     /// <summary>The members that originate nothing, as they say themselves, with this node where it does not: its clock is off, or its disk full.</summary>
-    public IEnumerable<NodeId> Off => OffByMs == 0 && !call.IsDiskFull ? _othersOff.Keys : _othersOff.Keys.Append(call.Self);
+    public IEnumerable<NodeId> Off => AheadMs == 0 && !call.IsDiskFull ? _othersOff.Keys : _othersOff.Keys.Append(call.Self);
 
     /// <summary>The node begins to take part.</summary>
     public void Begin()
@@ -72,21 +75,26 @@ internal sealed class ClockMonitor(ReplicaCall call)
     }
 
     /// <summary>A peer asks for the time.</summary>
-    public void OnAsk(NodeId from, ClockAsk ask) => call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, AcceptsWrites));
+    public void OnAsk(NodeId from, ClockAsk ask)
+    {
+        var stepMs = InjectedBugs.Is(Mutant.StepIsNotTold) ? 0 : StepMs;
+        call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, IsJudged && OffByMs == 0) { StepMs = stepMs });
+    }
 
     /// <summary>A peer told the time; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
     public bool OnTell(NodeId from, ClockTell tell)
     {
-        var before = (AcceptsWrites, OffByMs == 0);
+        var before = (AcceptsWrites, AheadMs == 0);
         var roundTrip = call.Now.Since(tell.AskedTicks);
         _awaited.Remove(from);
         var doubtMs = (long)roundTrip.TotalMilliseconds / 2;
         var offsetMs = tell.WallMs + doubtMs - call.Now.WallMs;
         // On a busy machine all answers are slow. One still counts if its delay cannot explain the difference.
         if (roundTrip >= TimeSpan.Zero && (roundTrip <= RoundTripMax || offsetMs > OffMs + doubtMs || offsetMs < -OffMs - doubtMs))
-            _samples[from] = new Sample(offsetMs, tell.IsRight, call.Now.Ticks);
-        if (IsJudged || _awaited.Count == 0) Judge();
-        return before != (AcceptsWrites, OffByMs == 0);
+            _samples[from] = new Sample(offsetMs, tell.IsRight, call.Now.Ticks, tell.StepMs);
+        // While most agree on a step forward, some have followed it already and others are about to.
+        if (IsJudged ? call.Now.SteppedMs == 0 || !IsStepAgreed : _awaited.Count == 0) Judge();
+        return before != (AcceptsWrites, AheadMs == 0);
     }
 
     /// <summary>A peer says that its clock is off, or is right again; true when that is news.</summary>
@@ -109,18 +117,19 @@ internal sealed class ClockMonitor(ReplicaCall call)
     /// <summary>Time has passed; true when that changed what <see cref="AcceptsWrites"/> or <see cref="Off"/> says.</summary>
     public bool Tend()
     {
-        var before = (AcceptsWrites, OffByMs == 0, _othersOff.Count);
+        var before = (AcceptsWrites, AheadMs == 0, _othersOff.Count);
         Expire(_othersOff);
         Expire(_refusedBy);
         if (!IsJudged && call.Now.Ticks >= _judgeBy) Judge();
         FollowStep();
+        if (IsJudged) JudgeStamps();
         if (call.Now.Ticks >= _askAt)
         {
             _ = Ask();
-            if (OffByMs != 0) Say();
+            if (AheadMs != 0) Say();
         }
 
-        return before != (AcceptsWrites, OffByMs == 0, _othersOff.Count);
+        return before != (AcceptsWrites, AheadMs == 0, _othersOff.Count);
     }
 
     private void Expire(SortedDictionary<NodeId, long> words)
@@ -133,7 +142,7 @@ internal sealed class ClockMonitor(ReplicaCall call)
 
     private List<NodeId> Ask()
     {
-        _askAt = call.Now.After(OffByMs != 0 || _steppedSince is not null ? UrgentPeriod : Period);
+        _askAt = call.Now.After(AheadMs != 0 || _steppedSince is not null ? UrgentPeriod : Period);
         foreach (var (peer, sample) in _samples.ToList())
         {
             if (call.Now.Since(sample.AtTicks) > SampleLife || call.Placement.IsDown(peer)) _samples.Remove(peer);
@@ -151,13 +160,14 @@ internal sealed class ClockMonitor(ReplicaCall call)
     private void Judge()
     {
         IsJudged = true;
-        var believed = _wasRight ? [] : _samples.Values.Where(static sample => sample.IsRight).Select(static sample => sample.OffsetMs).Order().ToList();
-        if (believed.Count == 0 && (!_wasRight || _samples.Count >= 2)) believed = [.. _samples.Values.Select(static sample => sample.OffsetMs).Append(0).Order()];
+        var believed = _wasRight ? [] : _samples.Values.Where(static sample => sample.IsRight).Select(OffsetOf).Order().ToList();
+        if (believed.Count == 0 && (!_wasRight || _samples.Count >= 2)) believed = [.. _samples.Values.Select(OffsetOf).Append(0).Order()];
         if (believed.Count == 0) believed = [0];
         var ahead = -believed[(believed.Count - 1) / 2];
         var was = OffByMs;
         OffByMs = Math.Abs(ahead) > OffMs && !InjectedBugs.Is(Mutant.ClockOffIgnored) ? ahead : 0;
         _wasRight |= OffByMs == 0;
+        JudgeStamps();
         if ((was == 0) == (OffByMs == 0)) return;
         call.Outbox.Notify(new ClockIsOff(OffByMs));
         _askAt = call.Now.Ticks;
@@ -167,38 +177,10 @@ internal sealed class ClockMonitor(ReplicaCall call)
     /// <summary>Tells the others whether this node originates nothing, so that they act for it.</summary>
     public void Say()
     {
-        var off = new ClockOff(OffByMs) { IsDiskFull = OffByMs == 0 && call.IsDiskFull };
+        var off = new ClockOff(AheadMs) { IsDiskFull = AheadMs == 0 && call.IsDiskFull };
         foreach (var peer in call.Placement.LivePeers) call.Send(peer, off);
     }
-
-    // What was asked before the step is as good: offsets are against the clock that did not follow.
-    private void FollowStep()
-    {
-        if (call.Now.SteppedMs == 0)
-        {
-            _steppedSince = null;
-            return;
-        }
-
-        if (_steppedSince is null)
-        {
-            _steppedSince = call.Now.Ticks;
-            _askAt = call.Now.Ticks;
-            return;
-        }
-
-        var agree = _samples.Values.Count(sample => Math.Abs(sample.OffsetMs - call.Now.SteppedMs) <= OffMs);
-        var isAlone = _samples.Count == 0 && call.Now.Since(_steppedSince.Value) >= StepHold;
-        if (!isAlone && 2 * agree <= _samples.Count) return;
-        call.Outbox.Add(new FollowClockStep());
-        _steppedSince = null;
-        _samples.Clear();
-        _askAt = call.Now.Ticks;
-    }
 }
-
-/// <summary>The wall clock's step forward is right: the host's <see cref="PhysicalClock"/> is to follow it.</summary>
-public sealed record FollowClockStep : Output;
 
 /// <summary>This node's clock is ahead of the others' by <paramref name="ByMs"/> (behind where negative), so that it originates nothing; 0: it is right again.</summary>
 public sealed record ClockIsOff(long ByMs) : Notice;
@@ -214,7 +196,11 @@ public sealed record ClockAsk(long AskedTicks) : PeerMessage;
 /// <param name="AskedTicks">That of the question.</param>
 /// <param name="WallMs">Milliseconds since 1970 by the physical part of its clock.</param>
 /// <param name="IsRight">True when that node found its own clock right.</param>
-public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage;
+public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage
+{
+    /// <summary>The step of that node's wall clock that it has not followed, back where negative; 0 for none.</summary>
+    public long StepMs { get; init; }
+}
 
 /// <summary>
 /// Whether the sender originates nothing, and why: its clock is off by so many milliseconds, or its disk is full. Said every second

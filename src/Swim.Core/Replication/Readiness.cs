@@ -30,8 +30,8 @@ internal sealed class Readiness(ReplicaCall call)
 
     private bool HasExchangedAll => _started && (_awaited.Count == 0 || InjectedBugs.Is(Mutant.PlansBeforeExchange));
 
-    /// <summary>True when it may not write, since its clock is off.</summary>
-    public bool IsClockOff => Clock.OffByMs != 0 && !Clock.AcceptsWrites;
+    /// <summary>True when it may not write, since its clock is off or its stamps are refused.</summary>
+    public bool IsClockOff => Clock.OffByMs != 0 || Clock.AreStampsRefused;
 
     /// <summary>Somebody cannot be asked: nobody knows what that one has seen of this node.</summary>
     public void Miss() => _hasMissed = true;

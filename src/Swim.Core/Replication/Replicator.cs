@@ -34,7 +34,7 @@ internal sealed class Replicator
         (_call, _store, _memory, _listener) = (call, store, writes.Memory, listener);
         Views = new RingViews(call);
         Acks = new ReplicationAcks(call, store);
-        Clock = new ClockMonitor(call);
+        Clock = new ClockMonitor(call) { Stamps = store.Clock };
         Jobs = new HistoryJobs(call);
         Loads = new PackLoads(call, store, Jobs);
         Arrivals = new SealedArrivals(call, store, Loads);
@@ -246,7 +246,9 @@ internal sealed class Replicator
                 _answers.OnAsk(from, ask);
                 break;
             case RepairCells cells:
+                var before = Intake.TooFarAheadCount;
                 OnRepairCells(from, cells);
+                if (Intake.TooFarAheadCount > before) OnRepairRefused(from);
                 break;
             case RepairSketchAsk ask:
                 _answers.OnSketchAsk(from, ask);
@@ -356,6 +358,14 @@ internal sealed class Replicator
         }
 
         if (Clock.OnOff(from, off)) OnClocks();
+    }
+
+    // A member that says itself that it is ahead cannot complete an exchange, and must not keep this node from working.
+    private void OnRepairRefused(NodeId from)
+    {
+        if (!Clock.AcceptsWrites || !Clock.Off.Contains(from)) return;
+        InitialSync.GiveUp(from);
+        if (Readiness.OnExchanged(from, isDown: true)) BecomeReady();
     }
 
     // Whose clock is off acts for nothing: others plan what it planned, or it plans again.

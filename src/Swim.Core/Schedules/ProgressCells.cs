@@ -11,15 +11,15 @@ namespace Swim.Core.Schedules;
 /// </summary>
 internal static class ProgressCells
 {
-    /// <summary>Copies count only for ticks after <paramref name="sinceMs"/>, and for the backfill with that stamp.</summary>
-    public static ScheduleProgress Read(WorkflowCells cells, long sinceMs, ulong? backfill)
+    /// <summary>Copies count only for ticks between the two times, and for the backfill with that stamp.</summary>
+    public static ScheduleProgress Read(WorkflowCells cells, long sinceMs, long untilMs, ulong? backfill)
     {
         var furthest = default(ScheduleProgress);
         foreach (var cell in cells.OfKind(CellKind.ScheduleProgress))
         {
             var one = CellPayloads.Read(cell, ScheduleProgress.Read);
             if (cell.Key.Subkey == default) furthest = one;
-            if (one.TickMs > Math.Max(sinceMs, furthest.TickMs))
+            if (one.TickMs > Math.Max(sinceMs, furthest.TickMs) && one.TickMs <= untilMs)
                 furthest = one with { Backfill = furthest.Backfill, BackfilledMs = furthest.BackfilledMs };
             if (one.Backfill == backfill && (furthest.Backfill != backfill || one.BackfilledMs > furthest.BackfilledMs))
                 furthest = furthest with { Backfill = one.Backfill, BackfilledMs = one.BackfilledMs };

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -20,6 +21,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
     private readonly SortedDictionary<WorkflowId, Entry> _entries = [];
     private readonly SortedSet<WorkflowId> _ofOthers = [];
+    private readonly ClockJumps _jumps = new();
     private int _firing;
 
     /// <summary>Those that are held here and not deleted.</summary>
@@ -53,6 +55,8 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     /// <summary>Time has passed, or a firing has ended.</summary>
     public void Tend()
     {
+        // The next ticks were found by a time that has not come.
+        if (_jumps.Take(call.Now) < -HybridLogicalClock.HoldAheadMs) _entries.Keys.ToList().ForEach(Note);
         for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
         {
             if (IsOfOthers(id)) _ofOthers.Add(id);

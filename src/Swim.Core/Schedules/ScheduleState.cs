@@ -1,5 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -27,7 +28,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     public StoredSchedule Stored => stored;
 
     public ScheduleProgress Progress { get; } =
-        ProgressCells.Read(cells, stored.SinceMs, cells.Find(CellKind.Backfill, default)?.Timestamp.Value);
+        ProgressCells.Read(cells, stored.SinceMs, FutureMs(call), cells.Find(CellKind.Backfill, default)?.Timestamp.Value);
 
     public bool IsPaused => _pause is not null && CellPayloads.Read(_pause, static (ref from) => from.ReadBoolean());
 
@@ -36,7 +37,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     private long NowMs => call.Now.WallMs;
 
-    private long FromMs => Math.Max(Math.Max(Progress.TickMs, stored.SinceMs), _pause?.Timestamp.PhysicalMs ?? 0);
+    private long FromMs => Math.Max(Math.Max(Past(Progress.TickMs), stored.SinceMs), Past(_pause?.Timestamp.PhysicalMs ?? 0));
 
     // What is left of the backfill; zero for nothing.
     private TickRange Backfill
@@ -104,6 +105,12 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
             Zone = ZoneAt(Timetables.TickOf(key) ?? NowMs),
         };
     }
+
+    private static long FutureMs(ReplicaCall call) =>
+        InjectedBugs.Is(Mutant.ScheduleWaitsForFutureTick) ? long.MaxValue : call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
+
+    // Only a wrong clock puts a tick or a resume into the future. The schedule then goes on with the ticks that are not missed.
+    private long Past(long ms) => ms > FutureMs(call) ? NowMs - stored.Timing.JitterMs - LateMs : ms;
 
     // An older member would plan the run without it, and a run must read the same values on every owner.
     private RunZone? ZoneAt(long unixMs) => Ticks is { } ticks && NeededLevel.WhyNot(call, RunZone.Level) is null

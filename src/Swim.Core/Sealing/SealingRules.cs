@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -22,7 +23,7 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
 
         bool MaySeal(WorkflowCells cells)
         {
-            if (!IsOver(cells, bucket, endedByMs) || isInUse(cells.Id) || !IsSeen(cells, bucket)) return false;
+            if (!IsOver(cells, bucket, HasEndedAhead(cells) ? long.MaxValue : endedByMs) || isInUse(cells.Id) || !IsSeen(cells, bucket)) return false;
             if (!runs.MayHaveWork(cells.Id) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
             // Only its planner can settle that, and does so as soon as it has the cells.
             var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);
@@ -36,6 +37,10 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
 
     /// <summary>True where the workflow's own cells let it go, and it has ended by that time.</summary>
     public static bool IsOver(WorkflowCells cells, Bucket bucket, long byMs) => HasEnded(cells, byMs) && HasAncestors(cells, bucket);
+
+    // Stamps that a wrong clock has left in the future must not keep the memory full until then.
+    private bool HasEndedAhead(WorkflowCells cells) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside
+        && DerivedRun.Of(cells).Summary?.FinishedMs > call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
     // A failed undo is a debt, which is never deleted and which every overview counts.
     private static bool HasEnded(WorkflowCells cells, long byMs) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside

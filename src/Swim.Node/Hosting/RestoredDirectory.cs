@@ -15,6 +15,9 @@ internal sealed class RestoredDirectory(NodeOptions node)
 {
     private const string LockName = "lock";
 
+    /// <summary>True where the operator says that this machine's clock is right, although the backup ended later than now.</summary>
+    public bool TrustsClock { get; init; }
+
     /// <summary>Looks at the directory without changing it.</summary>
     /// <exception cref="DiskException">It has something that a restore must not touch.</exception>
     public void CheckIsFree()
@@ -37,8 +40,10 @@ internal sealed class RestoredDirectory(NodeOptions node)
         try
         {
             Empty(disk);
-            var restore = new Restore(disk, Identity.Open(disk).Id, node.Memory.Bytes) { OnProgress = onProgress };
+            var self = Identity.Open(disk).Id;
+            var restore = new Restore(disk, self, node.Memory.Bytes) { OnProgress = onProgress };
             var restored = restore.Run(file, HostClock.Now, new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));
+            if (IsAhead(backup.LatestMs)) new Restamping(disk, self, node.Memory.Bytes).Run(HostClock.Now.WallMs);
             RestoreMarks.End(disk, node.Cluster);
             return restored;
         }
@@ -49,6 +54,8 @@ internal sealed class RestoredDirectory(NodeOptions node)
             throw;
         }
     }
+
+    private static bool IsAhead(long unixMs) => unixMs - HostClock.Now.WallMs > HybridLogicalClock.HoldAheadMs;
 
     private static bool IsOwn(string name) => RestoreMarks.IsOfRestore(name) || Identity.IsItsFile(name);
 
@@ -69,9 +76,8 @@ internal sealed class RestoredDirectory(NodeOptions node)
     {
         if (backup.Head.Cluster == node.Cluster)
             return $"It is of the cluster '{node.Cluster}'. Give the new cluster another name, or surviving nodes of the old one could join it.";
-        var aheadMs = backup.LatestMs - HostClock.Now.WallMs;
-        return aheadMs <= HybridLogicalClock.HoldAheadMs
-            ? null
-            : $"It is {aheadMs / 1_000} s ahead of this machine's clock, so nodes would refuse its data. Correct the clock.";
+        if (TrustsClock || !IsAhead(backup.EndedMs)) return null;
+        return $"It is {(backup.EndedMs - HostClock.Now.WallMs) / 1_000} s ahead of this machine's clock, so nodes would refuse its data. "
+            + "Correct the clock. If it is right, add --restamp.";
     }
 }

@@ -61,6 +61,7 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile string? _whyUnsettled;
     private volatile bool _isClockOff;
+    private volatile bool _areStampsRefused;
     private volatile bool _isClusterPaused;
     private volatile bool _isDiskFull;
     private volatile bool _waitsForDisk;
@@ -165,6 +166,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
     public bool IsClockOff => _isClockOff;
+
+    /// <inheritdoc cref="ReplicaView.AreStampsRefused"/>
+    public bool AreStampsRefused => _areStampsRefused;
 
     /// <summary>True from a restore until the cluster is resumed.</summary>
     public bool IsClusterPaused => _isClusterPaused;
@@ -404,6 +408,7 @@ internal sealed class StateLoop : IDisposable
         _isClusterPaused = _replica.IsClusterPaused;
         while (_kernel.TryTake(out var output)) Carry(output!);
         _isClockOff = _replica.ClockOffByMs != 0;
+        _areStampsRefused = _replica.AreStampsRefused;
         _whyUnsettled = _replica.WhyUnsettled;
         _pools = _replica.Pools;
         _revoked = _replica.RevokedTokens;
@@ -458,6 +463,9 @@ internal sealed class StateLoop : IDisposable
                 break;
             case WorkerOutput said:
                 Connections.Send(said);
+                break;
+            case TakeClockBack back:
+                HostClock.TakeBack(back.MostMs);
                 break;
             case FollowClockStep:
                 HostClock.FollowStep();

@@ -39,6 +39,9 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// <summary>How far this node's clock is ahead of the others', behind where negative, while it is off by so much that it originates nothing.</summary>
     public long ClockOffMs { get; init; }
 
+    /// <inheritdoc cref="ReplicaView.StampsAheadMs"/>
+    public long StampsAheadMs { get; init; }
+
     /// <summary>Members that refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
     public int ClockRefusedBy { get; init; }
 
@@ -137,6 +140,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
         LostCells = replica.Lost.Cells,
         LostWorkflows = replica.Lost.Workflows,
         ClockOffMs = replica.ClockOffByMs,
+        StampsAheadMs = replica.StampsAheadMs,
         ClockRefusedBy = replica.RefusedByCount,
         CheckpointBytes = disk.CheckpointBytes,
         FramesHeld = replica.HeldFrameCount,

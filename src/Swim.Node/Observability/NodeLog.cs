@@ -77,6 +77,10 @@ internal sealed partial class NodeLog(ILogger logger)
             case CellsLost m: UnreplicatedData(m.Cells, m.Workflows); break;
             case ClockIsOff { ByMs: 0 }: ClockRight(); break;
             case ClockIsOff m: ClockOff(m.ByMs); break;
+            case StampsAreAhead { ByMs: 0 }: StampsRight(); break;
+            case StampsAreAhead { AreRefused: true } m: StampsAheadAndRefused(m.ByMs); break;
+            case StampsAreAhead m: StampsAhead(m.ByMs); break;
+            case ClockWasSetBack m: ClockSetBack(m.ByMs); break;
             case RollbackDetected m: DiskSetBack(m.Teller); break;
             case StampRefused m: StampRefused(m.By, m.AheadMs); break;
             case UdpBroken m: UdpBroken(m.Name, m.Id, m.Way); break;
@@ -129,6 +133,24 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(1016, LogLevel.Error, "Node {By} rejects writes of this node: their timestamps are {AheadMs} ms ahead of its clock. Check both clocks")]
     public partial void StampRefused(NodeId by, long aheadMs);
+
+    [LoggerMessage(1070, LogLevel.Error,
+        "This node's data has timestamps {ByMs} ms in the future, which the others reject: it accepts no writes. "
+        + "Check the clocks. If they are right, stop the node and run 'swim log restamp' on its data directory")]
+    public partial void StampsAheadAndRefused(long byMs);
+
+    [LoggerMessage(1071, LogLevel.Error,
+        "This node's data has timestamps {ByMs} ms in the future: until then majority tasks wait, and nothing expires. "
+        + "Check the clock. If it is right, stop the node and run 'swim log restamp' on its data directory")]
+    public partial void StampsAhead(long byMs);
+
+    [LoggerMessage(1072, LogLevel.Information, "The timestamps of this node's data are no longer in the future")]
+    public partial void StampsRight();
+
+    [LoggerMessage(1073, LogLevel.Warning,
+        "The clock was set back by {ByMs} ms. This node's time runs 1 % slower until they agree. "
+        + "To follow at once, stop all nodes and run 'swim log restamp' on each data directory")]
+    public partial void ClockSetBack(long byMs);
 
     [LoggerMessage(1017, LogLevel.Error, "Node {Teller} has writes of this node that are missing on this disk, as after a restore from a backup. This node gets a new writer ID and copies the missing data from the others")]
     public partial void DiskSetBack(NodeId teller);

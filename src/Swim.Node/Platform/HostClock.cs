@@ -17,7 +17,7 @@ internal static class HostClock
         {
             var ticks = (long)(Stopwatch.GetTimestamp() * ((double)TimeSpan.TicksPerSecond / Stopwatch.Frequency));
             var (wall, boot) = (WallMs, BootMs);
-            lock (Gate) return new Now(ticks, Physical.Read(boot)) { SteppedMs = Physical.SteppedMs(wall, boot) };
+            lock (Gate) return Physical.NowAt(ticks, wall, boot);
         }
     }
 
@@ -26,6 +26,13 @@ internal static class HostClock
     {
         var (wall, boot) = (WallMs, BootMs);
         lock (Gate) Physical.Follow(wall, boot);
+    }
+
+    /// <summary>Takes over up to so much of a step of the wall clock back.</summary>
+    public static void TakeBack(long mostMs)
+    {
+        var (wall, boot) = (WallMs, BootMs);
+        lock (Gate) Physical.TakeBack(wall, boot, mostMs);
     }
 
     /// <summary>Milliseconds since the machine started, those it slept included, which .NET's own clocks leave out.</summary>

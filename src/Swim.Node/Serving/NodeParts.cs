@@ -56,6 +56,8 @@ internal sealed record NodeParts(
         Watchdog.Stall is { } stall ? $"{stall} Restart the node."
         : !Membership.IsReady ? WhyNotJoined
         : State.IsClockOff ? "The node's clock differs from the cluster's; it accepts no writes. Correct the clock."
+        : State.AreStampsRefused ? "The node's data has timestamps in the future; it accepts no writes. "
+            + "Check the clocks. If they are right, stop the node and run 'swim log restamp' on its data directory."
         : State.IsDiskFull ? "The node's disk is full; it accepts no writes. Free some space."
         : null;
 

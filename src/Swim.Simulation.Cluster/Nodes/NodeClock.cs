@@ -18,12 +18,15 @@ internal sealed class NodeClock(Timeline timeline, MachineClock machine, long or
         get
         {
             var (wall, boot) = (machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks));
-            return new Now(timeline.Ticks + originTicks, _physical.Read(boot)) { SteppedMs = _physical.SteppedMs(wall, boot) };
+            return _physical.NowAt(timeline.Ticks + originTicks, wall, boot);
         }
     }
 
     /// <summary>Follows a step of the wall clock forward.</summary>
     public void FollowStep() => _physical.Follow(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks));
+
+    /// <summary>Follows up to so much of a step back.</summary>
+    public void TakeBack(long mostMs) => _physical.TakeBack(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), mostMs);
 
     /// <summary>The virtual time at which the monotonic clock shows <paramref name="ticks"/>.</summary>
     public long ToVirtual(long ticks) => ticks - originTicks;

@@ -243,6 +243,9 @@ internal sealed class StateHost
             case WorkerOutput said:
                 _workers[(int)said.Connection](said);
                 break;
+            case TakeClockBack back:
+                _clock.TakeBack(back.MostMs);
+                break;
             case FollowClockStep:
                 _clock.FollowStep();
                 break;

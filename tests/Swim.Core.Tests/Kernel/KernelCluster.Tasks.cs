@@ -18,7 +18,7 @@ internal sealed partial class KernelCluster
     {
         var failure = new TaskFailure("STOPPED", "It was told to stop.", false);
         var outcome = new AttemptOutcome(AttemptOutcomeKind.Stopped, Written(stop.Attempt).Encode(), failure, Now.WallMs, Now.WallMs);
-        kernel.OnTaskFinished(Now, stop.Attempt, outcome);
+        kernel.OnTaskFinished(NowOf(node), stop.Attempt, outcome);
     });
 
     private void Run(NodeId node, StartTask task)
@@ -29,7 +29,7 @@ internal sealed partial class KernelCluster
         var arguments = (JsonObject)JsonNode.Parse(task.Arguments.Span)!;
         var outcome = Tool?.Invoke((int)node.Value, arguments) ?? BuiltinTools.Run(task.Tool, arguments);
         var began = Now.WallMs;
-        After(node, outcome.Delay.Ticks, kernel => kernel.OnTaskFinished(Now, task.Attempt, new AttemptOutcome(
+        After(node, outcome.Delay.Ticks, kernel => kernel.OnTaskFinished(NowOf(node), task.Attempt, new AttemptOutcome(
             outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed,
             outcome.IsSuccess ? outcome.OutputJson : Written(task.Attempt).Encode(),
             outcome.Failure is { } failure

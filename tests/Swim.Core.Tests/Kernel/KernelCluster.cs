@@ -138,7 +138,7 @@ internal sealed partial class KernelCluster
     {
         var id = ++_command;
         var to = new NodeId((ulong)node);
-        _kernels[to].OnCommand(Now, id, command);
+        _kernels[to].OnCommand(NowOf(to), id, command);
         Drain(to);
         return id;
     }
@@ -147,7 +147,7 @@ internal sealed partial class KernelCluster
     public Reply? AnswerTo(long command) => _answers.GetValueOrDefault(command);
 
     /// <summary>A node that is no part of the cluster says something to one.</summary>
-    public void Give(int from, int to, PeerMessage message) => After(new NodeId((ulong)to), 0, kernel => kernel.OnMessage(Now, new NodeId((ulong)from), message));
+    public void Give(int from, int to, PeerMessage message) => After(new NodeId((ulong)to), 0, kernel => kernel.OnMessage(NowOf(new NodeId((ulong)to)), new NodeId((ulong)from), message));
 
     /// <summary>What an owner answers to a command that a node which is no part of the cluster passes on to it.</summary>
     public Reply AskOwner(int owner, Command command)
@@ -200,7 +200,7 @@ internal sealed partial class KernelCluster
         var id = new NodeId((ulong)node);
         Start(id);
         var self = MembersAsSeenBy(new NodeId(1))[new NodeId(1)] with { Id = id };
-        _kernels[id].OnMembers(Now, new MembersSnapshot(1, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty.Add(id, self), 1));
+        _kernels[id].OnMembers(NowOf(id), new MembersSnapshot(1, ImmutableSortedDictionary<NodeId, MemberRecord>.Empty.Add(id, self), 1));
         Drain(id);
     }
 
@@ -216,7 +216,7 @@ internal sealed partial class KernelCluster
     {
         var id = new NodeId((ulong)node);
         _dead.Remove(id);
-        _kernels[id].OnPersisted(Now, _kernels[id].Appended);
+        _kernels[id].OnPersisted(NowOf(id), _kernels[id].Appended);
         Start(id);
         TellMembers();
     }
@@ -226,6 +226,7 @@ internal sealed partial class KernelCluster
     {
         var id = new NodeId((ulong)node);
         _kernels[id] = new StateKernel(id, Replicas[id] = Recovered(node), new SchedulerCore(MetaOf(id).Slots));
+        ReadClockAnew(id);
         _kernels[id].OnRecovered(_logs[id].Count);
         Revive(node);
     }
@@ -268,7 +269,7 @@ internal sealed partial class KernelCluster
     public void SetDraining(int node, bool isDraining)
     {
         var id = new NodeId((ulong)node);
-        _kernels[id].Drain(Now, isDraining);
+        _kernels[id].Drain(NowOf(id), isDraining);
         Drain(id);
     }
 
@@ -287,7 +288,7 @@ internal sealed partial class KernelCluster
 
     private void Start(NodeId id)
     {
-        _kernels[id].Start(Now);
+        _kernels[id].Start(NowOf(id));
         Drain(id);
     }
 
@@ -308,7 +309,7 @@ internal sealed partial class KernelCluster
     {
         foreach (var (id, kernel) in _kernels.Where(kernel => !_dead.Contains(kernel.Key) && !_absent.Contains(kernel.Key) && to?.Contains((int)kernel.Key.Value) != false))
         {
-            kernel.OnMembers(Now, new MembersSnapshot(1, MembersAsSeenBy(id), 1));
+            kernel.OnMembers(NowOf(id), new MembersSnapshot(1, MembersAsSeenBy(id), 1));
             Drain(id);
         }
     }
@@ -349,24 +350,25 @@ internal sealed partial class KernelCluster
             {
                 case Persist persist:
                     _logs[node].Add(persist.Record);
-                    After(node, Now.TicksPerMs, PersistedUpTo(kernel));
+                    After(node, Now.TicksPerMs, PersistedUpTo(node, kernel));
                     break;
                 case SendToPeer send: Deliver(node, send); break;
-                case SetTimer timer: After(node, timer.DueTicks - _ticks, k => k.OnTimer(Now, timer.Timer)); break;
+                case SetTimer timer: After(node, timer.DueTicks - _ticks, k => k.OnTimer(NowOf(node), timer.Timer)); break;
                 case StartTask task: Run(node, task); break;
                 case StopTask stop: Stop(node, stop); break;
                 case RemovalsChanged removals: Removed[node] = removals.Removals; break;
                 case Notice notice: Notices.Add(notice); break;
                 case Answer answer: _answers.Add(answer.CommandId, answer.Reply); break;
+                case FollowClockStep or TakeClockBack: Follow(node, output); break;
                 default: break;
             }
         }
     }
 
-    private Action<StateKernel> PersistedUpTo(StateKernel kernel)
+    private Action<StateKernel> PersistedUpTo(NodeId node, StateKernel kernel)
     {
         var position = kernel.Appended;
-        return k => k.OnPersisted(Now, position);
+        return k => k.OnPersisted(NowOf(node), position);
     }
 
     private void Deliver(NodeId from, SendToPeer send)
@@ -377,7 +379,7 @@ internal sealed partial class KernelCluster
         if (send.To == _stranger) _strangerHeard = message;
         if (!_kernels.ContainsKey(send.To)) return;
         if (IsCut(from, send.To) || Loses(send) || IsLost(from, send.To, message!)) return;
-        After(send.To, Now.TicksPerMs / 2, kernel => kernel.OnMessage(Now, from, message!));
+        After(send.To, Now.TicksPerMs / 2, kernel => kernel.OnMessage(NowOf(send.To), from, message!));
     }
 
     /// <summary>A new life of a node from its log, so many ms from now, with nobody around but the test.</summary>

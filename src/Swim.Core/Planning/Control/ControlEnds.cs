@@ -22,7 +22,7 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
     {
         var (cells, task) = (scope.Cells, scope.Task!.Value);
         var stamp = NextToken(cells, task);
-        var detail = ControlStatus.Encode(follows) with { Token = stamp.Value, StartedUnixMs = stamp.PhysicalMs };
+        var detail = ControlStatus.Encode(follows) with { Token = stamp.Value, StartedUnixMs = writes.TimeOf(stamp) };
         var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, stamp, call.Self, detail);
         writes.WriteStatus(cells.Id, task, stamp, status);
         writes.WriteInputs(

@@ -126,9 +126,20 @@ internal sealed class ControlFlow
 
     private void WatchTime(WorkflowCells cells, TimeSpan timeout)
     {
-        var leftMs = (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + (long)timeout.TotalMilliseconds - _call.Now.WallMs;
+        var leftMs = (long)timeout.TotalMilliseconds - AgeMs(cells);
         if (leftMs > 0) Agenda.After(leftMs, cells.Id);
         else if (!InjectedBugs.Is(Mutant.TimeoutForgotten)) _writes.WriteStop(cells, StopCause.Timeout);
+    }
+
+    // A stamp in the future tells no age. The time since this planner first saw that stamp is never too long.
+    private long AgeMs(WorkflowCells cells)
+    {
+        var (begun, run) = (cells.Entered?.Timestamp ?? cells.Created, cells.Run!);
+        var ageMs = _call.Now.WallMs - begun.PhysicalMs;
+        if (_writes.TimeOf(begun) < begun.PhysicalMs && run.Memory.SeenAhead.Stamp != begun.Value)
+            run.Memory.SeenAhead = (begun.Value, _call.Now.Ticks);
+        if (!run.HasMemory || run.Memory.SeenAhead.Stamp != begun.Value) return ageMs;
+        return Math.Max(ageMs, (long)_call.Now.Since(run.Memory.SeenAhead.Ticks).TotalMilliseconds);
     }
 
     private void Resume(WorkflowCells root, SortedSet<WorkflowId> held)

@@ -1,25 +1,31 @@
+using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 
 namespace Swim.Core.Planning.Queue;
 
-/// <summary>At most one deadline for each task.</summary>
+/// <summary>
+/// At most one deadline for each task. Deadlines stand for wall time, so they come nearer when the wall clock jumps forward and the
+/// monotonic clock does not, as after a sleep.
+/// </summary>
 internal sealed class Deadlines(ReplicaCall call)
 {
     private readonly SortedSet<(long Ticks, WorkflowId Workflow, int Task)> _ordered = [];
     private readonly Dictionary<TaskRef, long> _ticks = [];
+    private readonly ClockJumps _jumps = new();
+    private long _skippedTicks;
 
     /// <summary>When the first is due.</summary>
-    public long NextTicks => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.Ticks;
+    public long NextTicks => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.Ticks - SkippedTicks();
 
     /// <summary>Those that are due by then, in their order.</summary>
     public IEnumerable<TaskRef> DueBy(long ticks) =>
-        _ordered.TakeWhile(one => one.Ticks <= ticks).Select(static one => new TaskRef(one.Workflow, one.Task));
+        _ordered.TakeWhile(one => one.Ticks - SkippedTicks() <= ticks).Select(static one => new TaskRef(one.Workflow, one.Task));
 
     public void Add(TaskRef task, TimeSpan after)
     {
         Remove(task);
-        _ordered.Add((_ticks[task] = call.Now.After(after), task.Workflow, task.Task));
+        _ordered.Add((_ticks[task] = call.Now.After(after) + SkippedTicks(), task.Workflow, task.Task));
     }
 
     public void Remove(TaskRef task)
@@ -34,5 +40,13 @@ internal sealed class Deadlines(ReplicaCall call)
         var task = new TaskRef(_ordered.Min.Workflow, _ordered.Min.Task);
         Remove(task);
         return task;
+    }
+
+    // The sum of all jumps forward. Deadlines are stored with it, so that a jump moves them all at once.
+    private long SkippedTicks()
+    {
+        var jumpMs = _jumps.Take(call.Now);
+        if (jumpMs > 0 && !InjectedBugs.Is(Mutant.JumpWakesNobody)) _skippedTicks += jumpMs * Now.TicksPerMs;
+        return _skippedTicks;
     }
 }

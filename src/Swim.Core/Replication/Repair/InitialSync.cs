@@ -87,6 +87,13 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
             wait.DeadlineTicks = Math.Min(wait.DeadlineTicks, call.Now.After(call.Settings.ReadyTimeout));
     }
 
+    /// <summary>No exchange with that member can end, so it is waited for no longer.</summary>
+    public void GiveUp(NodeId peer)
+    {
+        if (!_waits.TryGetValue(peer, out var wait)) return;
+        foreach (var bucket in wait.Buckets.Members) Settle(peer, bucket, isAnswered: false);
+    }
+
     /// <summary>All that the member holds of the bucket is here. Nobody gains the system bucket, which every member holds: it is not waited for.</summary>
     public void OnExchanged(NodeId peer, int bucket)
     {

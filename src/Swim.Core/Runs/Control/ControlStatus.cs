@@ -24,9 +24,12 @@ internal static class ControlStatus
     public static TaskStatusDetail Encode(Followed followed) => followed switch
     {
         FollowedChild child => TaskStatusDetail.Empty with { ExecutorEpoch = child.Id.Content, RetryAtUnixMs = child.Round },
-        FollowedWait wait => TaskStatusDetail.Empty with { ExecutorEpoch = wait.EventsAfter, RetryAtUnixMs = wait.DeadlineMs },
+        FollowedWait wait => With(TaskStatusDetail.Empty, wait),
         _ => throw new InvariantException("all that can be followed has bytes"),
     };
+
+    public static TaskStatusDetail With(TaskStatusDetail detail, FollowedWait wait) =>
+        detail with { ExecutorEpoch = wait.EventsAfter, RetryAtUnixMs = wait.DeadlineMs };
 
     extension(TaskStatus status)
     {

@@ -26,7 +26,7 @@ internal static class Events
         var named = root.From(CellKind.Event, new Subkey(StableHash.Of(name))).ToList();
         root.Home!.Budget.Spend((long)named.Count * CallBudget.OfItem);
         var copies = named.GroupBy(static cell => cell.Key.Subkey.B)
-            .Where(same => Counts(same.First().Timestamp, wait)).MinBy(static same => same.First().Timestamp);
+            .Where(same => Counts(same.First(), wait)).MinBy(static same => same.First().Timestamp);
         var payloads = copies?.Select(static cell => CellPayloads.Read(cell, EventValue.Read).Payload);
         return payloads is null ? null : (copies!.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);
     }
@@ -46,6 +46,6 @@ internal static class Events
     private static ulong RoundOf(WorkflowCells? cells, int generation) =>
         StableHash.Of(cells?.Lineage is { } lineage ? RoundOf(cells.Parent, lineage.Round) : 0, (ulong)generation);
 
-    private static bool Counts(HlcTimestamp stamp, FollowedWait wait) =>
-        stamp.Value > wait.EventsAfter && (wait.DeadlineMs == 0 || stamp.PhysicalMs < wait.DeadlineMs);
+    private static bool Counts(Cell sent, FollowedWait wait) =>
+        sent.Timestamp.Value > wait.EventsAfter && (wait.DeadlineMs == 0 || EventValue.TimeOf(sent) < wait.DeadlineMs);
 }

@@ -31,6 +31,9 @@ internal sealed class RunMemory
     /// <summary>Of a top-level workflow: the tasks of its tree. Unless exact, those of past rounds may be among them.</summary>
     public (int Count, bool IsExact)? Tree { get; set; }
 
+    /// <summary>The stamp from which its timeout counts, where that was in the future, and when it was first seen.</summary>
+    public (ulong Stamp, long Ticks) SeenAhead { get; set; }
+
     /// <summary>Another node may have planned meanwhile.</summary>
     public void Doubt() => (NewEvents, Tree) = (null, null);
 

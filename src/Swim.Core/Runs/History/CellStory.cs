@@ -41,14 +41,14 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
 
     public IEnumerable<HistoryMark> Marks()
     {
-        if (IsOfTask && Token != 0) yield return new HistoryMark(new HlcTimestamp(Token), cell.Key, IsStart: true);
+        if (IsOfTask && Token != 0) yield return new HistoryMark(Start, cell.Key, IsStart: true);
         if (HasEnd) yield return new HistoryMark(cell.Timestamp, cell.Key, IsStart: false);
     }
 
     public HistoryEntry Tell(bool isStart)
     {
         var entry = OfWorkflow() ?? OfTask() with { Task = cells.PathOf(Task) };
-        return isStart ? entry with { Timestamp = new HlcTimestamp(Token), Kind = HistoryKind.Started, Text = "" } : entry;
+        return isStart ? entry with { Timestamp = Start, Kind = HistoryKind.Started, Text = "" } : entry;
     }
 
     private static bool Tells(AttemptEndValue end, TaskStatus status) => !end.Lost && end.Failure == status.Detail.Failure;
@@ -124,6 +124,9 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
 
     private HistoryEntry Whole(HistoryKind kind, string text, string? by) =>
         Entry(kind, text) with { By = by ?? "", Task = cells.Parent?.PathOf(cells.Lineage!.Task) ?? "" };
+
+    // A token stays as it was when its cell is stamped anew.
+    private HlcTimestamp Start => new(Math.Min(Token, cell.Timestamp.Value));
 
     private HistoryEntry Entry(HistoryKind kind, string text) => new(cell.Timestamp, kind, CellPayloads.Clip(text, TextBytesMax));
 }

@@ -29,6 +29,8 @@ internal sealed class NodeGauges
         meter.CreateObservableCounter("swim_repair_unexplained_total", UnexplainedRepairs, description: "Buckets that differed although both nodes had seen the same writes.");
         OfState(meter, "swim_frames_held", static look => look.FramesHeld, "Frames held back until this node's clock has reached their timestamps.");
         meter.CreateObservableGauge("swim_clock_off_seconds", () => _look is { } look ? [new Measurement<double>(look.ClockOffMs / 1_000.0)] : Enumerable.Empty<Measurement<double>>(), description: "Clock skew while it is too large: positive if this node's clock is ahead, negative if behind; otherwise 0.");
+        OfState(
+            meter, "swim_stamps_ahead_seconds", static look => look.StampsAheadMs / 1_000, "How far this node's timestamps are in the future.");
         OfState(meter, "swim_clock_refused_by", static look => look.ClockRefusedBy, "Members that rejected this node's timestamps in the last minute.");
         OfState(meter, "swim_slots_busy", static look => look.SlotsBusy, "Tasks running here.");
         OfState(

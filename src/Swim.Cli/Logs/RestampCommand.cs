@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Swim.Core.Backups;
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Command = System.CommandLine.Command;
+
+namespace Swim.Cli.Logs;
+
+/// <summary><c>swim log restamp</c>: mends the directory of a node that has run with its clock ahead.</summary>
+/// <param name="runner">Runs it.</param>
+/// <param name="terminal">Takes its output.</param>
+/// <param name="verify">Checks a directory without changing it.</param>
+internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Func<string, LogInspection> verify)
+{
+    public Command Create(Argument<string> directory)
+    {
+        var command = new Command("restamp", "Moves timestamps that lie in the future to now, after a clock was ahead.") { directory };
+        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        {
+            var done = Restamp(parsed.GetRequiredValue(directory));
+            terminal.Out.WriteLine(isJson ? new JsonObject { ["cells"] = done.Cells, ["ahead_ms"] = done.AheadMs }.ToJsonString() : Text(done));
+            return ExitCode.Ok;
+        }));
+        return command;
+    }
+
+    private static string Text(Restamped done) => done.AheadMs == 0
+        ? "No timestamp lies in the future. Nothing was changed."
+        : FormattableString.Invariant($"Timestamps were up to {done.AheadMs / 1_000} s in the future. {done.Cells} cells were stamped anew.");
+
+    private Restamped Restamp(string directory)
+    {
+        if (verify(directory) is not { Faults: [], Owner: { } owner })
+            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+        try
+        {
+            using var disk = LinuxDisk.OpenDirectory(directory);
+            return new Restamping(disk, owner, new NodeOptions().Memory.Bytes).Run(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        }
+        catch (Exception failure) when (failure is DiskException or CorruptLogException)
+        {
+            throw new BadInputException(failure.Message);
+        }
+    }
+}
