@@ -33,11 +33,20 @@ internal sealed class PeerChannels : IDisposable
         _ = Task.Delay(Overlap).ContinueWith(_ => old.Close(), TaskScheduler.Default);
     }
 
-    /// <summary>That channel leads to the wrong node. The next call opens another, and so resolves the name again.</summary>
+    /// <summary>That channel leads to the wrong node, or to none. The next call opens another, and so resolves the name again.</summary>
     public void Drop(string address, GrpcChannel channel)
     {
         if (_current.Channels.TryRemove(KeyValuePair.Create(address, channel)))
             _ = Task.Delay(Overlap).ContinueWith(_ => channel.Dispose(), TaskScheduler.Default);
+    }
+
+    /// <summary>Closes the channels to all other addresses. Calls under way may finish, and a later call opens a new channel.</summary>
+    public void Keep(IReadOnlySet<string> addresses)
+    {
+        foreach (var (address, channel) in _current.Channels)
+        {
+            if (!addresses.Contains(address)) Drop(address, channel);
+        }
     }
 
     public void Dispose() => _current.Close();

@@ -64,7 +64,7 @@ internal sealed class PeerStreams(
         stream.Send(frame);
     }
 
-    /// <summary>Closes the streams to members that left.</summary>
+    /// <summary>Closes the streams and channels to members that left, and to addresses that no member has any more.</summary>
     public void Keep(MembersSnapshot known)
     {
         foreach (var key in _streams.Keys.ToList())
@@ -72,6 +72,9 @@ internal sealed class PeerStreams(
             var isCurrent = known.Members.TryGetValue(key.Peer, out var member) && member.State != Swim.Core.Membership.MemberState.Left && member.Meta.GrpcAddress == key.Address;
             if (!isCurrent && _streams.Remove(key, out var stream)) _ = stream.DisposeAsync().AsTask();
         }
+
+        var staying = known.Members.Values.Where(static member => member.State != Swim.Core.Membership.MemberState.Left);
+        channels.Keep(staying.Select(static member => member.Meta.GrpcAddress).ToHashSet(StringComparer.Ordinal));
     }
 
     public async ValueTask DisposeAsync()
