@@ -6,6 +6,7 @@ using Swim.Client;
 using Swim.Core.Storage;
 using Swim.Node;
 using Swim.Node.Configuration;
+using Swim.Node.Startup;
 
 namespace Swim.Cli.Commands;
 
@@ -104,8 +105,8 @@ internal static class NodeCommand
         if (node.IsReady && !told.IsCompleted) await SayReadyAsync(node, options, terminal.Out).ConfigureAwait(false);
         if (node.IsReady) SayHowToJoin(node, terminal);
         await Task.WhenAny(node.Completion, told).ConfigureAwait(false);
-        if (options.Ephemeral && !node.Completion.IsCompleted)
-            await Task.WhenAny(node.Completion, node.Parts.Departure.LeaveAtEndAsync(options.LeaveTimeout, CancellationToken.None)).ConfigureAwait(false);
+        if (!node.Completion.IsCompleted)
+            await Task.WhenAny(node.Completion, node.Faults.TryAsync("Draining", () => DrainAsync(node, options))).ConfigureAwait(false);
         if (!node.Completion.IsFaulted)
         {
             await node.StopAsync().ConfigureAwait(false);
@@ -122,6 +123,20 @@ internal static class NodeCommand
         // No orderly end here: after a broken rule or a failed sync nothing more may be written.
         await terminal.Error.WriteLineAsync($"swim node: stopped by an error: {node.Completion.Exception!.InnerException!.Message}").ConfigureAwait(false);
         return ExitCode.Failed;
+    }
+
+    private static async Task DrainAsync(NodeHost node, NodeOptions options)
+    {
+        var drain = new NodeDrain(node.Parts);
+        drain.OnStopSignal();
+        if (options.Ephemeral)
+        {
+            await node.Parts.Departure.LeaveAtEndAsync(options.LeaveTimeout, CancellationToken.None).ConfigureAwait(false);
+            return;
+        }
+
+        await drain.RunAsync(options.DrainTimeout, CancellationToken.None).ConfigureAwait(false);
+        await drain.HandOverAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     // Nobody else would say so: the node itself goes on trying, since its seeds may only start later.

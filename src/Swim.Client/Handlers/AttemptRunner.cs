@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Values;
 using Swim.V1;
@@ -10,7 +11,8 @@ namespace Swim.Client.Handlers;
 /// Runs one attempt: its scope, its log, its input and output. Whatever happens, it gives the message that ends the attempt.
 /// </summary>
 internal sealed class AttemptRunner(
-    HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry)
+    HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry,
+    IHostApplicationLifetime? application = null)
 {
     private const int OutputBytesMax = 2 * 1024 * 1024;
 
@@ -20,6 +22,8 @@ internal sealed class AttemptRunner(
     private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
     private readonly ValueJson _json = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
 
+    private bool IsApplicationStopping => application?.ApplicationStopping.IsCancellationRequested == true;
+
     public Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop) =>
         telemetry.MeasureAsync(task, async span =>
         {
@@ -27,7 +31,9 @@ internal sealed class AttemptRunner(
             using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
             try
             {
-                return await CallAsync(task, outbox, stop).ConfigureAwait(false);
+                var end = await CallAsync(task, outbox, stop).ConfigureAwait(false);
+                if (stop.IsCancellationRequested && IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
+                return end;
             }
             catch (Exception fault)
             {
@@ -41,11 +47,22 @@ internal sealed class AttemptRunner(
     private static TaskFailedException Permanent(string code, string message, Exception? cause = null) =>
         new(code, message, cause) { Retryable = false };
 
+    // The services that a handler uses stop before its token is cancelled, so until then only its own verdict is a failure. A handler
+    // whose result is refused has returned, and must not run again.
+    private static bool IsInterruption(TaskFailedException? own, bool isStopped) =>
+        own is null || (isStopped && own.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));
+
     // Libraries answer a cancelled token with exceptions of their own. And a timeout of HttpClient looks like a cancel, and is none.
     private WorkerMessage EndOf(Assignment task, Exception fault, bool isStopped)
     {
-        if (!isStopped || fault is not OperationCanceledException) WorkerLog.AttemptFailed(_log, task.Attempt, task.Tool, fault);
         var own = fault as TaskFailedException;
+        if (IsApplicationStopping && IsInterruption(own, isStopped))
+        {
+            if (!isStopped || fault is not OperationCanceledException) WorkerLog.Interrupted(_log, task.Attempt, task.Tool, fault);
+            return new WorkerMessage { Stopped = true };
+        }
+
+        if (!isStopped || fault is not OperationCanceledException) WorkerLog.AttemptFailed(_log, task.Attempt, task.Tool, fault);
         if (isStopped && own is null) return new WorkerMessage { Stopped = true };
         var failure = new AttemptFailure
         {

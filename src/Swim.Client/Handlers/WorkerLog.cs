@@ -14,7 +14,7 @@ internal static partial class WorkerLog
     [LoggerMessage(EventId = 2012, Message = "No connection, trying again: {Reason}")]
     public static partial void Disconnected(ILogger log, LogLevel level, string reason);
 
-    [LoggerMessage(2013, LogLevel.Warning, "Cancelling {Count} attempts, which will run again: {Reason}")]
+    [LoggerMessage(2013, LogLevel.Warning, "Cancelling {Count} attempts: {Reason} Those whose handlers return all the same have succeeded")]
     public static partial void Cancelling(ILogger log, int count, string reason);
 
     [LoggerMessage(2014, LogLevel.Warning, "Attempt {Attempt} of {Tool} failed")]
@@ -28,4 +28,11 @@ internal static partial class WorkerLog
 
     [LoggerMessage(2017, LogLevel.Error, "A callback of the cancellation token of {Tool} threw")]
     public static partial void CallbackFailed(ILogger log, string tool, Exception fault);
+
+    [LoggerMessage(2040, LogLevel.Information, "Attempt {Attempt} of {Tool} was interrupted by the stop, and does not count as a failure")]
+    public static partial void Interrupted(ILogger log, int attempt, string tool, Exception fault);
+
+    [LoggerMessage(2041, LogLevel.Warning,
+        "Attempt {Attempt} of {Tool} returned after its token was cancelled. It has succeeded, and does not run again. A handler that is not finished must throw")]
+    public static partial void ReturnedDuringStop(ILogger log, int attempt, string tool);
 }

@@ -34,7 +34,11 @@ public sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, Ta
 /// <param name="Task">Its name within the workflow.</param>
 /// <param name="Attempt">Which one.</param>
 /// <param name="Executor">Who ran it.</param>
-public sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;
+public sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice
+{
+    /// <summary>True where an orderly stop has interrupted it, which is not counted as a loss.</summary>
+    public bool WasStopped { get; init; }
+}
 
 /// <summary>An attempt gave its slot to a task of a higher priority: its task waits again.</summary>
 public sealed record AttemptPreempted(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice;

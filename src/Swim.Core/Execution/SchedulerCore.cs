@@ -26,12 +26,14 @@ public sealed class SchedulerCore
     /// <summary>Due when progress may be told again.</summary>
     internal const int ProgressTimer = TimersFrom + 2;
 
+    private const string ProgramFailed = "SHELL_EXIT";
     private const int TickTimer = TimersFrom;
     private const int LeaseTimer = TimersFrom + 1;
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HeartbeatPeriod = WorkerTiming.PingPeriod;
 
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
+    private readonly HashSet<AttemptId> _mayBeSignalled = [];
     private readonly EndReports _ended = new();
     private readonly NoteBook _notes = new();
     private readonly SlotLedger _ledger;
@@ -113,6 +115,11 @@ public sealed class SchedulerCore
         TellGrants(outbox);
     }
 
+    /// <summary>
+    /// The node was told to stop. The signal may have reached its programs too, so one that runs now and exits with an error was interrupted.
+    /// </summary>
+    public void OnStopSignal() => _mayBeSignalled.UnionWith(_running.Keys);
+
     /// <summary>A planner said something.</summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
@@ -154,6 +161,8 @@ public sealed class SchedulerCore
     {
         if (!_running.Remove(attempt, out var planner)) return;
         _leases.Remove(attempt);
+        if (_mayBeSignalled.Remove(attempt) && outcome.Failure.Code == ProgramFailed && !InjectedBugs.Is(Mutant.OrderlyStopCounts))
+            outcome = outcome with { Kind = AttemptOutcomeKind.Stopped, Failure = Losses.Stop };
         if (_ledger.Preemptibles.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
             outcome = outcome with { Failure = Losses.Preemption };
         // What a short program wrote is in its outcome, and is not stored twice.

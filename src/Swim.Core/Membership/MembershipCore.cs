@@ -174,6 +174,7 @@ public sealed partial class MembershipCore
         else
         {
             var (senderIsBehind, selfIsBehind) = Learn(message, now, outbox);
+            _roster.OnPacketOf(message.From, now);
             _streams.OnPing(message, senderIsBehind, selfIsBehind, requestId, outbox);
         }
 
@@ -230,7 +231,10 @@ public sealed partial class MembershipCore
         Invariant.Holds(!meta.Validate().Any(), "a node's metadata is valid");
         Invariant.Holds(meta.Versions == Self.Meta.Versions, "a node speaks the same versions as long as it runs");
         if (!Begin(now, outbox)) return;
+        var wasDraining = Self.Meta.IsDraining;
         if (meta != Self.Meta) _roster.Become(Self with { Incarnation = Self.Incarnation + 1, Meta = meta }, now);
+        // The process may be killed before its drain is over, and its next life is to know that this was no crash.
+        if (IsReady && meta.IsDraining != wasDraining) outbox.Add(new PersistKnown(Members));
         if (meta.IsLeaving) PullFromSome(_options.FarewellPeers, now, outbox);
         Finish(now, outbox);
     }

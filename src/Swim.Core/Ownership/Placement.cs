@@ -135,9 +135,16 @@ public sealed class Placement
     /// <summary>What people call the member; its id where it has no name or is a stranger.</summary>
     public string NameOf(NodeId node) => _byId.TryGetValue(node, out var member) && member.Meta.Name.Length > 0 ? member.Meta.Name : node.ToString();
 
-    /// <summary>True for a member that is down in the life with that boot counter and said so itself: it was stopped, it did not die.</summary>
-    public bool WasStopped(NodeId node, ulong epoch) =>
-        node != Self && _byId.TryGetValue(node, out var member) && !member.IsLive && member.Epoch == epoch && member.Meta.IsDraining;
+    /// <summary>
+    /// True where the member's life with that boot counter is over, and had said that it takes no more tasks: it was stopped, it did not
+    /// die. The member may have started again since, and may be this node.
+    /// </summary>
+    public bool WasStopped(NodeId node, ulong epoch)
+    {
+        if (!_byId.TryGetValue(node, out var member)) return false;
+        if (member.Epoch == epoch) return node != Self && !member.IsLive && member.Meta.IsDraining;
+        return _members.StoppedEpochs.TryGetValue(node, out var stopped) && stopped == epoch && !InjectedBugs.Is(Mutant.OrderlyStopCounts);
+    }
 
     /// <summary>What is known of a member; null for a stranger.</summary>
     public MemberRecord? Find(NodeId node) => _byId.GetValueOrDefault(node);

@@ -28,6 +28,9 @@ internal static class Losses
     // A worker may have the same ID after each crash.
     private const int OfWorkersMax = 10;
 
+    /// <summary>How an attempt ends that an orderly stop has interrupted.</summary>
+    public static readonly TaskFailure Stop = new(Stopped, "The executor stopped.", true);
+
     /// <summary>How a preempted attempt ends.</summary>
     public static readonly TaskFailure Preemption = new(Preempted, "Stopped for a task of a higher priority.", true);
 

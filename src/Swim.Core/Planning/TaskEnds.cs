@@ -95,7 +95,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         var key = CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, executor);
         var name = store.NameOf(workflow, task);
         if (end.Failure.Code == Losses.Preempted) call.Outbox.Notify(new AttemptPreempted(workflow, name, status.Attempt, executor));
-        else call.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor));
+        else call.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor) { WasStopped = end.Failure.Code == Losses.Stopped });
         writes.Write(new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
     }
 }

@@ -145,6 +145,12 @@ public sealed record NodeOptions
     public TimeSpan LeaveTimeout { get; init; } = TimeSpan.FromSeconds(25);
 
     /// <summary>
+    /// How long built-in tools may continue when <c>swim node</c> is told to stop. Default 8 s, within the 10 s that Docker waits. An
+    /// ephemeral node has <see cref="LeaveTimeout"/> instead, and an application the <c>DrainTimeout</c> of its handlers.
+    /// </summary>
+    public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(8);
+
+    /// <summary>
     /// A file with keys, 32 random bytes in base64 on each line, that packets of membership are sealed with; the first one seals. The same keys on
     /// every node. Null: packets go in plain. Default null.
     /// </summary>

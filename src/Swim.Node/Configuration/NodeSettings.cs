@@ -47,6 +47,7 @@ public static class NodeSettings
         Integer("initial-members", "N", "A new node serves once it knows so many members. For nodes that all start with the same options.",
             (o, v) => o with { InitialMembers = v }),
         Flag("ephemeral", "The data directory ends with the process: the node hands its data over before it stops.", (o, v) => o with { Ephemeral = v }),
+        Duration("drain-timeout", "How long running tasks may continue when the node is told to stop.", (o, v) => o with { DrainTimeout = v }),
         Duration("leave-timeout", "How long an ephemeral node may take to hand its data over.", (o, v) => o with { LeaveTimeout = v }),
         Duration("remove-dead-after", "How long the seeds must not list a dead ephemeral member before it is removed.",
             (o, v) => o with { RemoveDeadAfter = v }),

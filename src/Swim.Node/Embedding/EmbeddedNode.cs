@@ -14,8 +14,8 @@ using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
-using Swim.Node.Hosting;
 using Swim.Node.Serving;
+using Swim.Node.Startup;
 
 namespace Swim.Node.Embedding;
 
@@ -25,12 +25,6 @@ internal sealed class EmbeddedNode(
     DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host)
     : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(1);
-
-    // For the last writes to reach the other owners, which would else run those tasks again.
-    private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(300);
-
     // Of the host's ShutdownTimeout, for the farewell and for closing the node.
     private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
 
@@ -108,7 +102,10 @@ internal sealed class EmbeddedNode(
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
         _stoppingSince = Stopwatch.GetTimestamp();
-        if (Running is not null && Options.Ephemeral) _stopping ??= StopInTimeAsync(cancellationToken);
+        if (Running is not { } node) return Task.CompletedTask;
+        new NodeDrain(node.Parts).OnStopSignal();
+        if (Options.Ephemeral) _stopping ??= StopInTimeAsync(cancellationToken);
+        else _ = node.Faults.TryAsync("Draining", () => BeginDrainInTimeAsync(cancellationToken));
         return Task.CompletedTask;
     }
 
@@ -179,6 +176,14 @@ internal sealed class EmbeddedNode(
         await StopNodeAsync(cancel).ConfigureAwait(false);
     }
 
+    // A handler that ignores its token may hold the application until it is killed, and that is to count as a stop too.
+    private async Task BeginDrainInTimeAsync(CancellationToken cancel)
+    {
+        await _othersStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_othersStopped.Task.IsCompleted || Running is not { } node) return;
+        if ((await node.Parts.State.LookAsync().ConfigureAwait(false)).WorkerAttempts > 0) new NodeDrain(node.Parts).Begin();
+    }
+
     private async Task StopNodeAsync(CancellationToken cancel)
     {
         if (Running is { } node)
@@ -193,24 +198,13 @@ internal sealed class EmbeddedNode(
     // The handlers have ended by now, and workers outside continue at other nodes. Built-in tools get what is left of the time.
     private async Task DrainAsync(NodeHost node, CancellationToken cancel)
     {
-        var state = node.Parts.State;
-        state.SetDraining(true, node.Parts.Membership.AnnounceDraining);
-        while (Stopwatch.GetElapsedTime(_stoppingSince) < worker.Value.DrainTimeout && !cancel.IsCancellationRequested
-            && await MayBeBusyAsync(state).ConfigureAwait(false))
-            await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
+        var drain = new NodeDrain(node.Parts);
+        await drain.RunAsync(worker.Value.DrainTimeout - Stopwatch.GetElapsedTime(_stoppingSince), cancel).ConfigureAwait(false);
         if (Options.Ephemeral) await node.Parts.Departure.LeaveAtEndAsync(TimeLeft(), cancel).ConfigureAwait(false);
-        else if (node.PlansAmong != 1) await Task.Delay(HandOverTime, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        else await drain.HandOverAsync(cancel).ConfigureAwait(false);
     }
 
     private TimeSpan TimeLeft() => host.Value.ShutdownTimeout == Timeout.InfiniteTimeSpan
         ? PodOptions.TimeMax
         : host.Value.ShutdownTimeout - FarewellTime - Stopwatch.GetElapsedTime(_stoppingSince);
-
-    // A loop that stands still never answers.
-    private static async Task<bool> MayBeBusyAsync(StateLoop state)
-    {
-        var look = state.LookAsync();
-        var first = await Task.WhenAny(look, Task.Delay(LookPatience)).ConfigureAwait(false);
-        return first != look || (await look.ConfigureAwait(false)).SlotsBusy > 0;
-    }
 }

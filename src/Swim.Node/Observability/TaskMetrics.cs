@@ -60,7 +60,7 @@ internal sealed class TaskMetrics(Meter meter)
                 _queue.Record(claimed.Waited.TotalSeconds);
                 break;
             case TaskMoved { State: TaskState.RetryWait, ErrorCode: not "" }: _retries.Add(1); break;
-            case AttemptLost: _lost.Add(1); break;
+            case AttemptLost { WasStopped: false }: _lost.Add(1); break;
             case TaskStolen: _stolen.Add(1); break;
             case AttemptPreempted: _preempted.Add(1); break;
             case WinnerFlipped: _flips.Add(1); break;

@@ -163,6 +163,12 @@ internal sealed class WorkerTable
 
     private void Remove(ExecutorCall call, Worker worker)
     {
+        // A handler may ignore its cancel, and a process may be killed before it has reported. Neither makes a crash of a stop.
+        if ((worker.IsDraining || IsDraining) && !InjectedBugs.Is(Mutant.OrderlyStopCounts))
+        {
+            foreach (var attempt in worker.Attempts.Values) Attempts.TryStop(call, attempt.Id, Losses.Stop);
+        }
+
         Attempts.Lose(call, worker);
         _workers.Remove(worker.Connection);
         if (_byId.GetValueOrDefault(worker.Id) == worker) _byId.Remove(worker.Id);

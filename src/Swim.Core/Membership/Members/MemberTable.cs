@@ -44,8 +44,17 @@ public sealed class MemberTable
         {
             Ring = ring,
             IsRingAgreed = IsRingAgreed && ring == Ring,
+            StoppedEpochs = _snapshot.StoppedEpochs,
         };
+        if (known is not null) NoteEarlierLife(known);
         return true;
+    }
+
+    /// <summary>Remembers that the life of this record was stopped in order, if it was, and if the table has a later one.</summary>
+    internal void NoteEarlierLife(MemberRecord last)
+    {
+        if (last.Meta.IsDraining && Find(last.Id)?.Epoch > last.Epoch)
+            _snapshot = _snapshot with { StoppedEpochs = _snapshot.StoppedEpochs.SetItem(last.Id, last.Epoch) };
     }
 
     /// <summary>Enough others make the same ring of the members: so it is until these make another one.</summary>

@@ -79,7 +79,11 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         Traffic.OnAnything(now);
         if (setup.Met is { } met) Meet(met);
         else Become(Own.Record, now);
-        foreach (var record in setup.Known) Learn(ViewOf(record), RecordSource.PushPullOfJoiner, now, outbox);
+        foreach (var record in setup.Known)
+        {
+            Learn(ViewOf(record), RecordSource.PushPullOfJoiner, now, outbox);
+            Table.NoteEarlierLife(record);
+        }
     }
 
     /// <summary>The language level that the cluster uses: a node below it does not join.</summary>
