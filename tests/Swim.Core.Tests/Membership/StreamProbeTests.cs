@@ -49,6 +49,37 @@ public sealed class StreamProbeTests
     }
 
     [Fact]
+    public void A_suspect_that_UDP_does_not_reach_is_told_over_gRPC_at_once()
+    {
+        var node = OneNode.WithoutNews(1);
+        node.Silent.Add(2);
+        AnswerNext(node);
+        NextPing(node);
+        node.Run(node.Options.ProbeTimeout);
+        Assert.Equal(MemberState.Suspect, node.StateOf(2));
+
+        List<RecordView> told = [];
+        Assert.Null(_codec.Decode(node.Outputs.OfType<SendStreamPing>().Last().Body, out _, told));
+        Assert.Contains(told, static view => view.Id == Samples.Id(2) && view.Standing.State == MemberState.Suspect);
+    }
+
+    [Fact]
+    public void A_suspect_that_keeps_pinging_over_gRPC_is_not_declared_dead()
+    {
+        var node = OneNode.WithoutNews(1);
+        node.Silent.Add(2);
+        NextPing(node);
+        node.Run(node.Options.ProbeTimeout);
+        for (var second = 1UL; second <= 60; second++)
+        {
+            Ask(node, _codec.Encode(new SwimMessage(SwimMessageKind.Ping, Samples.Id(2), second, Samples.Id(1), 0), []));
+            node.Run(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal(MemberState.Suspect, node.StateOf(2));
+    }
+
+    [Fact]
     public void It_is_said_once_that_UDP_is_broken_after_three_probes_in_a_row_and_once_that_it_works_again()
     {
         var node = OneNode.WithoutNews(1);

@@ -273,6 +273,8 @@ internal sealed class Detector(Roster roster, PacketBuilder packets, StreamProbe
     {
         if (_book.IsFull || !options.TellsSuspectFirst) return;
         var probe = Begin(new Probe(suspect, ProbePurpose.Tell, now.Ticks), roster.Table.Find(suspect), outbox);
+        // Poor health may put the next probe off until after the verdict, so a suspect that UDP does not reach is told over gRPC.
+        if (!streams.WasReachedByUdp(suspect) && roster.Table.Find(suspect) is { } target) streams.Ping(probe.Seq, target, outbox);
         SetTimer(MembershipTimer.ProbeEnd, probe, now.After(2 * options.ProtocolPeriod), outbox);
     }
 

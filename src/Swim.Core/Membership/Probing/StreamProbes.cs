@@ -17,11 +17,15 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
     /// <summary>How each member that has not left answered last, ascending by id.</summary>
     public IReadOnlyList<PeerReach> Reach => [.. _peers.Where(peer => peer.Value.HeardTicks is not null && roster.Table.Find(peer.Key) is { State: not MemberState.Left }).Select(static peer => peer.Value.At(peer.Key))];
 
+    /// <summary>True where the member's last answer came directly by UDP.</summary>
+    public bool WasReachedByUdp(NodeId id) => _peers.GetValueOrDefault(id) is { HeardTicks: not null, Way: ReachWay.Udp };
+
     /// <summary>Pings the target of a probe over gRPC.</summary>
     public void Ping(ulong seq, MemberRecord target, Outbox outbox)
     {
         if (InjectedBugs.Is(Mutant.NoStreamProbes)) return;
-        PeerOf(target.Id).AskedSeq = seq;
+        var peer = PeerOf(target.Id);
+        (peer.FormerSeq, peer.AskedSeq) = (peer.AskedSeq, seq);
         outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq, packets.OfStream(target, SwimMessageKind.Ping, seq, target.Id, withOwn: true, tellIt: false)));
     }
 
@@ -42,7 +46,8 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
     public bool OnAnswer(in SwimMessage message, Now now, Outbox outbox)
     {
         var isAnswer = message.Kind == SwimMessageKind.Ack && message.From == message.Target;
-        if (!isAnswer || !_peers.TryGetValue(message.From, out var peer) || peer.AskedSeq != message.Seq) return false;
+        if (!isAnswer || !_peers.TryGetValue(message.From, out var peer)) return false;
+        if (message.Seq == 0 || (message.Seq != peer.AskedSeq && message.Seq != peer.FormerSeq)) return false;
         outbox.Notify(new StreamPingAnswered(message.From));
         Missed(message, peer, ReachWay.Stream, now, outbox);
         return true;
@@ -102,6 +107,9 @@ internal sealed class StreamProbes(Roster roster, PacketBuilder packets)
 
         /// <summary>Of the latest ping over gRPC; 0: none so far.</summary>
         public ulong AskedSeq { get; set; }
+
+        /// <summary>Of the ping before that, whose answer may still be on its way.</summary>
+        public ulong FormerSeq { get; set; }
 
         public ulong CountedSeq { get; set; }
 
