@@ -80,7 +80,8 @@ public sealed class DevClusterTests : IDisposable
         Assert.Equal(0, (await CliRun.OfAsync(document, "submit", "-", "--format", "json", "-s", node)).ExitCode);
         await UntilAsync("both programs run", () => File.Exists(pids));
         var running = (await File.ReadAllLinesAsync(pids)).ToList();
-        Assert.Equal(2, running.Count(IsRunning));
+        // A process has no command line while it is in the middle of its exec, as sleep may still be.
+        await UntilAsync("both are seen", () => running.Count(IsRunning) == 2);
         Assert.Equal(137, (await dev.EndAsync("KILL")).ExitCode);
         await UntilAsync("no program runs", () => !running.Exists(IsRunning));
     }
