@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Swim.Client;
+using Swim.Core.Storage;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
@@ -44,7 +45,7 @@ public sealed class DamageTests
     public async Task A_node_alone_refuses_to_start_and_goes_on_only_when_it_is_told_to()
     {
         var home = Directory.CreateTempSubdirectory("swim-damage-");
-        var options = new NodeOptions { DataDirectory = home.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0, LogSegmentBytes = 1 << 20, LogLevel = LogLevel.None };
+        var options = OptionsOf(home);
         var ids = new List<string>();
         await WithNodeAsync(options, async client =>
         {
@@ -63,6 +64,62 @@ public sealed class DamageTests
         });
         home.Delete(recursive: true);
     }
+
+    [Theory]
+    [InlineData("cut", "the file is cut")]
+    [InlineData("missing", "the log is missing")]
+    [InlineData("flipped", "record 3 is damaged")]
+    public async Task A_node_that_is_its_own_seed_does_not_start_without_its_work(string fault, string told)
+    {
+        var home = Directory.CreateTempSubdirectory("swim-damage-");
+        var options = OptionsOf(home);
+        await WithNodeAsync(options, static client => client.RunAsync(Echo));
+        await WithNodeAsync(options, static client => client.RunAsync(Echo));
+        var log = Assert.Single(home.GetFiles("cells-*.log")).FullName;
+        if (fault == "cut") await File.WriteAllBytesAsync(log, (await File.ReadAllBytesAsync(log))[..100]);
+        else if (fault == "missing") File.Delete(log);
+        else Damage(home.FullName);
+        var seeded = options with { Seeds = [new("127.0.0.1", 1)], InitialMembers = 1 };
+        var refused = await Assert.ThrowsAsync<DamagedStateException>(() => NodeHost.StartAsync(seeded));
+        Assert.Contains(told, refused.Message, StringComparison.Ordinal);
+        await WithNodeAsync(options with { AcceptLogDamage = true }, static async client =>
+            Assert.Equal(WorkflowState.Succeeded, (await client.RunAsync(Echo)).State));
+        home.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task A_member_that_holds_the_only_copy_refuses_to_start()
+    {
+        await using var cluster = await TestCluster.StartAsync(2, static (_, options) => options with { Replicas = 1 });
+        await cluster.StopNodeAsync(1);
+        File.Delete(Assert.Single(Directory.GetFiles(cluster.DirectoryOf(1), "cells-*.log")));
+        await Assert.ThrowsAsync<DamagedStateException>(() => cluster.StartNodeAsync(1));
+    }
+
+    [Fact]
+    public async Task A_node_without_its_identity_file_takes_the_ID_from_its_log()
+    {
+        var home = Directory.CreateTempSubdirectory("swim-damage-");
+        var (options, identity, id) = (OptionsOf(home), Path.Combine(home.FullName, "identity"), "");
+        await WithNodeAsync(options, async client => id = (await client.RunAsync(Echo)).WorkflowId);
+        var saved = await File.ReadAllBytesAsync(identity);
+        byte[] flipped = [(byte)~saved[0], .. saved[1..]];
+        await File.WriteAllBytesAsync(identity, flipped);
+        var refused = await Assert.ThrowsAsync<CorruptLogException>(() => NodeHost.StartAsync(options));
+        Assert.Contains("delete identity", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(flipped, await File.ReadAllBytesAsync(identity));
+        foreach (var lose in (Action[])[() => File.Delete(identity), () => File.WriteAllBytes(identity, saved[..5])])
+        {
+            lose();
+            await WithNodeAsync(options, async client => Assert.Equal(WorkflowState.Succeeded, (await client.GetAsync(id)).State));
+            Assert.Equal(saved[..8], (await File.ReadAllBytesAsync(identity))[..8]);
+        }
+
+        home.Delete(recursive: true);
+    }
+
+    private static NodeOptions OptionsOf(DirectoryInfo home) =>
+        new() { DataDirectory = home.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0, LogSegmentBytes = 1 << 20, LogLevel = LogLevel.None };
 
     // What each record's head begins with.
     private static ReadOnlySpan<byte> Magic => [0xC5, 0x1F, 0xFE, 0x52];

@@ -16,7 +16,7 @@ public static class RestoreMarks
     /// <summary>True for the name of a file that <see cref="Restore"/> or these marks may have written.</summary>
     public static bool IsOfRestore(string name) =>
         name is Unfinished or Segment.NextName or Shards.NextName or IndexSwap.FileName
-        || new[] { Finished, CheckpointManifest.Name }.Any(whole => name == whole || name == AtomicFile.TemporaryOf(whole))
+        || new[] { Finished, CheckpointManifest.Name, LogEnd.Name }.Any(whole => name == whole || name == AtomicFile.TemporaryOf(whole))
         || Segment.TryParseName(name, out _) || Shards.TryParse(name) is not null || HistoryFile.NumberOf(name) is not null;
 
     /// <summary>Before anything else is written.</summary>

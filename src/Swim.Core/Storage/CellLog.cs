@@ -66,7 +66,7 @@ public sealed class CellLog : IDisposable
     /// A torn tail is cut off and reported. Throws <see cref="CorruptLogException"/> when a record that was durable cannot be read, unless
     /// <see cref="CellLogOptions.AcceptsDamage"/> is set: then the receiver is told whose state is in doubt, a copy of the damaged file is kept aside and the
     /// log goes on in a new one. Throws <see cref="LogFormatException"/> for another version's files, <see cref="DiskException"/>. The last
-    /// flush is beyond proof: damage to it looks like a torn tail.
+    /// flush before a crash is beyond proof: damage to it looks like a torn tail.
     /// </summary>
     public static CellLog Open(IDisk disk, CellLogOptions options, LogReceiver receiver, out RecoveryReport report)
     {
@@ -74,6 +74,17 @@ public sealed class CellLog : IDisposable
         var checkpoints = new CheckpointStore(disk, options.Owner);
         var recovery = new LogRecovery(disk, options, receiver, checkpoints);
         var segment = recovery.Run(out report);
+        try
+        {
+            var end = new LogEnd(options.Owner, segment.First, segment.Length, report.LastPosition);
+            if (end != LogEnd.TryRead(disk)) end.Write(disk);
+        }
+        catch
+        {
+            segment.Dispose();
+            throw;
+        }
+
         return new CellLog(disk, options, segment, report, checkpoints, recovery.Closed);
     }
 
@@ -179,6 +190,9 @@ public sealed class CellLog : IDisposable
     /// <summary>Makes a checkpoint due, if a record was appended since the last one.</summary>
     public void HastenCheckpoint() => _dueBytes = -1;
 
+    /// <summary>Records how far the log is durable. After an orderly stop, damage to the last flush is then told from a torn tail.</summary>
+    public void RecordEnd() => Guarded(() => new LogEnd(_options.Owner, _segment.First, _segment.Length, DurablePosition).Write(_disk));
+
     /// <summary>Closes the files. Does not flush: what was not flushed was promised to nobody.</summary>
     public void Dispose()
     {
@@ -225,6 +239,8 @@ public sealed class CellLog : IDisposable
             if (isReplaced) Guarded(() => _segment = _segment with { File = _disk.Open(_segment.File.Name) });
             throw;
         }
+
+        RecordEnd();
     }
 
     private void GiveUpNext()

@@ -11,4 +11,7 @@ public sealed record LogDamage(string File, long Offset, long Bytes, long First,
 {
     /// <summary>How many records were lost.</summary>
     public long Records => Last - First + 1;
+
+    /// <summary>What has happened to the end of the log, where that is lost. More records than those named may be gone then.</summary>
+    internal string? LostEnd { get; init; }
 }

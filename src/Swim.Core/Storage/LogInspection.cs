@@ -66,6 +66,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
     private readonly List<SegmentLook> _segments = [];
     private NodeId? _owner;
     private CheckpointManifest? _manifest;
+    private LogEnd? _known;
 
     /// <summary>Reads everything.</summary>
     public LogInspection Run()
@@ -74,13 +75,16 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         var firsts = Segment.ListFirstPositions(disk);
         if (firsts.Count > 0 && firsts[0] > (_manifest?.Base ?? 0) + 1) Damaged(Segment.NameOf(firsts[0]), $"record {(_manifest?.Base ?? 0) + 1} is missing before this file");
         foreach (var first in firsts.Where(_ => _owner is null)) Guarded(Segment.NameOf(first), () => OwnerIn(first));
+        _owner ??= LogEnd.TryRead(disk)?.Owner;
+        _known = LogEnd.TryRead(disk, _owner);
         for (var i = 0; i < firsts.Count; i++)
         {
             var (first, next) = (firsts[i], i + 1 < firsts.Count ? firsts[i + 1] : (long?)null);
             if (Guarded(Segment.NameOf(first), () => LookAt(first, next)) is { } look) _segments.Add(look);
         }
 
-        if (firsts.Count == 0 && _manifest is not null) Damaged(CheckpointManifest.Name, "the log after the checkpoint is missing");
+        if (firsts.Count == 0 && _known?.IsMissingAfter(0) == true) Damaged(Segment.NameOf(_known.First), "the log is missing");
+        else if (firsts.Count == 0 && _manifest is not null) Damaged(CheckpointManifest.Name, "the log after the checkpoint is missing");
         return new LogInspection(checkpoint, _segments, [.. _faults.Distinct()]) { Owner = _owner };
     }
 
@@ -137,6 +141,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         {
             OnRecord = Take,
             OnDamage = damage => OnDamage(file.Name, damage),
+            Known = _known,
         };
         walk.Run();
         return new SegmentLook(file.Name, first, walk.Records, walk.End, file.Length, firstOfNext is null ? walk.TornBytes : 0);
@@ -150,7 +155,7 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
 
     private void OnDamage(string file, LogDamage damage)
     {
-        Damaged(file, Describe(damage));
+        Damaged(file, damage.LostEnd ?? Describe(damage));
         if (damage.Buckets is null) receiver.OnAllDamaged();
         foreach (var bucket in damage.Buckets ?? []) receiver.OnDamagedBucket(bucket);
     }

@@ -8,6 +8,7 @@ namespace Swim.Core.Storage;
 internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceiver receiver, CheckpointStore checkpoints)
 {
     private readonly List<LogDamage> _damage = [];
+    private readonly LogEnd? _known = LogEnd.TryRead(disk, options.Owner);
     private long _damages;
     private long _position;
     private long _records;
@@ -50,7 +51,16 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
     {
         var start = checkpoints.Base + 1;
         _position = firsts.Count > 0 ? firsts[0] - 1 : Math.Max(checkpoints.Base, checkpoints.Through);
-        if (firsts.Count == 0 && checkpoints.Base > 0) OnDamage(new LogDamage(Segment.NameOf(start), 0, 0, start, _position, null), "the log after the checkpoint is missing");
+        if (firsts.Count == 0 && _known?.IsMissingAfter(0) == true)
+        {
+            _position = Math.Max(_position, _known.Through) + 1;
+            OnDamage(new LogDamage(Segment.NameOf(_known.First), 0, 0, start, _position, null), "the log is missing");
+        }
+        else if (firsts.Count == 0 && checkpoints.Base > 0)
+        {
+            OnDamage(new LogDamage(Segment.NameOf(start), 0, 0, start, _position, null), "the log after the checkpoint is missing");
+        }
+
         if (firsts.Count > 0 && firsts[0] > start) OnDamage(new LogDamage(Segment.NameOf(firsts[0]), 0, 0, start, firsts[0] - 1, null), $"record {start} is missing before this file");
     }
 
@@ -82,7 +92,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
             var before = _damages;
             if (!header.IsAtStartOf(file)) OnDamage(new LogDamage(file.Name, 0, SegmentHeader.Size, first, first - 1, []), "the header has a bad checksum");
             var reader = new SegmentReader(file, header.Seed);
-            var walk = new SegmentWalk(reader, first, firstOfNext, checkpoints.Through) { OnRecord = Take, OnDamage = OnDamage };
+            var walk = new SegmentWalk(reader, first, firstOfNext, checkpoints.Through) { OnRecord = Take, OnDamage = OnDamage, Known = _known };
             walk.Run();
             _position = walk.Position;
             isDamaged = _damages > before;
@@ -104,7 +114,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         receiver.OnRecord(position, record);
     }
 
-    private void OnDamage(LogDamage damage) => OnDamage(damage, $"record {damage.First} is damaged");
+    private void OnDamage(LogDamage damage) => OnDamage(damage, damage.LostEnd ?? $"record {damage.First} is damaged");
 
     private void OnDamage(LogDamage damage, string what)
     {

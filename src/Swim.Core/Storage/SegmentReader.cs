@@ -15,6 +15,9 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
     /// <summary>The file's name.</summary>
     public string Name => file.Name;
 
+    /// <summary>The file's length.</summary>
+    public long Length => _length;
+
     /// <summary>Reads the head at <paramref name="offset"/>; false when there is none whose record would lie in the file.</summary>
     public bool TryReadHead(long offset, out LogHead head) =>
         LogHead.TryRead(Peek(offset, LogHead.SizeMax).Span, seed, out head) && head.Length <= _length - offset - head.Size;

@@ -12,6 +12,7 @@ namespace Swim.Core.Storage;
 internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstOfNext, long through)
 {
     private long? _durable;
+    private bool _hasPassedLostEnd;
 
     /// <summary>The last record that was passed, read or not.</summary>
     public long Position { get; private set; } = first - 1;
@@ -28,6 +29,9 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
     /// <summary>Called with each place that cannot be read; one that throws ends the walk.</summary>
     public required Action<LogDamage> OnDamage { get; init; }
 
+    /// <summary>How far the log is known to reach. It counts only for the last file.</summary>
+    public LogEnd? Known { get; init; }
+
     /// <summary>Bytes behind <see cref="End"/> that are not zero: a torn tail, in the last file.</summary>
     public long TornBytes => reader.EndOfData(End) - End;
 
@@ -38,6 +42,8 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
         {
             // Each step passes at least one record.
         }
+
+        if (LostEnd() is { } what) PassLostEnd(what);
     }
 
     private bool Step()
@@ -68,8 +74,27 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
             return true;
         }
 
-        Pass(end, _durable!.Value, null);
+        if (LostEnd() is { } what) PassLostEnd(what);
+        else Pass(end, _durable!.Value, null);
         return true;
+    }
+
+    // No record begins with a zero. So a cut has taken none if only zeros lie between it and the last record.
+    private string? LostEnd()
+    {
+        if (Known is null || firstOfNext is not null || _hasPassedLostEnd) return null;
+        if (Known.IsMissingAfter(first)) return $"the next file, {Segment.NameOf(Known.First)}, is missing";
+        if (!Known.IsCut(first, reader.Length) || (End < reader.Length && TornBytes == 0 && !WasDurable(Position + 1))) return null;
+        return FormattableString.Invariant($"the file is cut, and has {reader.Length} of its {Known.Bytes} bytes");
+    }
+
+    // Nobody knows how many records followed. One more than is known keeps the gap visible to later starts, beyond any checkpoint.
+    private void PassLostEnd(string what)
+    {
+        _hasPassedLostEnd = true;
+        var (end, last) = (reader.EndOfData(End), Math.Max(Position, _durable ?? Through) + 1);
+        OnDamage(new LogDamage(reader.Name, End, end - End, Position + 1, last, null) { LostEnd = what });
+        (End, Position) = (end, last);
     }
 
     private void Pass(long end, long last, IReadOnlyList<int>? buckets)
@@ -78,9 +103,15 @@ internal sealed class SegmentWalk(SegmentReader reader, long first, long? firstO
         (End, Position) = (end, last);
     }
 
-    private bool WasDurable(long position) => position <= (_durable ??= firstOfNext is { } next ? next - 1 : Math.Max(through, ProvedDurable()));
+    private bool WasDurable(long position) => position <= (_durable ??= firstOfNext is { } next ? next - 1 : Math.Max(Through, ProvedDurable()));
 
-    // A head says what was durable when its record was appended.
-    private long ProvedDurable() =>
-        reader.HeadsFrom(End, reader.EndOfData(End), Position + 1).Select(static found => found.Head.DurableBefore).DefaultIfEmpty(0).Max();
+    private long Through => Math.Max(through, Known?.Through ?? 0);
+
+    // A head says what was durable when its record was appended. Where the end of the log is lost, no record counts as a torn tail.
+    private long ProvedDurable()
+    {
+        var isShort = Known is { } known && (known.IsMissingAfter(first) || known.IsCut(first, reader.Length));
+        var heads = reader.HeadsFrom(End, reader.EndOfData(End), Position + 1).Select(static found => found.Head);
+        return heads.Select(head => isShort ? head.Position : head.DurableBefore).DefaultIfEmpty(0).Max();
+    }
 }

@@ -119,6 +119,7 @@ public sealed class DiskWriter : IDisposable
         try
         {
             while (TakeBatch() && Persist()) WritePiece();
+            _log.RecordEnd();
         }
 #pragma warning disable CA1031 // Whatever ends this thread must end the process: the host would wait for OnPersisted for ever.
         catch (Exception failure)

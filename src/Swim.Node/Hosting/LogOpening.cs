@@ -1,4 +1,4 @@
-using Swim.Core.Primitives;
+using Swim.Core.Membership;
 using Swim.Core.Storage;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
@@ -10,12 +10,14 @@ namespace Swim.Node.Hosting;
 internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, NodeLog lines, NodeMetrics metrics)
 {
     /// <summary>Others have what this node cannot read any more; without others it goes on only if told to.</summary>
-    public CellLog Open(NodeId id, bool hasOthers, out RecoveryReport report)
+    public CellLog Open(Identity identity, out RecoveryReport report)
     {
+        if (identity.IsRecovered) lines.History.IdentityRecovered();
+        var hasOthers = HasOtherOwners(identity);
         var bytes = node.CheckpointMib << 20;
         var options = new CellLogOptions
         {
-            Owner = id,
+            Owner = identity.Id,
             CheckpointBytes = bytes,
             SegmentBytes = node.SegmentBytes,
             PendingBytesMax = (int)Math.Min(new CellLogOptions().PendingBytesMax, node.Memory.OfBuffer / 4),
@@ -30,13 +32,21 @@ internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, 
             state.OnRecovered(report.LastPosition);
             ReadAside(options);
             Tell(report,
-                hasOthers ? "This node restores them from the other owners" : "This node knows no other node, and continues without them");
+                hasOthers ? "This node restores them from the other owners" : "This node knows no other owner, and continues without them");
             return log;
         }
         catch (CorruptLogException damage) when (damage.CanGoOn)
         {
             throw new DamagedStateException(node.DataDirectory, damage.Message);
         }
+    }
+
+    // A seed may be this node itself. So seeds count only where the list of members is lost and the node is not meant to begin alone.
+    private bool HasOtherOwners(Identity identity)
+    {
+        if (node.Replicas == 1) return false;
+        if (identity.Known.Count == 0) return node.Seeds.Count > 0 && !node.Bootstrap && node.InitialMembers != 1;
+        return identity.Known.Any(member => member.Id != identity.Id && member.State != MemberState.Left);
     }
 
     // What a life of this node held that was removed: looked at, never merged.

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Node.Observability;
 
-/// <summary>The lines of the node's log about its history files, and about a restore.</summary>
+/// <summary>The lines of the node's log about its files, and about a restore.</summary>
 internal sealed partial class HistoryLog(ILogger logger)
 {
     [LoggerMessage(1050, LogLevel.Warning, "A history file could not be written, read or deleted. The node tries again later: {Reason}")]
@@ -20,6 +20,10 @@ internal sealed partial class HistoryLog(ILogger logger)
 
     [LoggerMessage(1054, LogLevel.Information, "The disk has {FreeMib} MiB left: new workflows are accepted again")]
     public partial void DiskHasRoom(long freeMib);
+
+    [LoggerMessage(1055, LogLevel.Warning, "The file 'identity' was missing or cut. The node has taken its ID from its log. If this "
+        + "directory is a copy of another node's, stop this node and give it an empty one")]
+    public partial void IdentityRecovered();
 
     [LoggerMessage(1060, LogLevel.Warning, "The cluster was restored and is paused: no task starts until 'swim cluster resume'")]
     public partial void ClusterPaused();

@@ -180,8 +180,7 @@ public sealed class NodeHost : IAsyncDisposable
         var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders, TellsOfSpans = NodeSpans.AreWanted };
         var scheduler = new SchedulerCore(_options.Slots) { HasWorkerBreakers = _options.WorkerBreaker };
         _state = new StateLoop(Id, new ReplicaCore(settings, NewPrng()), scheduler, _options, _counters, _metrics, _log, OnFatal);
-        var log = new LogOpening(_options, _disk, _state, _log, _metrics)
-            .Open(Id, hasOthers: identity.WasMember || _options.Seeds.Count > 0, out var report);
+        var log = new LogOpening(_options, _disk, _state, _log, _metrics).Open(identity, out var report);
         var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
         _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
         {

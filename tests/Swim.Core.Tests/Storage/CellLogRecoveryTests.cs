@@ -115,7 +115,7 @@ public sealed class CellLogRecoveryTests
     public void Damage_or_a_cut_in_an_earlier_file_is_reported()
     {
         var written = Written(Small, 60);
-        var names = written.List();
+        var names = Segment.ListFirstPositions(written).ConvertAll(Segment.NameOf);
         var flipped = written.Copy();
         flipped[names[1]] = [.. flipped[names[1]].Select((value, i) => i == 60 ? (byte)(value ^ 1) : value)];
         Assert.Equal(names[1], Assert.Throws<CorruptLogException>(() => Recover(flipped, out _)).File);
@@ -130,7 +130,7 @@ public sealed class CellLogRecoveryTests
     public void A_missing_file_is_reported(int missing)
     {
         var disk = Written(Small, 60);
-        var names = disk.List();
+        var names = Segment.ListFirstPositions(disk).ConvertAll(Segment.NameOf);
         disk.Delete(names[missing]);
         Assert.ThrowsAny<CorruptLogException>(() => Recover(disk, out _));
     }
@@ -139,7 +139,7 @@ public sealed class CellLogRecoveryTests
     public void Without_what_came_before_it_a_file_is_reported_even_if_it_holds_no_record()
     {
         var disk = Written(Small, 60);
-        var names = disk.List();
+        var names = Segment.ListFirstPositions(disk).ConvertAll(Segment.NameOf);
         foreach (var name in names.SkipLast(1)) disk.Delete(name);
         disk[names[^1]] = [.. disk[names[^1]].Take(SegmentHeader.Size), .. new byte[100]];
         var error = Assert.Throws<CorruptLogException>(() => Recover(disk, out _));
@@ -151,7 +151,7 @@ public sealed class CellLogRecoveryTests
     public void A_file_under_the_name_of_another_is_reported_and_left_as_it_is()
     {
         var disk = Written(Small, 60);
-        var names = disk.List();
+        var names = Segment.ListFirstPositions(disk).ConvertAll(Segment.NameOf);
         var bytes = disk[names[^1]] = disk[names[0]];
         var error = Assert.Throws<CorruptLogException>(() => Recover(disk, out _));
         Assert.Equal(names[^1], error.File);

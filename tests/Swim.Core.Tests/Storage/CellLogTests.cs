@@ -16,7 +16,7 @@ public sealed class CellLogTests
         var disk = Written(Small, 1, 2, 10, 11, 40, 100);
         Assert.True(disk.List().Count > 5);
         Assert.Equal(Records(1, 100), Recover(disk, out var report));
-        Assert.Equal(new RecoveryReport(disk.List().Count, 100, 0, null, 0, report.Bytes) { Replayed = 100 }, report);
+        Assert.Equal(new RecoveryReport(Segment.ListFirstPositions(disk).Count, 100, 0, null, 0, report.Bytes) { Replayed = 100 }, report);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class CellLogTests
         disk["node-id"] = [1, 2];
         disk["cells-000000000000000g.log"] = [3];
         Assert.Equal(3, Recover(disk, out _).Count);
-        Assert.Equal(3, disk.List().Count);
+        Assert.Equal([FirstFile, "cells-000000000000000g.log", LogEnd.Name, "node-id"], disk.List());
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class CellLogTests
 
         Assert.Equal(fileBytes, before);
         log.Append(new byte[100_000]);
-        Assert.Equal(2, disk.List().Count);
+        Assert.Equal(2, Segment.ListFirstPositions(disk).Count);
         Assert.Equal(fileBytes, disk[disk.List()[1]].Length);
     }
 

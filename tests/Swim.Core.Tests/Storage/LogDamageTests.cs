@@ -26,7 +26,7 @@ public sealed class LogDamageTests
         var (lossless, named, all) = (0, 0, 0);
         foreach (var name in written.List())
         {
-            for (var bit = 0; bit < written[name].Length * 8; bit += name == written.List()[^1] && bit > 8_000 ? 97 : 1)
+            for (var bit = 0; bit < written[name].Length * 8; bit += name == written.List()[^2] && bit > 8_000 ? 97 : 1)
             {
                 var disk = Flipped(written, name, bit);
                 var found = Reading.Of(disk, options);
@@ -103,7 +103,7 @@ public sealed class LogDamageTests
     public void A_missing_file_puts_every_bucket_in_doubt_and_the_rest_is_read()
     {
         var written = Written(_many);
-        for (var missing = 0; missing < written.List().Count - 1; missing++)
+        for (var missing = 0; missing < Segment.ListFirstPositions(written).Count - 1; missing++)
         {
             var disk = written.Copy();
             disk.Delete(written.List()[missing]);

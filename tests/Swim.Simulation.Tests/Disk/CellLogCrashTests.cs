@@ -53,7 +53,7 @@ public sealed class CellLogCrashTests
         var lengths = new List<int>();
         foreach (var one in new[] { disk, other }) CellLog.Open(one, _options, record => lengths.Add(record.Length), out _).Dispose();
         Assert.Equal([1, large.Length], lengths);
-        Assert.Single(other.List());
+        Assert.Single(Segment.ListFirstPositions(other));
     }
 
     [Fact]

@@ -1,0 +1,35 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Storage;
+
+/// <summary>Finds out whose log a directory holds, without changing it.</summary>
+public static class LogOwner
+{
+    /// <summary>True if the directory has a log file or a checkpoint.</summary>
+    public static bool HasLog(IDisk disk) =>
+        disk.List().Any(static name => name == CheckpointManifest.Name || Segment.TryParseName(name, out _));
+
+    /// <summary>The node that the newest readable header names; null where there is none.</summary>
+    public static NodeId? Of(IDisk disk)
+    {
+        foreach (var first in Enumerable.Reverse(Segment.ListFirstPositions(disk)))
+        {
+            using var file = disk.Open(Segment.NameOf(first));
+            if (SegmentHeader.TryRead(file) is { } header) return header.Owner;
+        }
+
+        return OfCheckpoint(disk) ?? LogEnd.TryRead(disk)?.Owner;
+    }
+
+    private static NodeId? OfCheckpoint(IDisk disk)
+    {
+        try
+        {
+            return CheckpointManifest.TryRead(disk)?.Owner;
+        }
+        catch (CorruptLogException)
+        {
+            return null;
+        }
+    }
+}
