@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Values;
 using Swim.V1;
@@ -33,12 +34,24 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         var contract = json.Options.GetTypeInfo(type);
         try
         {
-            return json.Read(task.ArgumentsJson, type);
+            return RecordJson() is { } record ? json.Read(record, type) : null;
         }
         catch (Exception fault) when (fault is JsonException or NotSupportedException)
         {
             throw Unfit(WhyNot(contract, fault), contract.Properties.Select(static one => (one.Name, one.PropertyType)), fault);
         }
+    }
+
+    // Gives null where the arguments say that the record is null.
+    private string? RecordJson()
+    {
+        if (!task.ArgumentsJson.Contains(HandlerInputs.NullMark, StringComparison.Ordinal)) return task.ArgumentsJson;
+        var arguments = JsonNode.Parse(task.ArgumentsJson)!.AsObject();
+        var mark = arguments[HandlerInputs.NullMark]?.GetValueKind();
+        if (mark is not (JsonValueKind.True or JsonValueKind.False) || !HandlerInputs.IsNullable(handler.Inputs.All[0]))
+            return task.ArgumentsJson;
+        arguments.Remove(HandlerInputs.NullMark);
+        return mark == JsonValueKind.True ? null : arguments.ToJsonString();
     }
 
     private string WhyNot(JsonTypeInfo input, Exception fault)

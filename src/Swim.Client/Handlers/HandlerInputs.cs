@@ -10,10 +10,17 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
 {
+    /// <summary>The argument that is true where the single record is null, which its properties cannot say.</summary>
+    public const string NullMark = "swim-null";
+
     public IReadOnlyList<ParameterInfo> All { get; } = [.. parameters.Where(static parameter => IsInput(parameter.ParameterType))];
 
     /// <summary>False for what the runtime fills.</summary>
     public static bool IsInput(Type type) => type != typeof(TaskContext) && type != typeof(CancellationToken);
+
+    /// <summary>True where the parameter is declared with a question mark.</summary>
+    public static bool IsNullable(ParameterInfo parameter) =>
+        new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable;
 
     /// <summary>The name of a parameter's argument.</summary>
     public static string NameOf(ParameterInfo parameter, JsonSerializerOptions json) =>

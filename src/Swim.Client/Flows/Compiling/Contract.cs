@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Swim.Client.Handlers;
 using Swim.Client.Values;
 
 namespace Swim.Client.Flows.Compiling;
@@ -43,6 +44,17 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
         var restored = new ReadOnlyMembers(_info).Places;
         foreach (var property in Written.Where(one => restored.ContainsKey(one.Name)))
             arguments.TryAdd(property.Name, PickIfThere(input, property));
+        return new Wire.Members(arguments);
+    }
+
+    /// <summary>The same for a value that may be null. One more argument says whether it is.</summary>
+    public Wire AsNullableArguments(Wire input, string tool)
+    {
+        if (input is not Wire.Computed whole) return Wire.Of(new JsonObject { [HandlerInputs.NullMark] = true });
+        var arguments = ((Wire.Members)AsArguments(whole, tool)).ByName.ToDictionary(
+            static argument => argument.Key,
+            Wire (argument) => new Wire.Computed(() => $"{whole.Text()} == null ? null : {((Wire.Computed)argument.Value).Text()}"));
+        arguments[HandlerInputs.NullMark] = new Wire.Computed(() => $"{whole.Text()} == null");
         return new Wire.Members(arguments);
     }
 

@@ -53,9 +53,18 @@ internal sealed record ToolCall(string Tool)
         return output = PassesInput ? new Port(input.Value, [task]) : task.Output;
     }
 
-    /// <summary>The fields of its task, once the tasks that <paramref name="input"/> names have their IDs.</summary>
+    /// <summary>Its fields as an undo, once the tasks that <paramref name="input"/> names have their IDs.</summary>
     public JsonObject Write<TIn>(Wire input, JsonSerializerOptions json) =>
-        Write(TakesInput ? ArgumentsOf<TIn>(input, json) : null, input, json);
+        Write(TakesInput ? ArgumentsOfUndo<TIn>(input, json) : null, input, json);
+
+    private Wire ArgumentsOfUndo<TIn>(Wire input, JsonSerializerOptions json)
+    {
+        var takesNull = Parameters is [var (only, _)] && HandlerInputs.IsNullable(only)
+            && new HandlerInputs([only]).RecordFor(json) is not null;
+        return takesNull && input is not Wire.Members
+            ? new Contract(Nullable.GetUnderlyingType(typeof(TIn)) ?? typeof(TIn), json).AsNullableArguments(input, Tool)
+            : ArgumentsOf<TIn>(input, json);
+    }
 
     private Wire ArgumentsOf<TIn>(Wire input, JsonSerializerOptions json) =>
         Parameters is { } all && new HandlerInputs(all.Select(static one => one.Parameter)).RecordFor(json) is null

@@ -49,7 +49,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
             ? known
             : ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
         var json = ReturnedWorkflow.IsIn(output) ? Null : output;
-        var isKept = ReadsOutput(cells, task) && writes.Memory.FailureOf(cells, json.Length) is null;
+        var isKept = ReadsOutput(cells, task) && HasRoom(cells, json.Length);
         var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;
         Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = kept });
         return true;
@@ -97,6 +97,10 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
             IsUndoneIfUnknown = cells.Definition!.Tasks[attempt.Task].Compensation!.Group!.IfUnknown == IfUnknown.Run,
             Given = [.. given.Select(GivenEnd.Of)],
         };
+
+    // The undo needs the output even where the workflow has used up its share, so only the memory of the node counts.
+    private bool HasRoom(WorkflowCells cells, int bytes) =>
+        writes.Memory.FailureOf(cells, bytes) is null || writes.Memory.WhyNotGrow(cells.Bucket, bytes) is null;
 
     // Not when the undo is started: a node that is cut off and has no workers would reverse an order that the others completed.
     private void Begin(WorkflowCells undo)

@@ -40,13 +40,17 @@ internal sealed partial class FlowValues
     {
         if (undo.Parent is not { } parent || parent.Definition!.WrittenIdOf(undo.Lineage!.Task) != variable.Task) return null;
         var input = InputOf(undo);
-        if (input.Kind != DocumentKind.List) return Fail(FlowCodes.UndoWithoutValues);
+        if (input.Kind != DocumentKind.List) return DeepOutputOf(undo) ?? Fail(FlowCodes.UndoWithoutValues);
         // A handler that returned a workflow has no output of its own: its task has that of the workflow.
         if (input.Items is [{ Kind: DocumentKind.Null }] && parent.ChildIdOf(undo.Lineage.Task) is not null) return null;
         if (input.Items is [var output]) return output;
         _lastRead = TaskState.Skipped;
         return Values.Null;
     }
+
+    // An output of the greatest depth can be read only without the list around it.
+    private DocumentNode? DeepOutputOf(WorkflowCells undo) =>
+        Failure is null && undo.BytesOf(undo.Submission!.Input) is { Length: > 2 } list ? JsonDocumentReader.Read(list.Span[1..^1]).Root : null;
 
     private DocumentNode? OfTask(ExpressionVariable variable, ValueScope scope)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
@@ -84,7 +85,22 @@ internal sealed partial class FlowValues
         if (_lastRead is TaskState.Failed or TaskState.Cancelled && NeedsSuccess) return Fail(ArgumentResolver.Unavailable(reference));
         // Each part of an output that is not there is null.
         if (_lastRead != TaskState.Succeeded) return root.At(reference.Steps) ?? Values.Null;
-        return root.At(reference.Steps) ?? Fail(ArgumentResolver.NothingAt(reference, other => root.At(other.Steps) is not null));
+        if (root.At(reference.Steps) is { } value) return value;
+        // An undo also runs for a step that has returned null.
+        if (scope.Cells.IsUndo && PassesNull(root, reference.Steps) && !InjectedBugs.Is(Mutant.NullFailsUndo)) return Values.Null;
+        return Fail(ArgumentResolver.NothingAt(reference, other => root.At(other.Steps) is not null));
+    }
+
+    private static bool PassesNull(DocumentNode root, IEnumerable<string> steps)
+    {
+        var node = root;
+        foreach (var step in steps)
+        {
+            if (node is null or { Kind: DocumentKind.Null }) break;
+            node = node.At(step);
+        }
+
+        return node?.Kind == DocumentKind.Null;
     }
 
     private DocumentNode Secret(string name)

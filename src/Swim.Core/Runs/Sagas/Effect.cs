@@ -66,7 +66,8 @@ internal sealed class Effect
 
     /// <summary>True while the undos of earlier effects wait for it.</summary>
     public bool HoldsBack => Standing == EffectStanding.Owed
-        || (Standing == EffectStanding.Failed && IsDone && !InjectedBugs.Is(Mutant.FailedUndoHoldsNothing));
+        || (Standing == EffectStanding.Failed && IsDone && !ValueFailures.Has(Failure!.Code)
+            && !InjectedBugs.Is(Mutant.FailedUndoHoldsNothing));
 
     /// <summary>Why the undo that counts has failed; null where it has not.</summary>
     public UndoFact? Failure => Of(EffectFactKind.UndoFailed).LastOrDefault(undo => undo.Number >= Number);
