@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Collection;
