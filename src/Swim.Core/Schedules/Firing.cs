@@ -69,12 +69,17 @@ internal sealed class Firing(
     private void OnSeen(WorkflowId run, Reply reply)
     {
         if (!IsCurrent) done(null);
+        else if (IsUnreadable(reply)) PassOver(run, reply);
         else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || call.IsDiskFull))
             done($"The last run cannot be seen. {refusal.Message}");
         else if (reply is Shown { View.State: var shown } && !shown.IsTerminal()) OnOverlap(run);
         else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
         else PassOver(run, reply);
     }
+
+    // Only workflows that have ended are in history files.
+    private static bool IsUnreadable(Reply reply) =>
+        reply is Refused { Code: "HISTORY_UNREADABLE" } && !InjectedBugs.Is(Mutant.UnreadableRunHoldsSchedule);
 
     private bool IsTriggered(WorkflowId run) => _triggered.Exists(one => one.Place == run.Place);
 
@@ -112,9 +117,13 @@ internal sealed class Firing(
     // The key is taken where an earlier version of the schedule ran this tick.
     private void OnSubmitted(Reply reply)
     {
-        if (reply is Refused { Reason: not RefusalReason.AlreadyExists } refusal) done($"{refusal.Code}: {refusal.Message}");
+        if (reply is Refused { Reason: not RefusalReason.AlreadyExists } refusal && !IsKeyOfUnreadableRun(refusal))
+            done($"{refusal.Code}: {refusal.Message}");
         else Finish((reply as Submitted)?.Id ?? (reply as Refused)?.Holder ?? _last);
     }
+
+    // Where another owner may answer later, the tick waits for it.
+    private static bool IsKeyOfUnreadableRun(Refused refusal) => refusal.Reason == RefusalReason.FailedPrecondition && IsUnreadable(refusal);
 
     // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.
     private void Finish(WorkflowId? run)
