@@ -32,6 +32,19 @@ internal enum EffectFactKind : byte
     Waived = 7,
 }
 
+/// <summary>What is known of the end of a claimed attempt whose undo also runs without a success.</summary>
+internal enum ClaimEnd : byte
+{
+    /// <summary>Nobody notes it: the undo needs a success, or the claim is of release 0.4.</summary>
+    Untracked = 0,
+
+    /// <summary>The attempt may have its effect at any time, until another fact says that it has ended.</summary>
+    Awaited = 1,
+
+    /// <summary>It has ended without a success. Release 0.4 reads this as one more claim, and so runs the undo again too.</summary>
+    Ended = 2,
+}
+
 /// <summary>An attempt was claimed, or has succeeded. It has all that an undo needs to be started.</summary>
 internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int Task, int Generation, ulong Token) : EffectFact(Kind)
 {
@@ -47,6 +60,8 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
     /// <summary>Of a success: JSON. Empty where the compensation does not read it, or there was no room.</summary>
     public Blob Output { get; init; } = Blob.Of(default);
 
+    public ClaimEnd End { get; init; }
+
     public static AttemptFact Read(EffectFactKind kind, int fields, ref MessagePackReader reader)
     {
         CellPayloads.Expect(fields >= Fields);
@@ -56,12 +71,13 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
             IsUndoneIfUnknown = reader.ReadBoolean(),
             Given = reader.ReadList(GivenEnd.Read),
             Output = Blob.Read(ref reader),
+            End = fields > Fields ? (ClaimEnd)reader.ReadByte() : ClaimEnd.Untracked,
         };
     }
 
     public override byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(Fields);
+        writer.WriteArrayHeader(Fields + 1);
         writer.Write((byte)Kind);
         writer.WriteId(Workflow);
         writer.Write(Task);
@@ -71,6 +87,7 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
         writer.Write(IsUndoneIfUnknown);
         writer.WriteList(Given, GivenEnd.Write);
         Output.Write(ref writer);
+        writer.Write((byte)End);
     });
 }
 

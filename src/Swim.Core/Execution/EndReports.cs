@@ -2,6 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Execution;
@@ -61,9 +62,11 @@ internal sealed class EndReports
     }
 
     /// <summary>An owner has the end.</summary>
-    public void OnAck(AttemptId attempt)
+    public void OnAck(AttemptEndedAck ack)
     {
-        if (Withdraw(attempt)) Remember(attempt);
+        // This repeats the answer to the attempt's first end.
+        if (ack.AwaitsHandler && _ended.GetValueOrDefault(ack.Attempt)?.End.IsLate == true) return;
+        if (Withdraw(ack.Attempt)) Remember(ack.Attempt);
     }
 
     /// <summary>Time has passed.</summary>
@@ -90,7 +93,9 @@ internal sealed class EndReports
         var to = NextOwner(call.Placement, ended);
         var isRead = ended.End.IsPlain || call.Placement.LevelOf(to) >= WorkerTool.Level;
         if (!isRead && ended.End.Notes is { } notes) call.Send(call.PlannerOf(notes.Attempt), notes);
-        call.Send(to, isRead ? ended.End : new AttemptEnded(ended.End.Attempt, ended.End.Outcome));
+        // An older owner would take a late end for that of the task.
+        if (!ended.End.IsLate || call.Placement.LevelOf(to) >= LanguageLevel.OfLongOperation)
+            call.Send(to, isRead ? ended.End : new AttemptEnded(ended.End.Attempt, ended.End.Outcome));
         ended.DueTicks = call.Now.After(ResendFirst * Math.Min(1 << Math.Min(ended.Tries, 10), ResendMax / ResendFirst));
         ended.Tries++;
     }

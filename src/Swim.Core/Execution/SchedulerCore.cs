@@ -134,7 +134,7 @@ public sealed class SchedulerCore
             case AttemptHasKey m: _workers.Attempts.OnKey(call, m.Attempt); break;
             case StopAttempt m: OnStop(call, from, m.Attempt); break;
             case Preempt m when m.ExecutorEpoch == _placement.Epoch: OnPreempt(call, from, m); break;
-            case AttemptEndedAck m: _ended.OnAck(m.Attempt); _workers.Attempts.OnStored(call, m.Attempt); break;
+            case AttemptEndedAck m: _ended.OnAck(m); _workers.Attempts.OnAck(call, m); break;
             case AttemptNotesAck m: _notes.OnAck(m); break;
             case WorkerCatalogAck m: _workers.Catalog.OnAck(from, m); break;
             default: return;

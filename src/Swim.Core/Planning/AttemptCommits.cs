@@ -27,8 +27,8 @@ internal sealed class AttemptCommits(
         if (attempt.Task >= definition.Tasks.Count) return true;
         using var holding = cells.TakeInHand();
         var hasSucceeded = ended.Outcome.Kind == AttemptOutcomeKind.Succeeded;
-        if (hasSucceeded && !flow.Rollbacks.Facts.TryNoteSuccess(cells, attempt, ended.Outcome.Output)) return false;
-        if (cells.HasImpossibleStatus(definition.Tasks[attempt.Task])) return true;
+        if (!flow.Rollbacks.Facts.TryNote(cells, ended)) return false;
+        if (ended.IsLate || cells.HasImpossibleStatus(definition.Tasks[attempt.Task])) return true;
         AttemptTails.Keep(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
@@ -69,6 +69,18 @@ internal sealed class AttemptCommits(
         claims.Drop(attempt);
         return true;
     }
+
+    /// <summary>True where the attempt's undo depends on what its handler still does.</summary>
+    public bool AwaitsHandler(AttemptEnded ended) => ended is { IsLate: false, Outcome.Kind: not AttemptOutcomeKind.Succeeded }
+        && TaskOf(ended.Attempt) is { Compensation: not null, Need.IsForWorker: true } && !InjectedBugs.Is(Mutant.LateEffectCountsAsUndone);
+
+    /// <summary>The attempt was not begun, and so has had no effect.</summary>
+    public void OnHandedBack(AttemptId attempt)
+    {
+        if (TaskOf(attempt)?.Compensation is not null) flow.Rollbacks.Facts.TryNoteEnd(store.Find(attempt.Workflow)!, attempt);
+    }
+
+    private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);
 
     // The node that a worker has left gives its attempts up, while they run on at another.
     private static bool HasMovedOn(NodeId executor, AttemptId attempt, TaskStatus? status) =>

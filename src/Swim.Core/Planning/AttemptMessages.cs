@@ -84,6 +84,12 @@ public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : P
     /// <summary>Where its node gave it up because its worker was lost: the ID of that worker. Else empty.</summary>
     public string LostWorker { get; init; } = "";
 
+    /// <summary>
+    /// True for what a handler has said after its attempt was given up. It counts only for the attempt's undo, and is sent only to nodes
+    /// of <see cref="LanguageLevel.OfLongOperation"/>.
+    /// </summary>
+    internal bool IsLate { get; init; }
+
     /// <summary>True where it says no more than the first release reads.</summary>
     internal bool IsPlain => Notes is null && !IsFromWorker && HandlerAttempts == 0;
 
@@ -94,6 +100,9 @@ public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : P
 /// <summary>The end of the attempt is on an owner's disk (or can never matter): forget it.</summary>
 public sealed record AttemptEndedAck(AttemptId Attempt) : PeerMessage
 {
+    /// <summary>True where the task has an undo, so what its handler still says is wanted as <see cref="AttemptEnded.IsLate"/>.</summary>
+    internal bool AwaitsHandler { get; init; }
+
     /// <inheritdoc/>
     public override PeerLane Lane => PeerLane.Tasks;
 

@@ -14,7 +14,8 @@ internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties dut
         switch (message)
         {
             case AttemptEnded ended:
-                if (Commits(ended.Attempt) && planner.Commits.Commit(from, ended)) call.Send(from, new AttemptEndedAck(ended.Attempt));
+                if (Commits(ended.Attempt) && planner.Commits.Commit(from, ended))
+                    call.Send(from, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = planner.Commits.AwaitsHandler(ended) });
                 break;
             case AttemptsRunning running:
                 planner.Claims.OnRunning(from, running with { Attempts = [.. running.Attempts.Where(Commits)] });
@@ -22,6 +23,7 @@ internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties dut
             case AttemptsHeld held:
                 return OnHeld(from, held);
             case AttemptHandedBack back:
+                if (Commits(back.Attempt)) planner.Commits.OnHandedBack(back.Attempt);
                 planner.Claims.OnHandedBack(back.Attempt);
                 due.Add(back.Attempt.Workflow);
                 break;

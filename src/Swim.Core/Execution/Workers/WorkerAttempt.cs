@@ -47,6 +47,18 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>True once its end is reported. Its slot is free then.</summary>
     public bool HasEnded { get; set; }
 
+    /// <summary>True while its reported end is not the last word of its handler, which still runs or has succeeded too late.</summary>
+    public bool HasMoreToSay { get; set; }
+
+    /// <summary>What its handler has said that its reported end lacks.</summary>
+    public ResultInput? LateResult { get; set; }
+
+    /// <summary>True once an owner has asked for <see cref="LateResult"/>.</summary>
+    public bool IsAwaited { get; set; }
+
+    /// <summary>True while its worker is kept from forgetting it, because its undo depends on what the handler does.</summary>
+    public bool WaitsForHandler(Now now) => IsAwaited && HasMoreToSay && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
+
     /// <summary>It may run for at least so long from now.</summary>
     public void Extend(Now now, TimeSpan time)
     {

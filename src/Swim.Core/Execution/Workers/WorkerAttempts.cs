@@ -53,6 +53,12 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     {
         var attempt = worker.Attempts.GetValueOrDefault(input.Token);
         if (attempt is null && input is ResultInput) call.Outbox.Add(new ReleaseWorker(worker.Connection, input.Token));
+        if (attempt is { HasMoreToSay: true } && input is ResultInput late)
+        {
+            attempt.LateResult = late;
+            ReportLate(call, attempt);
+        }
+
         if (attempt is not { HasEnded: false }) return;
         if (input is ProgressInput or CheckpointInput) attempt.OnAlive(call.Now);
         switch (input)
@@ -93,11 +99,13 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     }
 
     /// <summary>An owner has the end. Only now may the worker forget it: this node could have crashed with it.</summary>
-    public void OnStored(ExecutorCall call, AttemptId id)
+    public void OnAck(ExecutorCall call, AttemptEndedAck ack)
     {
-        if (_attempts.GetValueOrDefault(id) is not { HasEnded: true } attempt) return;
-        Unseat(attempt);
-        call.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
+        if (_attempts.GetValueOrDefault(ack.Attempt) is not { HasEnded: true } attempt) return;
+        // A supervised worker that hangs is killed once it has no attempts.
+        attempt.IsAwaited |= ack.AwaitsHandler && !(attempt.Worker.Hangs && attempt.LateResult is null);
+        ReportLate(call, attempt);
+        if (IsSettled(call, attempt)) Release(call, attempt);
     }
 
     /// <summary>Gives up all that a worker held.</summary>
@@ -117,7 +125,7 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     {
         foreach (var attempt in _attempts.Values.ToList())
         {
-            if (attempt.HasEnded && !ends.Has(attempt.Id)) OnStored(call, attempt.Id);
+            if (IsSettled(call, attempt)) Release(call, attempt);
             // One that is not heard may be at another node, and report there.
             if (!attempt.HasEnded && attempt.Worker.IsHeard) Judge(call, attempt);
         }
@@ -133,6 +141,24 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
     }
 
     private WorkerAttempt? Running(AttemptId id) => _attempts.GetValueOrDefault(id) is { HasEnded: false } attempt ? attempt : null;
+
+    private bool IsSettled(ExecutorCall call, WorkerAttempt attempt) =>
+        attempt.HasEnded && !ends.Has(attempt.Id) && !attempt.WaitsForHandler(call.Now);
+
+    private void Release(ExecutorCall call, WorkerAttempt attempt)
+    {
+        Unseat(attempt);
+        call.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
+    }
+
+    // It names no planner, so it is given up where no owner takes it, as after an upgrade was taken back.
+    private void ReportLate(ExecutorCall call, WorkerAttempt attempt)
+    {
+        if (attempt is not { IsAwaited: true, LateResult: { } result }) return;
+        (attempt.HasMoreToSay, attempt.LateResult) = (false, null);
+        var outcome = new AttemptOutcome(result.Kind, result.Output, result.Failure, attempt.StartedUnixMs, call.Now.WallMs);
+        ends.AddOfWorker(call, new AttemptEnded(attempt.Id, outcome) { IsFromWorker = true, IsLate = true }, NodeId.None);
+    }
 
     private void Judge(ExecutorCall call, WorkerAttempt attempt)
     {
@@ -174,12 +200,14 @@ internal sealed class WorkerAttempts(EndReports ends, NoteBook notes)
         var stands = result.Kind == AttemptOutcomeKind.Succeeded && attempt.Verdict is not { Failure.Retryable: false }
             && !(attempt.IsOverdue(call.Now) && attempt.KeepsKey(call.Now));
         End(call, attempt, stands ? said : attempt.Verdict ?? said, result);
-        if (InjectedBugs.Is(Mutant.ResultReleasedEarly)) OnStored(call, attempt.Id);
+        if (InjectedBugs.Is(Mutant.ResultReleasedEarly)) Release(call, attempt);
     }
 
     private void End(ExecutorCall call, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) how, ResultInput? result)
     {
         attempt.HasEnded = true;
+        attempt.LateResult = result?.Kind == AttemptOutcomeKind.Succeeded && how.Kind != AttemptOutcomeKind.Succeeded ? result : null;
+        attempt.HasMoreToSay = result is null || attempt.LateResult is not null;
         attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
         var output = how.Kind == AttemptOutcomeKind.Succeeded ? result!.Output : default;
         var outcome = new AttemptOutcome(how.Kind, output, how.Failure, attempt.StartedUnixMs, call.Now.WallMs);

@@ -8,6 +8,7 @@ using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Sagas;
 
@@ -17,6 +18,8 @@ namespace Swim.Core.Planning.Sagas;
 /// </summary>
 internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 {
+    private const string BrokenConnection = "HTTP_UNREACHABLE";
+
     private static readonly byte[] Null = [.. "null"u8];
 
     /// <summary>The idempotency key of a claimed attempt. A merge may have changed that of its generation since.</summary>
@@ -30,28 +33,27 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         if (cells.IsUndo) Begin(cells);
         if (cells.Definition!.Tasks[attempt.Task].Compensation is null || InjectedBugs.Is(Mutant.ClaimsNotRecorded)) return;
         var id = new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, attempt.Generation));
-        Write(cells.Root!, id, ClaimOf(cells, attempt, given));
+        var claim = ClaimOf(cells, attempt, given);
+        Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEnd.Awaited : ClaimEnd.Untracked });
     }
 
-    /// <summary>
-    /// For every success that is reported, even one that counts for nothing else. False where it has to be reported again.
-    /// </summary>
-    public bool TryNoteSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
+    /// <summary>For every end that is reported, even one that counts for nothing else. False where it has to be reported again.</summary>
+    public bool TryNote(WorkflowCells cells, AttemptEnded ended)
+    {
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) return TryNoteSuccess(cells, ended.Attempt, ended.Outcome.Output);
+        var task = cells.Definition!.Tasks[ended.Attempt.Task];
+        return task.Compensation is null || MayGoOn(task, ended) || TryNoteEnd(cells, ended.Attempt);
+    }
+
+    /// <summary>The attempt has no success, and can have no effect from now on. False where that cannot be noted yet.</summary>
+    public bool TryNoteEnd(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        if (task.Compensation is null) return true;
+        if (task.Compensation?.Group!.IfUnknown != IfUnknown.Run || InjectedBugs.Is(Mutant.LateEffectCountsAsUndone)) return true;
         if (cells.Effects is not { } book) return cells.Root is not null;
-        if (InjectedBugs.Is(Mutant.LateSuccessNotRecorded) && cells.Run![task.Index] is not (TaskState.Claimed or TaskState.Running))
-            return true;
         var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
-        if (book.Find(id)?.IsDone == true) return true;
-        var claim = book.ClaimOf(attempt)?.Fact is { } known && task.MayBeGiven(known.Given.Count)
-            ? known
-            : ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
-        var json = ReturnedWorkflow.IsIn(output) ? Null : output;
-        var isKept = ReadsOutput(cells, task) && HasRoom(cells, json.Length);
-        var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;
-        Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = kept });
+        var claim = KnownClaimOf(cells, attempt);
+        if (claim.End != ClaimEnd.Ended && book.Find(id)?.IsDone != true) Write(cells.Root!, id, claim with { End = ClaimEnd.Ended });
         return true;
     }
 
@@ -90,6 +92,23 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
+    // A handler that its node has given up may still run, and so may a request that a server has not answered.
+    private static bool MayGoOn(TaskDefinition task, AttemptEnded ended)
+    {
+        if (task.Need.IsForWorker && !ended.IsFromWorker) return true;
+        var isRequest = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost || WorkerTool.IsMcp(task.Tool);
+        return isRequest
+            && ended.Outcome is { Kind: AttemptOutcomeKind.Stopped } or { Failure.Code: ToolFailureCode.Timeout or BrokenConnection };
+    }
+
+    private static AttemptFact KnownClaimOf(WorkflowCells cells, AttemptId attempt)
+    {
+        var task = cells.Definition!.Tasks[attempt.Task];
+        return cells.Effects!.ClaimOf(attempt)?.Fact is { } known && task.MayBeGiven(known.Given.Count)
+            ? known
+            : ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
+    }
+
     private static AttemptFact ClaimOf(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given) =>
         new(EffectFactKind.Claimed, cells.Id, attempt.Task, attempt.Generation, attempt.Token)
         {
@@ -97,6 +116,23 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
             IsUndoneIfUnknown = cells.Definition!.Tasks[attempt.Task].Compensation!.Group!.IfUnknown == IfUnknown.Run,
             Given = [.. given.Select(GivenEnd.Of)],
         };
+
+    private bool TryNoteSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
+    {
+        var task = cells.Definition!.Tasks[attempt.Task];
+        if (task.Compensation is null) return true;
+        if (cells.Effects is not { } book) return cells.Root is not null;
+        if (InjectedBugs.Is(Mutant.LateSuccessNotRecorded) && cells.Run![task.Index] is not (TaskState.Claimed or TaskState.Running))
+            return true;
+        var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
+        if (book.Find(id)?.IsDone == true) return true;
+        var claim = KnownClaimOf(cells, attempt);
+        var json = ReturnedWorkflow.IsIn(output) ? Null : output;
+        var isKept = ReadsOutput(cells, task) && HasRoom(cells, json.Length);
+        var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;
+        Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = kept, End = ClaimEnd.Untracked });
+        return true;
+    }
 
     // The undo needs the output even where the workflow has used up its share, so only the memory of the node counts.
     private bool HasRoom(WorkflowCells cells, int bytes) =>

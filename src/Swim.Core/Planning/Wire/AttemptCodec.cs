@@ -73,7 +73,12 @@ internal static class AttemptCodec
         table.Add(MessageType.AttemptEndedAck, new WireForm<AttemptEndedAck>(
             1,
             static (ref to, message) => message.Attempt.Write(ref to),
-            static (ref from) => new(AttemptId.Read(ref from))));
+            static (ref from) => new(AttemptId.Read(ref from)))
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static ack => ack.AwaitsHandler,
+                static (ref to, ack) => to.Write(ack.AwaitsHandler),
+                static (ref from, ack) => ack with { AwaitsHandler = from.ReadBoolean() }));
 
         table.Add(MessageType.StopAttempt, new WireForm<StopAttempt>(
             1,
@@ -170,7 +175,12 @@ internal static class AttemptCodec
         LanguageLevel.SkipsFields,
         static end => end.LostWorker.Length > 0,
         static (ref to, end) => to.Write(end.LostWorker),
-        static (ref from, end) => end with { LostWorker = from.ReadText() });
+        static (ref from, end) => end with { LostWorker = from.ReadText() })
+        .Then(
+            LanguageLevel.OfLongOperation,
+            static end => end.IsLate,
+            static (ref to, end) => to.Write(end.IsLate),
+            static (ref from, end) => end with { IsLate = from.ReadBoolean() });
 
     private static AttemptEnded ReadEndWithNotes(ref MessagePackReader reader)
     {

@@ -64,6 +64,9 @@ internal sealed class Effect
     /// <summary>Where it stands if its saga is due.</summary>
     public EffectStanding Standing { get; }
 
+    /// <summary>True where an undo has succeeded since its latest attempt began or ended.</summary>
+    public bool HasUndoSucceeded => Of(EffectFactKind.Undone).Any();
+
     /// <summary>True while the undos of earlier effects wait for it.</summary>
     public bool HoldsBack => Standing == EffectStanding.Owed
         || (Standing == EffectStanding.Failed && IsDone && !ValueFailures.Has(Failure!.Code)
@@ -82,10 +85,19 @@ internal sealed class Effect
 
     private IEnumerable<UndoFact> Of(EffectFactKind kind) => _undos.Where(undo => undo.Kind == kind && undo.Covers == Covers);
 
+    // An attempt that was given up or lost may charge after the undo has found nothing.
+    private bool MayStillHappen()
+    {
+        var ended = Attempts.Where(static fact => fact.End == ClaimEnd.Ended).Select(static fact => (fact.Workflow, fact.Token)).ToHashSet();
+        return Attempts.Any(fact => fact.End == ClaimEnd.Awaited && !ended.Contains((fact.Workflow, fact.Token)))
+            && !InjectedBugs.Is(Mutant.LateEffectCountsAsUndone);
+    }
+
     private EffectStanding Judge()
     {
-        if (Of(EffectFactKind.Undone).Any()) return EffectStanding.Undone;
+        if (HasUndoSucceeded && (IsDone || !MayStillHappen())) return EffectStanding.Undone;
         if (Of(EffectFactKind.Waived).Any()) return EffectStanding.Waived;
+        if (HasUndoSucceeded) return EffectStanding.Unknown;
         var isWanted = IsDone || (Source?.IsUndoneIfUnknown == true && !InjectedBugs.Is(Mutant.UnknownNeverUndone));
         return !isWanted ? EffectStanding.Unknown : Failure is null ? EffectStanding.Owed : EffectStanding.Failed;
     }

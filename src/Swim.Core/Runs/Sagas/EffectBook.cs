@@ -109,7 +109,8 @@ internal sealed class EffectBook
             _claims[(claim.Workflow, claim.Task, claim.Token)] = (id.Key, claim);
         if (effect.Standing == EffectStanding.Failed) Failed.Add(id);
         else Failed.Remove(id);
-        if (effect.Standing is not (EffectStanding.Owed or EffectStanding.Unknown)) LatestMs = Math.Max(LatestMs, effect.LatestMs);
+        if (effect.HasUndoSucceeded || effect.Standing is not (EffectStanding.Owed or EffectStanding.Unknown))
+            LatestMs = Math.Max(LatestMs, effect.LatestMs);
         if (effect.Children.Any()) Changes.Effects.Add(id);
     }
 

@@ -56,8 +56,8 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
         {
             EffectStanding.Failed or EffectStanding.Waived => true,
             EffectStanding.Owed => view.Facts!.Rollback!.Failed > 0,
-            EffectStanding.Unknown => isUnknown && !payment.IsUndoneIfUnknown,
-            EffectStanding.Undone => isUnknown && bank.WasAskedFor(payment.Key),
+            // Where the undo also runs for an unknown effect, it must have run.
+            EffectStanding.Unknown => isUnknown && (!payment.IsUndoneIfUnknown || bank.WasAskedFor(payment.Key)),
             _ => false,
         };
         return isExcused
