@@ -137,7 +137,7 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
             return Of(task, current, WaitReason.NotReady, $"Ready. The disk of its planner {Name(call.Self)} is full. Free some space there.", since);
         if (!duties.IsComplete(cells.Bucket))
             return Of(task, current, WaitReason.NotReady, $"Ready. Its planner {Name(call.Self)} is still synchronizing with the other members, after a start or a lost connection.", since);
-        if (memory.WhyWait(cells.Bucket) is { } full && !cells.CleansUp(task))
+        if (planner.WaitsForMemory(cells, task) && memory.WhyWait(cells.Bucket) is { } full)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for memory. {full}", since);
         if (planner.Claims.Large.IsFullFor(cells))
             return Of(task, current, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", since);

@@ -11,7 +11,8 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
     private const string Code = "HISTORY_UNREADABLE";
 
     private static readonly Refused Busy = new(
-        RefusalReason.ResourceExhausted, "BUSY", "Too many requests wait for this node's history files. Try again later.");
+        RefusalReason.ResourceExhausted, "BUSY",
+        "Too many requests wait for this node's history files, or it has no memory free for this workflow. Try again later.");
 
     private static readonly Refused AskAnother = new(
         RefusalReason.Unavailable, Code, "This node cannot read the workflow from its history files. Try again, or use another node.");

@@ -20,8 +20,12 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
     private static readonly Refused Busy = new(RefusalReason.Unavailable, "BUSY", "This node serves too many backups. Try again later.");
 
+    private static readonly Refused NoRoom = new(
+        RefusalReason.Unavailable, "BUSY", "This node has no memory free for a large workflow of its history. Try again later, or add memory.");
+
     private readonly SortedDictionary<long, Served> _served = [];
     private long _snapshots;
+    private long _heldBytes;
 
     public OwnerChecks Checks { get; } = new(call, store, replicator);
 
@@ -43,6 +47,14 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
     {
         if (_served.Count == 0) return;
         foreach (var old in _served.Values.Where(served => served.UntilTicks <= call.Now.Ticks).ToList()) _served.Remove(old.Place.Snapshot);
+        CountHeld();
+    }
+
+    private void CountHeld()
+    {
+        var bytes = _served.Values.Sum(static served => served.Snapshot.HeldBytes);
+        replicator.Loads.Room.Hold(bytes - _heldBytes);
+        _heldBytes = bytes;
     }
 
     private Served? Find(BackupCommand command)
@@ -78,13 +90,23 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
     private void GoOn(Served served, PagePlace place)
     {
         (served.Place, served.Reply) = (place, null);
-        if (served.Snapshot.MustRead) replicator.Jobs.Start(served.Snapshot.NextRead(replicator.Loads.Options.StepBytes), read => OnRead(served, read));
+        if (served.Snapshot.MustRead) Read(served);
         else Answer(served, served.Snapshot.NextPage(place));
+    }
+
+    private void Read(Served served)
+    {
+        var (room, job) = (replicator.Loads.Room, served.Snapshot.NextRead(replicator.Loads.Options.StepBytes));
+        room.Try(job, BackupRun.Window, read =>
+        {
+            if (read is { LacksRoom: true }) room.Wait(job, read.HeldBytes, again => OnRead(served, again));
+            else OnRead(served, read);
+        });
     }
 
     private void OnRead(Served served, PacksRead? read)
     {
-        if (read is { Unreadable: [] } && !call.IsDiskFull)
+        if (read is { Unreadable: [], LacksRoom: false } && !call.IsDiskFull)
         {
             served.Snapshot.OnRead(read);
             Answer(served, served.Snapshot.NextPage(served.Place));
@@ -100,13 +122,15 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
         // A file that has died since the snapshot is no fault: the next try takes another one.
         if (damaged.Count == 0) _served.Remove(served.Place.Snapshot);
-        Answer(served, damaged.Count == 0 ? OwnerRefusals.NotYet : CannotRead(served.Command.Number, damaged[0].File.Name));
+        Answer(served, read is { LacksRoom: true } ? NoRoom
+            : damaged.Count == 0 ? OwnerRefusals.NotYet : CannotRead(served.Command.Number, damaged[0].File.Name));
     }
 
     private void Answer(Served served, Reply reply)
     {
         served.Reply = reply;
         if (reply is BackupPage { IsLast: true }) _served.Remove(served.Place.Snapshot);
+        CountHeld();
         served.Asker.Answer(call, reply);
     }
 

@@ -15,21 +15,25 @@ internal sealed class BucketSnapshot
 
     private readonly int _bucket;
     private readonly long _sinceMs;
-    private readonly Queue<Cell> _cells;
+    private readonly Queue<CompactCells> _lists = [];
     private readonly Queue<PackAddress> _packs;
     private bool _isAtPacks;
+    private int _nextCell;
 
     /// <summary>Of all cells, or of the <see cref="LateCells"/> where <paramref name="sinceMs"/> is not zero.</summary>
     public BucketSnapshot(int number, Bucket? bucket, long sinceMs)
     {
         (_bucket, _sinceMs) = (number, sinceMs);
-        _cells = new(Chosen(bucket?.Unsealed ?? []));
+        Add(bucket?.Unsealed ?? []);
         var packs = (bucket?.Sealed?.All ?? []).Where(address => sinceMs == 0 || LateCells.MayBeIn(address.File, sinceMs));
         _packs = new(packs.OrderBy(static address => (address.File.Number, address.Ordinal)));
     }
 
     /// <summary>True where the next page needs <see cref="NextRead"/> first.</summary>
-    public bool MustRead => _cells.Count == 0 && _packs.Count > 0;
+    public bool MustRead => _lists.Count == 0 && _packs.Count > 0;
+
+    /// <summary>The memory of the packs that it has read and not given out yet.</summary>
+    public long HeldBytes { get; private set; }
 
     public ReadPacks NextRead(int bytes) => new([.. _packs.Take(PacksAtOnce)], bytes);
 
@@ -37,21 +41,36 @@ internal sealed class BucketSnapshot
     public void OnRead(PacksRead read)
     {
         _isAtPacks = true;
+        HeldBytes = read.HeldBytes;
         foreach (var pack in read.Packs)
         {
             _packs.Dequeue();
-            foreach (var cell in Chosen(pack.Cells)) _cells.Enqueue(cell);
+            Add(pack.Cells);
         }
     }
 
     public BackupPage NextPage(PagePlace place)
     {
         var cells = new List<Cell>();
-        for (var bytes = 0; bytes < DeltaFrame.CellsBytesMax && _cells.TryDequeue(out var cell); bytes += DeltaFrame.BytesOf(cell)) cells.Add(cell);
+        for (var bytes = 0; bytes < DeltaFrame.CellsBytesMax && _lists.Count > 0; bytes += DeltaFrame.BytesOf(cells[^1])) cells.Add(TakeCell());
+        if (_lists.Count == 0) HeldBytes = 0;
         // A submission without what has come of it is no ended workflow, wherever it was read.
         var isSealed = _isAtPacks && _sinceMs == 0;
-        return new BackupPage(place, DeltaFrame.Repair(_bucket, cells, null), isSealed, IsLast: _cells.Count == 0 && _packs.Count == 0);
+        return new BackupPage(place, DeltaFrame.Repair(_bucket, cells, null), isSealed, IsLast: _lists.Count == 0 && _packs.Count == 0);
     }
 
-    private IEnumerable<Cell> Chosen(IEnumerable<Cell> cells) => _sinceMs == 0 ? cells : LateCells.Of(cells, _sinceMs);
+    private void Add(IEnumerable<Cell> cells)
+    {
+        var chosen = _sinceMs == 0 ? cells : LateCells.Of(cells, _sinceMs);
+        if ((chosen as CompactCells ?? CompactCells.Of(_bucket, chosen)) is { Count: > 0 } list) _lists.Enqueue(list);
+    }
+
+    private Cell TakeCell()
+    {
+        var list = _lists.Peek();
+        var cell = list[_nextCell];
+        _nextCell = (_nextCell + 1) % list.Count;
+        if (_nextCell == 0) _lists.Dequeue();
+        return cell;
+    }
 }

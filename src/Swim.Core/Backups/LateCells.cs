@@ -16,7 +16,25 @@ internal static class LateCells
 
     /// <summary>Of the cells of whole workflows.</summary>
     public static IEnumerable<Cell> Of(IEnumerable<Cell> cells, long sinceMs) =>
-        cells.GroupBy(static cell => cell.Key.Workflow).SelectMany(workflow => OfWorkflow([.. workflow], sinceMs));
+        ByWorkflow(cells).SelectMany(workflow => OfWorkflow(workflow, sinceMs));
+
+    // Cells ascend by key, so only one workflow is in memory at a time.
+    private static IEnumerable<List<Cell>> ByWorkflow(IEnumerable<Cell> cells)
+    {
+        var workflow = new List<Cell>();
+        foreach (var cell in cells)
+        {
+            if (workflow.Count > 0 && workflow[0].Key.Workflow != cell.Key.Workflow)
+            {
+                yield return workflow;
+                workflow = [];
+            }
+
+            workflow.Add(cell);
+        }
+
+        if (workflow.Count > 0) yield return workflow;
+    }
 
     private static IEnumerable<Cell> OfWorkflow(List<Cell> cells, long sinceMs)
     {

@@ -32,7 +32,7 @@ public sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
     private long _cells;
 
     /// <summary>Ended workflows are sealed again whenever they take so much memory: 64 MiB, or an eighth of the node's.</summary>
-    public long BatchBytes { get; init; } = Math.Min(64 << 20, memoryBytes / 8);
+    public long BatchBytes { get; init; } = Math.Min(64 << 20, new MemoryShares(memoryBytes).OfBatch);
 
     /// <summary>To be called once, with a time that is right.</summary>
     /// <exception cref="CorruptLogException">Something is damaged. Nothing was changed.</exception>

@@ -30,10 +30,12 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     private readonly CellStore _store = new(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));
 
     /// <summary>Ended workflows are sealed whenever they take so much memory: 64 MiB, or an eighth of the node's.</summary>
-    public long BatchBytes { get; init; } = Math.Min(64 << 20, memoryBytes / 8);
+    public long BatchBytes { get; init; } = Math.Min(64 << 20, new MemoryShares(memoryBytes).OfBatch);
 
     /// <summary>Told how many bytes of the file were read. It may throw to end the restore.</summary>
     public Action<long> OnProgress { get; init; } = static _ => { };
+
+    private bool HasRoom => _store.Commons.Memory.Bytes <= _store.Commons.Shares.WaitsAt;
 
     /// <summary>To be called once. When it returns, all is durable. After an exception the directory is of no use.</summary>
     /// <exception cref="BackupException">The file is not whole, or its open workflows do not fit into the memory.</exception>
@@ -49,6 +51,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         {
             var bucket = Merge(cells);
             if (bucket.Number != Buckets.System) history.OnMerged(bucket);
+            if (!HasRoom) history.SealNow();
             CheckMemory();
             OnProgress(reader.Offset);
         }
@@ -120,8 +123,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
 
     private void CheckMemory()
     {
+        if (HasRoom) return;
         var limit = _store.Commons.Shares.WaitsAt;
-        if (_store.Commons.Memory.Bytes <= limit) return;
         throw new BackupException(
             $"Its open workflows need more than {MemoryShares.Text(limit)}, three fifths of the node's memory. Restore it on a machine with more memory.");
     }

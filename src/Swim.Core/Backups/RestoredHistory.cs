@@ -22,7 +22,12 @@ internal sealed class RestoredHistory(CellStore store, IDisk disk, long batchByt
         }
 
         _changed.Add(bucket.Number);
-        if (store.Commons.Memory.Bytes - _keptBytes < batchBytes) return;
+        if (store.Commons.Memory.Bytes - _keptBytes >= batchBytes) SealNow();
+    }
+
+    /// <summary>Writes a history file with all that has ended.</summary>
+    public void SealNow()
+    {
         Seal();
         _changed.Clear();
         _keptBytes = store.Commons.Memory.Bytes;

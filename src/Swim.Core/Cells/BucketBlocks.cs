@@ -15,7 +15,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
     private const int CellsBytes = 4 * CheckpointBlock.PartBytesMin;
 
     private readonly int _bucket;
-    private readonly List<List<Cell>> _parts = [];
+    private readonly List<CompactCells> _parts = [];
     private readonly byte[] _last;
 
     public BucketBlocks(Bucket bucket)
@@ -27,7 +27,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
             cells.Add(cell);
             bytes += DeltaFrame.BytesOf(cell);
             if (bytes < CellsBytes) continue;
-            _parts.Add(cells);
+            _parts.Add(CompactCells.Of(_bucket, cells));
             (cells, bytes) = ([], 0);
         }
 
@@ -36,7 +36,7 @@ internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
 
     public int Count => _parts.Count + 1;
 
-    public CheckpointBlock this[int index] => new(_bucket, index == _parts.Count ? _last : Encode(_parts[index], null));
+    public CheckpointBlock this[int index] => new(_bucket, index == _parts.Count ? _last : Encode([.. _parts[index]], null));
 
     public IEnumerator<CheckpointBlock> GetEnumerator() => Enumerable.Range(0, Count).Select(index => this[index]).GetEnumerator();
 

@@ -80,6 +80,16 @@ public static class DeltaFrameCodec
     /// </summary>
     public static DeltaFrame Read(ref MessagePackReader reader)
     {
+        var head = ReadHead(ref reader);
+        var cells = new List<Cell>(Math.Min(head.Cells, CellsAtFirst));
+        for (var left = head.Cells; left > 0; left--) cells.Add(ReadCell(ref reader, head));
+        var context = reader.TryReadNil() ? null : DotContext.Read(ref reader);
+        return new DeltaFrame(head.Bucket, head.Writer, head.SeqFrom, head.SeqTo, cells, context);
+    }
+
+    /// <summary>Reads what stands before the cells of a frame.</summary>
+    internal static Head ReadHead(ref MessagePackReader reader)
+    {
         Expect(reader.ReadArrayHeader() == Fields && reader.ReadByte() is > 0 and <= Version);
         var bucket = reader.ReadInt32();
         var writerId = reader.ReadUInt64();
@@ -92,24 +102,22 @@ public static class DeltaFrameCodec
         var workflows = ReadWorkflows(ref reader);
         var nodes = ReadNumbers(ref reader);
         var writerIds = ReadNumbers(ref reader);
-        var left = reader.ReadArrayHeader();
-        var cells = new List<Cell>(Math.Min(left, CellsAtFirst));
-        for (; left > 0; left--)
-        {
-            var fields = reader.ReadArrayHeader();
-            Expect(fields is CellFields or CellFieldsWithExecutor);
-            var workflow = At(workflows, reader.ReadInt32());
-            var kind = (CellKind)reader.ReadByte();
-            var subkey = ReadSubkey(ref reader);
-            var dot = new Dot(At(writerIds, reader.ReadInt32()), checked(seqBase + reader.ReadUInt64()));
-            var stamp = new HlcTimestamp(checked(hlcBase + reader.ReadUInt64()));
-            var node = new NodeId(At(nodes, reader.ReadInt32()));
-            var payload = fields == CellFields ? ReadPayload(ref reader) : ReadCutPayload(ref reader, nodes);
-            cells.Add(new Cell(new CellKey(workflow, kind, subkey), stamp, node, dot, payload));
-        }
+        return new Head(bucket, writerId, seqFrom, seqTo, seqBase, hlcBase, workflows, nodes, writerIds, reader.ReadArrayHeader());
+    }
 
-        var context = reader.TryReadNil() ? null : DotContext.Read(ref reader);
-        return new DeltaFrame(bucket, writerId, seqFrom, seqTo, cells, context);
+    /// <summary>Reads the next cell of the frame with that head.</summary>
+    internal static Cell ReadCell(ref MessagePackReader reader, in Head head)
+    {
+        var fields = reader.ReadArrayHeader();
+        Expect(fields is CellFields or CellFieldsWithExecutor);
+        var workflow = At(head.Workflows, reader.ReadInt32());
+        var kind = (CellKind)reader.ReadByte();
+        var subkey = ReadSubkey(ref reader);
+        var dot = new Dot(At(head.Writers, reader.ReadInt32()), checked(head.SeqBase + reader.ReadUInt64()));
+        var stamp = new HlcTimestamp(checked(head.HlcBase + reader.ReadUInt64()));
+        var node = new NodeId(At(head.Nodes, reader.ReadInt32()));
+        var payload = fields == CellFields ? ReadPayload(ref reader) : ReadCutPayload(ref reader, head.Nodes);
+        return new Cell(new CellKey(workflow, kind, subkey), stamp, node, dot, payload);
     }
 
     // Most subkeys are one small number.
@@ -220,4 +228,9 @@ public static class DeltaFrameCodec
     {
         if (!condition) throw new MessagePackSerializationException("This is not a frame.");
     }
+
+    /// <summary>The fields of a frame before its cells, and how many <paramref name="Cells"/> follow.</summary>
+    internal readonly record struct Head(
+        int Bucket, ulong Writer, ulong SeqFrom, ulong SeqTo, ulong SeqBase, ulong HlcBase, WorkflowId[] Workflows, ulong[] Nodes,
+        ulong[] Writers, int Cells);
 }

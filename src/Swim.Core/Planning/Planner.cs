@@ -160,6 +160,9 @@ internal sealed class Planner
         else if (!run.IsReady(task)) Waiting.Leave(self);
     }
 
+    /// <summary>True while the task does not start because an owner's memory is full.</summary>
+    public bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => _grants.WaitsForMemory(cells, task);
+
     /// <summary>The members changed: others may plan what this node planned, and may vote.</summary>
     public void OnPlacement()
     {
@@ -195,6 +198,7 @@ internal sealed class Planner
     public void PlaceWaiting(Func<WorkflowId, bool> plans)
     {
         Waiting.Follow();
+        _grants.Oldest.Wake();
         for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
             var due = Waiting.TakeDue();
@@ -220,7 +224,9 @@ internal sealed class Planner
     {
         if (next.Task.IsControl)
         {
-            if (!_grants.HoldsBack(next.Cells, next.Task)) _flow.Begin(next.Cells, next.Task, next.Generation);
+            if (_grants.HoldsBack(next.Cells, next.Task)) return;
+            _grants.Oldest.OnStart(next.Cells);
+            _flow.Begin(next.Cells, next.Task, next.Generation);
         }
         else if (turn is null) _grants.Enqueue(next);
         else _grants.Claim(next, turn);

@@ -17,7 +17,15 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
     /// <summary>True while new work must wait a moment, until ended workflows are in history files that a checkpoint names.</summary>
     public bool IsMakingRoom { get; init; }
 
+    /// <summary>True where workflows that end will leave the sender's memory.</summary>
+    public bool CanSeal { get; init; }
+
+    /// <summary>True while the sender could not start again with more than it holds, until a checkpoint names what it has sealed.</summary>
+    public bool AwaitsCheckpoint { get; init; }
+
     internal MemoryShares Shares => new(Bytes);
+
+    internal bool IsFull => HeldBytes >= Shares.WaitsAt || AwaitsCheckpoint;
 }
 
 /// <summary>This node's workflows take so much memory that it refuses new work, or no longer.</summary>
@@ -44,44 +52,63 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     public long HeldBytes => store.Commons.Memory.Bytes;
 
     /// <summary>As <see cref="MemoryReport.IsDiskShort"/>, of this node. The host knows.</summary>
-    public bool IsDiskShort { get; set; }
+    public bool IsDiskShort { get => store.History.IsDiskShort; set => store.History.IsDiskShort = value; }
+
+    public Overdraft Overdraft { get; } = new(store);
 
     private MemoryShares Shares => store.Commons.Shares;
 
-    private MemoryReport Own => new(Shares.Bytes, HeldBytes) { IsDiskShort = IsDiskShort, IsMakingRoom = IsMakingRoom };
+    // Packs that are read for a moment may take the room above two thirds, so that nobody's task fails for a read.
+    private long LastingBytes => HeldBytes - Math.Min(store.History.ReadBytes, Shares.CeilingAt - Shares.FullAt);
+
+    private MemoryReport Own => new(Shares.Bytes, LastingBytes)
+    {
+        IsDiskShort = IsDiskShort,
+        IsMakingRoom = IsMakingRoom,
+        CanSeal = store.History.CanSeal,
+        AwaitsCheckpoint = store.History.FreedBytes >= Shares.OfCheckpoint && LastingBytes + store.History.FreedBytes >= Shares.FullAt,
+    };
 
     // After a crash, what was sealed since the last checkpoint is in memory again, so it counts too.
-    private bool IsMakingRoom => HeldBytes >= Shares.RefusesAt
-        ? call.Settings.Sealing is not null && !store.History.IsSealingIdle
-        : HeldBytes + store.History.FreedBytes >= Shares.WaitsAt;
+    private bool IsMakingRoom => LastingBytes >= Shares.RefusesAt
+        ? call.Settings.Sealing is not null && (!store.History.IsSealingIdle || HeldBytes - store.History.ReadBytes < Shares.RefusesAt)
+        : LastingBytes + store.History.FreedBytes >= Shares.WaitsAt;
 
-    // Early enough that a planner with more memory learns this node's share for one workflow before any reaches it.
-    private bool IsWorthTelling => HeldBytes >= Shares.OfWorkflow / 2 || IsDiskShort || IsMakingRoom;
+    private bool IsWorthTelling => HeldBytes >= Shares.ReportsAt || IsDiskShort || IsMakingRoom;
 
     /// <summary>Why new work of that size is refused; null where there is room.</summary>
     public Refused? WhyNotTake(int bucket, long bytes)
     {
         if (Find(bucket, static owner => owner.IsDiskShort) is var (shortOfDisk, _))
             return InjectedBugs.Is(Mutant.ShortDiskTakesWork) ? null : DiskShort(shortOfDisk);
-        if (Find(bucket, IsFull) is { } full) return Refusal(full);
+        if (Find(bucket, Refuses) is { } full) return Refusal(full);
         return Find(bucket, static owner => owner.IsMakingRoom) is var (busy, _) ? Busy(busy) : null;
 
-        bool IsFull(MemoryReport owner) =>
+        bool Refuses(MemoryReport owner) =>
             !owner.IsMakingRoom && (owner.HeldBytes >= owner.Shares.RefusesAt || owner.HeldBytes + bytes > owner.Shares.WaitsAt);
     }
 
     /// <summary>The same for what belongs to work that was accepted, such as an event.</summary>
     public Refused? WhyNotAdd(WorkflowCells cells, long bytes) => FailureOfWorkflow(cells, bytes) is { } failure
         ? new Refused(RefusalReason.FailedPrecondition, failure.Code, failure.Message)
-        : WhyNotGrow(cells.Bucket, bytes);
+        : Overdraft.Has(cells) ? WhyNotOverdraw(cells.Bucket, bytes) : WhyNotGrow(cells.Bucket, bytes);
 
     /// <summary>Why nothing more is stored in the bucket; null where there is room.</summary>
     public Refused? WhyNotGrow(int bucket, long bytes) =>
         Refusal(Find(bucket, owner => owner.HeldBytes + bytes > owner.Shares.FailsAt(bytes)));
 
-    /// <summary>What tasks of the bucket wait for; null where they may start.</summary>
-    public string? WhyWait(int bucket) =>
-        Find(bucket, static owner => owner.HeldBytes >= owner.Shares.WaitsAt) is { } full ? Words(full) : null;
+    /// <summary>True while tasks of the bucket have to wait, or to take turns.</summary>
+    public bool IsFull(int bucket) => Find(bucket, static owner => owner.IsFull) is not null;
+
+    /// <summary>What they wait for; null where they may start.</summary>
+    public string? WhyWait(int bucket) => Find(bucket, static owner => owner.IsFull) is { } full ? Words(full) : null;
+
+    /// <summary>True where each owner of the bucket that is full gets room when a workflow ends, and only then.</summary>
+    public bool CanEmptyItself(int bucket) =>
+        Find(bucket, static owner => owner.IsFull && (!owner.CanSeal || owner.AwaitsCheckpoint)) is null;
+
+    /// <summary>True while an owner of the bucket is sealing for lack of memory.</summary>
+    public bool IsBeingEmptied(int bucket) => Find(bucket, static owner => owner.IsMakingRoom) is not null;
 
     /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
     public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes)
@@ -104,7 +131,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     public void OnPushed(NodeId from)
     {
         var isNew = _writers.Add(from);
-        if (IsWorthTelling && (isNew || Math.Abs(HeldBytes - _toldBytes) >= Shares.Bytes / 64)) Tell();
+        if (IsWorthTelling && (isNew || Math.Abs(HeldBytes - _toldBytes) >= Shares.OfReportStep)) Tell();
     }
 
     public void OnReport(NodeId from, MemoryReport report) => _others[from] = (report, call.Now.After(ReportLife));
@@ -116,10 +143,16 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         _tellTicks = call.Now.After(Period);
         foreach (var (node, _) in _others.Where(other => other.Value.UntilTicks <= call.Now.Ticks).ToList()) _others.Remove(node);
         if (IsWorthTelling) Tell();
-        // What is held swings as workflows end, and the log is not to follow each swing.
-        var isFull = _wasFull ? HeldBytes >= Shares.RefusesAt / 10 * 9 : HeldBytes >= Shares.RefusesAt && !IsMakingRoom;
+        if (Own.IsFull || _others.Values.Any(static other => other.Report.IsFull)) Overdraft.Recount();
+        else Overdraft.Clear();
+        var isFull = _wasFull ? HeldBytes >= Shares.RecoversAt : HeldBytes >= Shares.RefusesAt && !IsMakingRoom;
         if (isFull != _wasFull) call.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
     }
+
+    // A little is stored however full the node is, or one that has started with less memory would fail every job.
+    private Refused? WhyNotOverdraw(int bucket, long bytes) => Overdraft.Bytes + bytes <= 2 * Shares.OfOverdraft
+        ? null
+        : Refusal(Find(bucket, owner => owner.HeldBytes + bytes > owner.Shares.FailsAt(bytes, owner.Shares.CeilingAt)));
 
     private void Tell()
     {

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 
 namespace Swim.Core.Sealing;
 
@@ -20,6 +21,13 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
 
     public long HeldBytes { get; private set; }
 
+    /// <summary>The cells of its workflows, and its tombstones, ascending by key.</summary>
+    public IEnumerable<Cell> Cells => Tombstones.Count == 0
+        ? Workflows.SelectMany(static workflow => workflow.All)
+        : Workflows.Select(static workflow => (workflow.Id, Cells: workflow.All))
+            .Concat(Tombstones.Select(static tombstone => (Id: tombstone.Key.Workflow, Cells: Enumerable.Repeat(tombstone, 1))))
+            .OrderBy(static member => member.Id).SelectMany(static member => member.Cells);
+
     /// <summary>The families of a bucket that are not loaded, and whose members may all be sealed, by their first places.</summary>
     public static Dictionary<ulong, Family> Of(Bucket bucket, Predicate<WorkflowCells> maySeal, Predicate<Cell> maySealTombstone)
     {
@@ -37,6 +45,11 @@ internal sealed class Family(Bucket bucket, ulong firstPlace)
             var family = Join(tombstone.Key.Workflow.Place, () => maySealTombstone(tombstone));
             family?.Tombstones.Add(tombstone);
             family?.Count(version, HeldMemory.OfTombstone);
+        }
+
+        foreach (var (first, family) in families)
+        {
+            if (family.HeldBytes > HistoryFormat.PackBytesMax) families.Remove(first);
         }
 
         return families;

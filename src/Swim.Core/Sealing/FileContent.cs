@@ -1,5 +1,3 @@
-using System.Buffers;
-using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
@@ -10,10 +8,10 @@ namespace Swim.Core.Sealing;
 /// <summary>The packs and rows of a file that is to be written. The core fills it, and then leaves it to <see cref="WriteFile"/>.</summary>
 internal sealed class FileContent
 {
-    private readonly ArrayBufferWriter<byte> _frame = new();
+    private long _blockBytes;
 
-    /// <summary>Each is packs one after the other, not compressed yet.</summary>
-    public List<ArrayBufferWriter<byte>> Blocks { get; } = [];
+    /// <summary>The packs of each block.</summary>
+    public List<List<CompactCells>> Blocks { get; } = [];
 
     public List<int> FirstPacks { get; } = [];
 
@@ -23,48 +21,36 @@ internal sealed class FileContent
 
     public int Packs { get; private set; }
 
-    /// <summary>Adds the next pack. Gives its outline and its size.</summary>
-    public (PackOutline Outline, int Bytes) Add(Family family)
+    /// <summary>Adds the next pack. Gives its outline and about its size.</summary>
+    public (PackOutline Outline, long Bytes) Add(Family family)
     {
-        var (cells, rows) = (new List<Cell>(), new List<HistoryRow>(1));
+        var rows = new List<HistoryRow>(1);
         foreach (var workflow in family.Workflows)
-        {
-            var first = cells.Count;
-            cells.AddRange(workflow.All);
-            rows.Add(HistoryRow.Of(workflow, Packs, cells.Skip(first).Max(static cell => cell.Timestamp.PhysicalMs)));
-        }
-
+            rows.Add(HistoryRow.Of(workflow, Packs, workflow.All.Max(static cell => cell.Timestamp.PhysicalMs)));
         rows.AddRange(family.Tombstones.Select(tombstone => HistoryRow.Of(tombstone, Packs)));
-        cells.AddRange(family.Tombstones);
-        if (family.Tombstones.Count > 0) cells.Sort(static (one, other) => one.Key.CompareTo(other.Key));
-        return Add(cells, rows);
+        return Add(family.Cells, rows);
     }
 
     /// <summary>The same for cells that ascend by key, and their rows.</summary>
-    public (PackOutline Outline, int Bytes) Add(List<Cell> cells, IReadOnlyList<HistoryRow> rows)
+    public (PackOutline Outline, long Bytes) Add(IEnumerable<Cell> cells, IReadOnlyList<HistoryRow> rows)
     {
-        Rows.AddRange(rows);
-        AddFrame(DeltaFrame.Repair(rows[0].Bucket, cells, null));
-        return (PackOutline.Of(cells), _frame.WrittenCount);
-    }
-
-    private void AddFrame(DeltaFrame frame)
-    {
-        const int UsualRest = 2 << 10;
-        _frame.ResetWrittenCount();
-        var writer = new MessagePackWriter(_frame);
-        DeltaFrameCodec.Write(ref writer, frame);
-        writer.Flush();
-        if (Blocks.Count == 0 || Blocks[^1].WrittenCount >= HistoryFormat.BlockBytes)
+        var pack = new CompactCells(rows[0].Bucket);
+        foreach (var cell in cells) pack.Add(cell);
+        var outline = PackOutline.Of(pack);
+        pack.Close();
+        // A large pack has a block to itself, or its neighbours would take as long to read.
+        if (Blocks.Count == 0 || _blockBytes >= HistoryFormat.BlockBytes || _blockBytes + pack.Bytes > HistoryFormat.PieceBytes)
         {
-            Blocks.Add(new ArrayBufferWriter<byte>(HistoryFormat.BlockBytes + UsualRest));
+            Blocks.Add([]);
             FirstPacks.Add(Packs);
+            _blockBytes = 0;
         }
 
-        writer = new MessagePackWriter(Blocks[^1]);
-        writer.Write(_frame.WrittenSpan);
-        writer.Flush();
-        Buckets.Add(frame.Bucket);
+        Blocks[^1].Add(pack);
+        _blockBytes += pack.Bytes;
+        Rows.AddRange(rows);
+        Buckets.Add(pack.Bucket);
         Packs++;
+        return (outline, pack.Bytes);
     }
 }

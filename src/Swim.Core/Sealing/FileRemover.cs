@@ -30,7 +30,7 @@ internal sealed class FileRemover(ReplicaCall call, CellStore store, MemoryRoom 
         _deadSinceTicks = history.All.Any(static file => file.IsDead) ? _deadSinceTicks ?? call.Now.Ticks : null;
         var patience = room.IsDiskShort ? 5 * AskPeriod : options.Patience;
         var shares = store.Commons.Shares;
-        var freedMax = Math.Min(shares.Bytes / 16, FilesPerCheckpoint * options.NextBytesOf(shares, history.All.Count));
+        var freedMax = Math.Min(shares.OfCheckpoint, FilesPerCheckpoint * options.NextBytesOf(shares, history.All.Count));
         var hasFreedMuch = history.FreedBytes >= freedMax;
         if (!history.IsCheckpointUnderWay && (hasFreedMuch || call.Now.Since(_deadSinceTicks ?? call.Now.Ticks) >= patience))
         {

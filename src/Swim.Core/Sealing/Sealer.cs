@@ -35,6 +35,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
     private long _spentBytes;
     private int _nextBucket;
     private bool _wasInVain;
+    private bool _hasFailed;
 
     private enum Step
     {
@@ -44,21 +45,29 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
     private long HeldBytes => store.Commons.Memory.Bytes;
 
-    private long BatchBytes => _options.BatchBytesOf(store.Commons.Shares);
+    private MemoryShares Shares => store.Commons.Shares;
 
-    private long BeginBytes => _options.BeginBytesOf(store.Commons.Shares);
+    private long BatchBytes => _options.BatchBytesOf(Shares);
 
-    private bool IsShort => HeldBytes >= store.Commons.Shares.Bytes / 8 * 3;
+    private bool IsShort => HeldBytes >= Shares.ShortAt;
 
-    // Less is not worth a file. The first one ends the way back to release 0.3, so it is never written early.
-    private long LeastBytes => store.History.All.Count == 0
-        ? BeginBytes
-        : _options.NextBytesOf(store.Commons.Shares, store.History.All.Count) / (IsShort ? 4 : 1);
+    private bool AvoidsFiles => store.History.All.Count == 0 && (_options.AvoidsFiles(Shares) || InjectedBugs.Is(Mutant.FullNodeSealsNothing));
+
+    // Less is not worth a file. The fuller the node is, the less is enough.
+    private long LeastBytes
+    {
+        get
+        {
+            var next = _options.NextBytesOf(Shares, store.History.All.Count);
+            if (AvoidsFiles || !IsShort) return store.History.All.Count == 0 ? _options.BeginBytesOf(Shares) : next;
+            return HeldBytes < Shares.RefusesAt ? next / 4 : Math.Min(next / 4, Shares.OfLeastBatch);
+        }
+    }
 
     // A start needs memory for all that was sealed since the last checkpoint, and one with a long index takes a while.
-    private bool WaitsForCheckpoint => store.History.IsCheckpointUnderWay && store.History.FreedBytes >= store.Commons.Shares.Bytes / 4;
+    private bool WaitsForCheckpoint => store.History.IsCheckpointUnderWay && store.History.FreedBytes >= Shares.OfReplay;
 
-    private TimeSpan Quiet => HeldBytes >= store.Commons.Shares.Bytes / 4 ? _options.Quiet / 10 : _options.Quiet;
+    private TimeSpan Quiet => HeldBytes >= Shares.SealsAt ? _options.Quiet / 10 : _options.Quiet;
 
     /// <summary>Time has passed, or memory has filled: begins a round if one may be worth it.</summary>
     public void Tend()
@@ -74,6 +83,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
 
         store.History.IsBehind = (_round is not null || waits) && HeldBytes >= 2 * BatchBytes;
         store.History.IsSealingIdle = _wasInVain || HeldBytes < LeastBytes;
+        store.History.CanSeal = !AvoidsFiles && !_hasFailed;
     }
 
     public void OnTimer()
@@ -110,6 +120,7 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         });
         content = null;
         yield return Step.WaitsForDisk;
+        _hasFailed = table is null;
         if (table is null)
         {
             Rest(10 * RestMin, wasInVain: true);

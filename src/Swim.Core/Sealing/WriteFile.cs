@@ -17,15 +17,16 @@ internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<His
 
     protected override HistoryTable Work(HistoryDisk disk)
     {
-        var blocks = Content.Blocks.ConvertAll(block => HistoryFormat.Compress(block.WrittenSpan, File));
+        var packs = Content.Blocks.ConvertAll(new BlockWriter(File).Measure);
+        var blocks = new List<byte[]>();
         var sections = Enum.GetValues<SectionKind>().Select(kind => AddSection(blocks, Content.Rows.FindAll(row => row.Section == kind)))
             .ToList();
+        var sizes = packs.Select(static block => block.StoredBytes).Concat(blocks.Select(static block => block.LongLength));
         var end = 0L;
-        var table = new HistoryTable(
-            Content.Packs, blocks.Select(block => end += block.Length).ToArray(), [.. Content.FirstPacks], Content.Buckets, sections);
+        var table = new HistoryTable(Content.Packs, sizes.Select(size => end += size).ToArray(), [.. Content.FirstPacks], Content.Buckets, sections);
         try
         {
-            return HistoryFormat.Write(disk.Disk, File, table, blocks);
+            return HistoryFormat.Write(disk.Disk, File, table, packs, blocks);
         }
         catch (DiskException failure) when (failure is not DiskSyncException)
         {
@@ -38,7 +39,7 @@ internal sealed record WriteFile(int File, FileContent Content) : HistoryJob<His
     {
         if (rows.Count == 0) return new RowSection(0, [], default, 0, long.MaxValue, long.MaxValue);
         rows.Sort(static (one, other) => one.Place.CompareTo(other.Place));
-        var first = blocks.Count;
+        var first = Content.Blocks.Count + blocks.Count;
         var kinds = rows.Select(static row => row.Kind).Distinct().ToList();
         var labels = rows.Where(static row => !row.Details.IsEmpty).SelectMany(static row => row.ReadDetails().Facts?.Labels ?? []);
         blocks.Add(HistoryFormat.Compress(CellPayloads.Write((ref writer) => writer.WriteList(kinds, RowCodec.WriteKind)), File));

@@ -17,7 +17,8 @@ internal sealed class PackCopies
     /// <summary>The cells of each pack, by the file's number and then by ordinal. A backup keeps it with the disk.</summary>
     public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
 
-    public void Add(WriteFile write) => Add(write.File, write.Content.Blocks.Select(static block => block.WrittenMemory));
+    public void Add(WriteFile write) =>
+        Files = Files.SetItem(write.File, [.. write.Content.Blocks.SelectMany(static block => block).Select(static pack => pack.ToList())]);
 
     /// <summary>For files that no node of this run has written.</summary>
     public void AddAll(HistoryDisk disk)

@@ -54,40 +54,54 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         }
     }
 
-    /// <summary>Null where it cannot be read, or where none of its cells is wanted: <paramref name="isUnreadable"/> says which.</summary>
-    internal Pack? ReadPack(PackAddress address, Func<Cell, bool>? isWanted, out bool isUnreadable)
+    /// <summary>Null where it cannot be read.</summary>
+    internal Pack? ReadPack(PackAddress address) => ReadPack(address, null, long.MaxValue)?.Pack;
+
+    /// <summary>
+    /// Null where it cannot be read. The pack is kept only if one of its cells is wanted, and if it takes no more memory than
+    /// <paramref name="roomBytes"/>.
+    /// </summary>
+    internal PackFound? ReadPack(PackAddress address, Func<Cell, bool>? isWanted, long roomBytes)
     {
-        isUnreadable = true;
         if (address.File.Table is not { } table || address.Ordinal >= table.Packs) return null;
         var found = Array.BinarySearch(table.FirstPacks, address.Ordinal);
         var index = found >= 0 ? found : ~found - 1;
-        if (TryReadCached(address.File, index) is not { } block) return null;
-        var reader = new MessagePackReader(block);
-        for (var before = address.Ordinal - table.FirstPacks[index]; before > 0; before--) reader.Skip();
-        var bytes = reader.ReadBytes()!.Value;
-        var inner = new MessagePackReader(bytes);
-        var frame = DeltaFrameCodec.Read(ref inner);
-        isUnreadable = frame.Bucket != address.Bucket;
-        return isUnreadable || (isWanted is not null && !frame.Cells.Any(isWanted))
-            ? null
-            : new Pack(address, frame.Cells, (int)bytes.Length);
-    }
-
-    /// <summary>Null where it cannot be read.</summary>
-    internal Pack? ReadPack(PackAddress address) => ReadPack(address, null, out _);
-
-    private byte[]? TryReadCached(HistoryFile file, int index)
-    {
-        if (_cache.TryGetValue((file, index), out var block)) return block;
+        var before = address.Ordinal - table.FirstPacks[index];
+        if (_cache.TryGetValue((address.File, index), out var cached)) return FromBlock(cached);
         try
         {
-            block = _cache[(file, index)] = ReadBlock(file, index);
+            return Read(address.File, opened =>
+                HistoryFormat.IsLarge(opened, table, index) ? FromPieces(opened) : FromBlock(ReadIntoCache(opened, address.File, index)));
         }
         catch (UnreadableHistoryException)
         {
             return null;
         }
 
+        PackFound? FromBlock(byte[]? block)
+        {
+            if (block is null) return null;
+            var reader = new MessagePackReader(block);
+            for (var left = before; left > 0; left--) reader.Skip();
+            var bytes = reader.ReadBytes()!.Value;
+            var inner = new MessagePackReader(bytes);
+            var frame = DeltaFrameCodec.Read(ref inner);
+            return frame.Bucket == address.Bucket ? PackFound.Of(address, frame.Cells, (int)bytes.Length, isWanted, roomBytes) : null;
+        }
+
+        PackFound? FromPieces(IDiskFile opened)
+        {
+            using var reader = HistoryFormat.OpenLarge(opened, table, index, address.File.Number);
+            return reader?.Seek(before) is var (head, bytes) && head.Bucket == address.Bucket
+                ? PackFound.Of(address, reader.Cells(head), bytes, isWanted, roomBytes)
+                : null;
+        }
+    }
+
+    private byte[]? ReadIntoCache(IDiskFile opened, HistoryFile file, int index)
+    {
+        if (HistoryFormat.Decompress(HistoryFormat.ReadStored(opened, file.Table!, index), file.Number) is not { } block) return null;
+        _cache[(file, index)] = block;
         _cached.Enqueue((file, index));
         _bytes += block.Length;
         while (_bytes > cacheBytes && _cache.Remove(_cached.Dequeue(), out var oldest)) _bytes -= oldest.Length;

@@ -24,8 +24,17 @@ internal sealed class HistoryFiles(HeldMemory memory)
     /// <summary>True while sealing is not due, or its last try found too little or could not write. False until it has looked.</summary>
     public bool IsSealingIdle { get; set; }
 
+    /// <summary>True where what ends will leave the memory: the node writes history files, and the last one did not fail.</summary>
+    public bool CanSeal { get; set; }
+
     /// <summary>The memory that sealing has freed since the last checkpoint began. A start would need it again for the replay.</summary>
     public long FreedBytes { get; set; }
+
+    /// <summary>The part of the held memory that packs take for a moment: large ones that are loaded, and those on their way.</summary>
+    public long ReadBytes { get; set; }
+
+    /// <summary>True while the disk has only the room that deleting needs.</summary>
+    public bool IsDiskShort { get; set; }
 
     public bool IsCheckpointUnderWay { get; set; }
 

@@ -15,11 +15,18 @@ internal static class HistoryFormat
     /// <summary>A block is closed once it has so many bytes before compression.</summary>
     public const int BlockBytes = 16 << 10;
 
+    /// <summary>A block that has more before compression is written and read in pieces of about this size.</summary>
+    public const int PieceBytes = 1 << Window;
+
+    /// <summary>A block says its length in 31 bits, and a pack is never longer than the memory that its cells take.</summary>
+    public const long PackBytesMax = 2_000_000_000;
+
+    public const int BlockHeadBytes = 2 * NumberBytes;
+    public const int Quality = 1;
+    public const int Window = 18;
+
     private const int NumberBytes = sizeof(uint);
-    private const int BlockHeadBytes = 2 * NumberBytes;
     private const int FileHeadBytes = 8 + NumberBytes;
-    private const int Quality = 1;
-    private const int Window = 18;
 
     private static ReadOnlySpan<byte> Magic => "SWIMHIST"u8;
 
@@ -43,27 +50,41 @@ internal static class HistoryFormat
         return BrotliDecoder.TryDecompress(block[BlockHeadBytes..], content, out var length) && length == content.Length ? content : null;
     }
 
-    /// <summary>Writes a file and makes it durable. Gives its table as a start would read it.</summary>
-    public static HistoryTable Write(IDisk disk, int number, HistoryTable table, IReadOnlyList<byte[]> blocks)
+    /// <summary>
+    /// Writes a file with the blocks of <paramref name="packs"/> and then those of <paramref name="rows"/>, and makes it durable. Gives its
+    /// table as a start would read it.
+    /// </summary>
+    public static HistoryTable Write(IDisk disk, int number, HistoryTable table, IReadOnlyList<PackBlock> packs, IReadOnlyList<byte[]> rows)
     {
         var stored = Compress(CellPayloads.Write(table.Write), number);
         var length = new byte[NumberBytes];
         BinaryPrimitives.WriteInt32LittleEndian(length, stored.Length);
-        byte[][] parts = [Magic.ToArray(), length, stored, .. blocks, stored, length];
         var offset = 0L;
         using (var file = disk.Create(HistoryFile.NameOf(number), 0))
+        {
+            Append(file, [Magic.ToArray(), length, stored]);
+            var writer = new BlockWriter(number);
+            foreach (var block in packs)
+            {
+                writer.Write(file, offset, block);
+                offset += block.StoredBytes;
+            }
+
+            Append(file, [.. rows, stored, length]);
+            file.SyncData();
+        }
+
+        disk.SyncDirectory();
+        return table with { BlocksOffset = FileHeadBytes + stored.Length, FileBytes = offset };
+
+        void Append(IDiskFile file, byte[][] parts)
         {
             foreach (var part in parts)
             {
                 file.Write(offset, part);
                 offset += part.Length;
             }
-
-            file.SyncData();
         }
-
-        disk.SyncDirectory();
-        return table with { BlocksOffset = FileHeadBytes + stored.Length, FileBytes = offset };
     }
 
     /// <summary>Null where both copies are damaged.</summary>
@@ -73,15 +94,51 @@ internal static class HistoryFormat
     /// <summary>A block as it is stored. It is cut short where the file is.</summary>
     public static byte[] ReadStored(IDiskFile file, HistoryTable table, int index)
     {
-        var begin = index == 0 ? 0 : table.BlockEnds[index - 1];
-        return Read(file, table.BlocksOffset + begin, (int)(table.BlockEnds[index] - begin));
+        var (begin, end) = RangeOf(table, index);
+        return Read(file, begin, (int)(end - begin));
+    }
+
+    /// <summary>True where a block is to be read by <see cref="OpenLarge"/>. A damaged length is found out either way.</summary>
+    public static bool IsLarge(IDiskFile file, HistoryTable table, int index)
+    {
+        var (begin, end) = RangeOf(table, index);
+        return end - begin > PieceBytes || (Read(file, begin, BlockHeadBytes) is { Length: BlockHeadBytes } head
+            && BinaryPrimitives.ReadUInt32LittleEndian(head.AsSpan(NumberBytes)) > PieceBytes);
+    }
+
+    /// <summary>Null where the block is damaged.</summary>
+    public static BlockReader? OpenLarge(IDiskFile file, HistoryTable table, int index, int number)
+    {
+        var (begin, end) = RangeOf(table, index);
+        return IsWhole(file, table, index, number) ? new BlockReader(file, begin, end) : null;
     }
 
     /// <summary>Reads all of a file, and checks every checksum.</summary>
     public static bool IsWhole(IDiskFile file, int number)
     {
         if (ReadTable(file, number, isAtEnd: false) is not { } table || ReadTable(file, number, isAtEnd: true) is null) return false;
-        return Enumerable.Range(0, table.BlockEnds.Count).All(index => IsWhole(ReadStored(file, table, index), number));
+        return Enumerable.Range(0, table.BlockEnds.Count).All(index => IsWhole(file, table, index, number));
+    }
+
+    private static (long Begin, long End) RangeOf(HistoryTable table, int index) =>
+        (table.BlocksOffset + (index == 0 ? 0 : table.BlockEnds[index - 1]), table.BlocksOffset + table.BlockEnds[index]);
+
+    private static bool IsWhole(IDiskFile file, HistoryTable table, int index, int number)
+    {
+        const int StepBytes = 64 << 10;
+        var (begin, end) = RangeOf(table, index);
+        var piece = Read(file, begin, (int)Math.Min(StepBytes, end - begin));
+        if (piece.Length <= BlockHeadBytes) return false;
+        var expected = BinaryPrimitives.ReadUInt32LittleEndian(piece);
+        var checksum = Crc32C.Of(piece.AsSpan(NumberBytes), (uint)number);
+        for (var offset = begin + piece.Length; offset < end; offset += piece.Length)
+        {
+            var next = piece.AsSpan(0, (int)Math.Min(piece.Length, end - offset));
+            if (file.Read(offset, next) < next.Length) return false;
+            checksum = Crc32C.Of(next, checksum);
+        }
+
+        return checksum == expected;
     }
 
     private static bool IsWhole(ReadOnlySpan<byte> block, int number) => block.Length > BlockHeadBytes

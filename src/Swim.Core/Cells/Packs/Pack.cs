@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Cells.Packs;
 
 /// <summary>Where a pack lies: in which file, and as which of its packs, counted from 0.</summary>
@@ -30,6 +32,31 @@ internal sealed record PackOutline(IReadOnlyList<ulong> Places, PackSums Sums)
 internal sealed record Pack(PackAddress Address, IReadOnlyList<Cell> Cells, int Bytes)
 {
     public PackOutline Outline { get; } = PackOutline.Of(Cells);
+}
+
+/// <summary>What reading a pack has shown.</summary>
+/// <param name="Pack">Null where it is not wanted, or where there was no room for it.</param>
+/// <param name="IsWanted">True where one of its cells is.</param>
+/// <param name="HeldBytes">The memory that it takes once it is loaded.</param>
+internal sealed record PackFound(Pack? Pack, bool IsWanted, long HeldBytes)
+{
+    /// <summary>Goes through the cells once. It counts them all, and drops them as soon as they are too many for the room.</summary>
+    public static PackFound Of(PackAddress address, IEnumerable<Cell> cells, int bytes, Func<Cell, bool>? isWanted, long roomBytes)
+    {
+        var kept = new CompactCells(address.Bucket);
+        var (hasWanted, heldBytes) = (isWanted is null, 0L);
+        WorkflowId? last = null;
+        foreach (var cell in cells)
+        {
+            hasWanted = hasWanted || isWanted!(cell);
+            heldBytes += HeldMemory.Of(cell) + (cell.Key.Workflow == last ? 0 : HeldMemory.OfWorkflow);
+            last = cell.Key.Workflow;
+            if (heldBytes > roomBytes) kept = null;
+            kept?.Add(cell);
+        }
+
+        return new PackFound(hasWanted && kept is not null ? new Pack(address, kept, bytes) : null, hasWanted, heldBytes);
+    }
 }
 
 /// <summary>A pack whose cells are in its bucket for a moment. The index still names it, and it leaves again unless it changes.</summary>

@@ -28,6 +28,8 @@ internal sealed class ClaimGrants(
 
     private readonly EffectWriter _effects = new(call, writes);
 
+    public OldestFirst Oldest { get; } = new(call, store, writes.Memory, claims, waiting.Retries);
+
     /// <summary>Has the attempt wait: for its limits, and then in the queue for a slot.</summary>
     public void Enqueue(NextAttempt next)
     {
@@ -38,6 +40,7 @@ internal sealed class ClaimGrants(
     public void Claim(NextAttempt next, Turn turn)
     {
         if (Admit(next) is not { } terms) return;
+        Oldest.OnStart(next.Cells);
         if (terms.Failure is null && turn.Wish is { } wish)
             Claim(next, waiting.Credits.Choose(HashOf(next), wish, turn.Priority), wish.Home);
         else FailUnstarted(next, terms.Failure ?? NoSlot(next.Task));
@@ -55,10 +58,11 @@ internal sealed class ClaimGrants(
     /// </summary>
     public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
     {
-        if (writes.Memory.WhyWait(cells.Bucket) is not null && !cells.CleansUp(task))
+        if (WaitsForMemory(cells, task))
         {
             majority.Forget(cells.Id, task.Index);
             Pause(cells, task, MemoryPause);
+            Oldest.Await(cells, task.Index);
             return true;
         }
 
@@ -69,6 +73,10 @@ internal sealed class ClaimGrants(
         if (isPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
         return true;
     }
+
+    /// <summary>True while an owner's memory is full, and it is not the turn of the task's workflow. Votes are not asked for twice.</summary>
+    public bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => Oldest.HoldsBack(cells) && !cells.CleansUp(task)
+        && !(writes.Memory.Overdraft.Has(cells) && majority.Find(cells.Id, task.Index) is not null);
 
     // Null where the attempt has to wait for something else than a slot, or has got the votes that it waited for.
     private TaskTerms? Admit(NextAttempt next)

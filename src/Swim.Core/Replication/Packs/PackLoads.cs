@@ -19,7 +19,11 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
     private long _waitingBytes;
     private long _loadedBytes;
     private int _running;
+    private int _withoutRoom;
     private bool _isBackgroundRunning;
+    private bool _hasFoundNoRoom;
+
+    public PackRoom Room { get; } = new(call, store, jobs);
 
     /// <summary>Gives a test for the workflows that other parts of the core refer to now. Those stay in memory.</summary>
     public Func<Predicate<WorkflowId>> FindInUse { get; set; } = static () => static _ => false;
@@ -42,7 +46,8 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
     /// <summary>The same for packs. Those that are loaded are read too, since they may leave meanwhile.</summary>
     public bool TryLoad(IEnumerable<PackAddress> addresses, long bytes, Action<bool> then)
     {
-        if (_waiting.Count + _running >= Options.WaitingMax || _waitingBytes >= store.Commons.Shares.OfBuffer) return false;
+        if (_hasFoundNoRoom) return false;
+        if (_waiting.Count + _running + _withoutRoom >= Options.WaitingMax || _waitingBytes >= store.Commons.Shares.OfBuffer) return false;
         _waiting.Enqueue(new Waiter([.. addresses.Distinct()], bytes, then));
         _waitingBytes += bytes;
         StartWaiting();
@@ -63,12 +68,18 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
     public void Tend()
     {
         while (store.History.Loaded.TryDequeue(out var fresh)) Keep(fresh);
+        Unload();
+        Room.Tend();
+    }
+
+    private void Unload()
+    {
         if (_loaded.Count == 0) return;
         Predicate<WorkflowId>? isInUse = null;
         for (var left = _loaded.Count; left > 0 && IsDue(_loaded.Peek().UntilTicks); left--)
         {
             var pack = _loaded.Dequeue().Pack;
-            _loadedBytes -= pack.HeldBytes;
+            Count(pack, -pack.HeldBytes);
             if (store.Find(pack.Address.Bucket) is not { } bucket || !bucket.IsLoaded(pack)) continue;
             isInUse ??= FindInUse();
             if (pack.Outline.Places.SelectMany(bucket.WorkflowsAt).Any(workflow => isInUse(workflow.Id))) Keep(pack);
@@ -81,7 +92,14 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
     private void Keep(LoadedPack pack)
     {
         _loaded.Enqueue((pack, call.Now.After(Options.LoadedLife)));
-        _loadedBytes += pack.HeldBytes;
+        Count(pack, pack.HeldBytes);
+    }
+
+    // A large pack has waited for its room, and would be read again for each page of it if it left early.
+    private void Count(LoadedPack pack, long bytes)
+    {
+        if (pack.HeldBytes > store.Commons.Shares.OfBuffer) store.History.ReadBytes += bytes;
+        else _loadedBytes += bytes;
     }
 
     private void StartWaiting()
@@ -89,16 +107,40 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
         while (_running < RunningMax && _waiting.TryDequeue(out var waiter))
         {
             _running++;
-            var job = new ReadPacks(waiter.Addresses, long.MaxValue);
-            jobs.Start(job, read =>
+            var job = new ReadPacks(IsNeeded(waiter) ? waiter.Addresses : [], long.MaxValue);
+            Room.Try(job, RunningMax, read =>
             {
                 _running--;
-                _waitingBytes -= waiter.Bytes;
-                Take(job, read);
-                waiter.Then(read?.Unreadable.Exists(static address => address.IsAlive) == false);
+                if (read is { LacksRoom: true }) WaitForRoom(waiter, job, read.HeldBytes);
+                else End(waiter, job, read);
                 StartWaiting();
             });
         }
+    }
+
+    private void WaitForRoom(Waiter waiter, ReadPacks job, long bytes)
+    {
+        _withoutRoom++;
+        Room.Wait(job, bytes, OnRead, () => IsNeeded(waiter));
+
+        void OnRead(PacksRead? read)
+        {
+            _withoutRoom--;
+            End(waiter, job, read);
+        }
+    }
+
+    // Another one may have brought the same packs meanwhile.
+    private bool IsNeeded(Waiter waiter) => waiter.Addresses.Exists(address => store.Find(address.Bucket)?.IsLoaded(address) != true);
+
+    // One that has found no room asks again, and is then refused as if too much waited.
+    private void End(Waiter waiter, ReadPacks job, PacksRead? read)
+    {
+        _waitingBytes -= waiter.Bytes;
+        Take(job, read);
+        _hasFoundNoRoom = read is { LacksRoom: true };
+        waiter.Then(read?.Unreadable.Exists(static address => address.IsAlive) == false);
+        _hasFoundNoRoom = false;
     }
 
     private void StartBackground()
@@ -107,13 +149,20 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
         {
             if (next.Choose() is not { } job) continue;
             _isBackgroundRunning = true;
-            jobs.Start(job, read =>
+            var then = next.Then;
+            Room.Try(job, atOnce: 1, read =>
             {
-                Take(job, read);
-                next.Then(read);
+                if (read is { LacksRoom: true }) Room.Wait(job, read.HeldBytes, OnRead);
+                else OnRead(read);
                 _isBackgroundRunning = false;
                 StartBackground();
             });
+
+            void OnRead(PacksRead? read)
+            {
+                Take(job, read);
+                then(read);
+            }
         }
     }
 

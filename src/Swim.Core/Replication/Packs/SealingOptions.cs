@@ -8,7 +8,10 @@ public sealed record SealingOptions
 {
     private const long UsualBeginBytes = 256 << 20;
 
-    /// <summary>The first file is written once ended workflows take so much memory. Null: 256 MiB, or a quarter of the node's.</summary>
+    /// <summary>
+    /// The first file is written once ended workflows take so much memory, or sooner where memory is short. With half of the node's memory
+    /// or more, it is never written sooner. Null: 256 MiB, or a quarter of the node's.
+    /// </summary>
     public long? BeginBytes { get; init; }
 
     /// <summary>One file takes workflows of so much memory, or an eighth of the node's: 64 MiB.</summary>
@@ -38,9 +41,12 @@ public sealed record SealingOptions
     /// <summary>Null: a sixteenth of the node's memory, in pages of 4 KiB.</summary>
     internal IndexLimits? Index { get; init; }
 
-    internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(UsualBeginBytes, shares.Bytes / 4);
+    internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(UsualBeginBytes, shares.SealsAt);
 
-    internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.Bytes / 8);
+    /// <summary>True where the operator has asked for no history files, by a threshold that is not reached before new work is refused.</summary>
+    internal bool AvoidsFiles(MemoryShares shares) => BeginBytes >= shares.RefusesAt;
+
+    internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.OfBatch);
 
     /// <summary>What is worth a further file. After a small first one they grow, so that there are never very many.</summary>
     internal long NextBytesOf(MemoryShares shares, int files) =>

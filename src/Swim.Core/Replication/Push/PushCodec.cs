@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Gossip;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Push;
 
@@ -49,7 +50,17 @@ internal static class PushCodec
                 MemoryReport.Level,
                 static report => report.IsMakingRoom,
                 static (ref to, report) => to.Write(report.IsMakingRoom),
-                static (ref from, report) => report with { IsMakingRoom = from.ReadBoolean() }));
+                static (ref from, report) => report with { IsMakingRoom = from.ReadBoolean() })
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static report => report.CanSeal,
+                static (ref to, report) => to.Write(report.CanSeal),
+                static (ref from, report) => report with { CanSeal = from.ReadBoolean() })
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static report => report.AwaitsCheckpoint,
+                static (ref to, report) => to.Write(report.AwaitsCheckpoint),
+                static (ref from, report) => report with { AwaitsCheckpoint = from.ReadBoolean() }));
 
         table.Add(MessageType.GossipCells, new WireForm<GossipCells>(
             1,

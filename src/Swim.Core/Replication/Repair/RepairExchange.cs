@@ -50,8 +50,15 @@ internal sealed class RepairExchange(long number, ulong root)
     /// <summary>How many buckets are asked for at once.</summary>
     public int Window { get; private set; } = Repairer.Window;
 
+    /// <summary>The size of all pages that have come.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>A page came. Where pages are large, few are asked for: what else the two nodes say waits behind them.</summary>
-    public void OnPage(int bytes) => Window = Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowMin, Repairer.Window);
+    public void OnPage(int bytes)
+    {
+        Bytes += bytes;
+        Window = Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowMin, Repairer.Window);
+    }
 
     /// <summary>Takes the next out of the queue: one that is hastened, or the first or the last.</summary>
     public BucketRepair Dequeue(bool isFirst)

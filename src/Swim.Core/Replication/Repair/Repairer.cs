@@ -29,6 +29,7 @@ internal sealed class Repairer(
     // An answer that is on its way is here by then, mostly.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(50);
     private readonly SharedBuckets _shared = new(call, store);
+    private readonly CopyPace _pace = new(store);
     private readonly StallTimeouts _timeouts = new();
     private readonly SortedDictionary<NodeId, RepairExchange> _open = [];
     private readonly SortedDictionary<(NodeId Peer, int Bucket), BucketRepair> _broken = [];
@@ -198,7 +199,7 @@ internal sealed class Repairer(
     private void OnPage(NodeId from, BucketRepair repair, RepairCells page, DotContext theirs)
     {
         if (!repair.TryTurn(page, theirs)) return;
-        repair.IsWaiting = StreamCount() > StreamsMax;
+        repair.IsWaiting = StreamCount() > _pace.Streams;
         if (!repair.IsWaiting) AskNext(from, repair);
     }
 
@@ -307,7 +308,7 @@ internal sealed class Repairer(
             // The peer is silent only because other streams go first.
             exchange.ProgressTicks = call.Now.Ticks;
             initialSync.Heard(peer);
-            if (StreamCount() >= StreamsMax) return;
+            if (StreamCount() >= _pace.Streams || !_pace.MayBegin(exchange)) return;
             repair.IsWaiting = false;
             AskNext(peer, repair);
         }
@@ -335,7 +336,7 @@ internal sealed class Repairer(
     private void Continue(NodeId peer, RepairExchange exchange)
     {
         exchange.ProgressTicks = call.Now.Ticks;
-        while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && !store.History.IsBehind)
+        while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && _pace.MayBegin(exchange))
         {
             // Where each asks the other they begin at both ends: what one has dealt with the other need not ask for.
             var repair = exchange.Dequeue(isFirst: call.Self < peer);

@@ -14,9 +14,11 @@ internal sealed class Supplier(ReplicaCall call, CellStore store)
     public bool TrySupply(NodeId to, Bucket bucket, DotContext theirs, IReadOnlyCollection<ulong> found)
     {
         var digests = found.ToHashSet();
-        var cells = bucket.CellsAndTombstones.Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest))).ToList();
+        var bytes = 0;
+        var cells = bucket.CellsAndTombstones.Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest)))
+            .TakeWhile(cell => (bytes += DeltaFrame.BytesOf(cell)) <= DeltaFrame.CellsBytesMax).ToList();
         var lacksSealed = bucket.Sealed?.Sums.IsWithin(theirs) == false;
-        if (lacksSealed || cells.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) > DeltaFrame.CellsBytesMax)
+        if (lacksSealed || bytes > DeltaFrame.CellsBytesMax)
         {
             call.Send(to, new RepairNudge(bucket.Number, digests.Count > 0));
             return false;

@@ -1,0 +1,143 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Compression;
+using MessagePack;
+using Swim.Core.Primitives;
+using Swim.Core.Storage;
+
+namespace Swim.Core.Cells.Packs;
+
+/// <summary>Encodes, compresses and writes blocks of packs piece by piece, so that no copy of a block is ever in memory.</summary>
+internal sealed class BlockWriter(int number)
+{
+    private const int OutputBytes = 16 << 10;
+
+    private readonly Pieces _pieces = new();
+    private readonly byte[] _output = new byte[OutputBytes];
+
+    /// <summary>Compresses the packs only to learn the size of their block, which the table at the head of the file has to name.</summary>
+    public PackBlock Measure(IReadOnlyList<CompactCells> packs)
+    {
+        var block = new PackBlock(packs, [.. packs.Select(LengthOf)], 0);
+        var stored = (long)HistoryFormat.BlockHeadBytes;
+        Compress(block, piece => stored += piece.Length);
+        return block with { StoredBytes = stored };
+    }
+
+    public void Write(IDiskFile file, long offset, PackBlock block)
+    {
+        var head = new byte[HistoryFormat.BlockHeadBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(sizeof(uint)), block.ContentBytes);
+        var checksum = Crc32C.Of(head.AsSpan(sizeof(uint)), (uint)number);
+        var end = offset + head.Length;
+        Compress(block, piece =>
+        {
+            checksum = Crc32C.Of(piece, checksum);
+            file.Write(end, piece);
+            end += piece.Length;
+        });
+        Invariant.Holds(end - offset == block.StoredBytes, "a block is compressed to the same size each time");
+        BinaryPrimitives.WriteUInt32LittleEndian(head, checksum);
+        file.Write(offset, head);
+    }
+
+    private static void Encode(ref MessagePackWriter writer, CompactCells pack)
+    {
+        if (pack.Frame is { } frame) writer.WriteRaw(frame);
+        else DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(pack.Bucket, pack, null));
+    }
+
+    private int LengthOf(CompactCells pack)
+    {
+        var length = 0;
+        _pieces.Begin((piece, _) => length += piece.Length);
+        var writer = new MessagePackWriter(_pieces);
+        Encode(ref writer, pack);
+        writer.Flush();
+        _pieces.End();
+        return length;
+    }
+
+    private void Compress(PackBlock block, Action<ReadOnlySpan<byte>> take)
+    {
+        var encoder = new BrotliEncoder(HistoryFormat.Quality, HistoryFormat.Window);
+        try
+        {
+            _pieces.Begin(Feed);
+            var writer = new MessagePackWriter(_pieces);
+            foreach (var (at, pack) in block.Packs.Index())
+            {
+                writer.WriteRaw(PackBlock.HeadOf(block.Lengths[at]));
+                Encode(ref writer, pack);
+            }
+
+            writer.Flush();
+            _pieces.End();
+        }
+        finally
+        {
+            encoder.Dispose();
+        }
+
+        void Feed(ReadOnlySpan<byte> piece, bool isLast)
+        {
+            var status = OperationStatus.DestinationTooSmall;
+            while (status == OperationStatus.DestinationTooSmall)
+            {
+                status = encoder.Compress(piece, _output, out var consumed, out var written, isLast);
+                piece = piece[consumed..];
+                if (written > 0) take(_output.AsSpan(0, written));
+            }
+
+            Invariant.Holds(status == OperationStatus.Done, "Brotli takes any bytes");
+        }
+    }
+
+    // Brotli's quick levels compress each piece by itself, so a piece is as long as the window.
+    private sealed class Pieces : IBufferWriter<byte>
+    {
+        private readonly ArrayBufferWriter<byte> _buffer = new();
+        private Action<ReadOnlySpan<byte>, bool> _take = static (_, _) => { };
+
+        public void Begin(Action<ReadOnlySpan<byte>, bool> take)
+        {
+            _take = take;
+            _buffer.ResetWrittenCount();
+        }
+
+        public void End() => _take(_buffer.WrittenSpan, true);
+
+        public void Advance(int count) => _buffer.Advance(count);
+
+        public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+        // The room that it gives depends on nothing but the bytes so far, so that the pieces are the same each time.
+        public Memory<byte> GetMemory(int sizeHint = 0)
+        {
+            const int RoomMin = 1 << 10;
+            if (_buffer.WrittenCount >= HistoryFormat.PieceBytes)
+            {
+                _take(_buffer.WrittenSpan, false);
+                _buffer.ResetWrittenCount();
+            }
+
+            var room = Math.Max(sizeHint, RoomMin);
+            return _buffer.GetMemory(room)[..room];
+        }
+    }
+}
+
+/// <summary>The packs of one block, the length of each one's frame, and the size of the block in its file.</summary>
+internal sealed record PackBlock(IReadOnlyList<CompactCells> Packs, int[] Lengths, long StoredBytes)
+{
+    /// <summary>Its size before compression.</summary>
+    public int ContentBytes => Lengths.Sum(static length => HeadOf(length).Length + length);
+
+    /// <summary>The header of a MessagePack binary. The library's writer would ask for room for the whole binary.</summary>
+    public static byte[] HeadOf(int length) => length switch
+    {
+        <= byte.MaxValue => [MessagePackCode.Bin8, (byte)length],
+        <= ushort.MaxValue => [MessagePackCode.Bin16, (byte)(length >> 8), (byte)length],
+        _ => [MessagePackCode.Bin32, (byte)(length >> 24), (byte)(length >> 16), (byte)(length >> 8), (byte)length],
+    };
+}

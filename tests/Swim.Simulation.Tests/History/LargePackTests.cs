@@ -1,0 +1,124 @@
+using MessagePack;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Clocks;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Sealing;
+using Swim.Core.Sealing.Rows;
+using Swim.Core.Storage;
+using Xunit;
+
+namespace Swim.Simulation.Tests.History;
+
+/// <summary>A large pack goes into a history file and comes back without a copy of it.</summary>
+public sealed class LargePackTests
+{
+    private const int Number = 7;
+    private const int Mib = 1 << 20;
+
+    private readonly IDisk _disk = new SealingCluster().Nodes[0].Disk;
+
+    [Fact]
+    public void Writing_and_reading_make_no_copy()
+    {
+        var cells = Cells(workflows: 1, each: 300, bytes: 60_000, isRandom: false);
+        HistoryFile file = null!;
+
+        Assert.InRange(AllocatedBy(() => file = Write(Number, cells)), 0, 4 * Mib);
+        Assert.InRange(AllocatedBy(() => Assert.NotNull(new HistoryDisk(_disk, 0).ReadPack(AddressOf(file, 0)))), 17 * Mib, 19 * Mib);
+        Assert.InRange(InjectedBugs.Run(Mutant.PackIsHeldWhole, () => AllocatedBy(() => Write(Number + 1, cells))), 17 * Mib, long.MaxValue);
+    }
+
+    [Theory]
+    [InlineData(1, 40, Cell.PayloadBytesMax)]
+    [InlineData(1, 30_000, 20)]
+    [InlineData(30_000, 1, 3)]
+    [InlineData(3, 256, 400)]
+    public void A_pack_comes_back_in_pieces_and_whole_as_earlier_releases_read_it(int workflows, int each, int bytes)
+    {
+        List<Cell>[] packs = [Cells(1, 2, 10), Cells(workflows, each, bytes), Cells(1, 3, 500)];
+        var (file, files) = (Write(Number, packs), new HistoryDisk(_disk, 0));
+
+        var whole = new List<IReadOnlyList<Cell>>();
+        for (var block = 0; block < file.Table!.FirstPacks.Length; block++)
+        {
+            var reader = new MessagePackReader(files.ReadBlock(file, block));
+            while (!reader.End)
+            {
+                var frame = new MessagePackReader(reader.ReadBytes()!.Value);
+                whole.Add(DeltaFrameCodec.Read(ref frame).Cells);
+                Assert.True(frame.End);
+            }
+        }
+
+        Assert.Equal(packs.Select(Digests), whole.Select(Digests));
+        Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(files.ReadPack(AddressOf(file, at))!.Cells)));
+    }
+
+    [Fact]
+    public void A_large_pack_behind_others_in_its_block_is_found()
+    {
+        List<Cell>[] packs = [Cells(1, 2, 10), Cells(1, 9, 1_000), Cells(1, 40, 60_000)];
+        var content = ContentOf(packs);
+        content.Blocks[0].AddRange(content.Blocks[1]);
+        content.Blocks.RemoveAt(1);
+        content.FirstPacks.RemoveAt(1);
+
+        var file = Write(Number, content);
+
+        Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(new HistoryDisk(_disk, 0).ReadPack(AddressOf(file, at))!.Cells)));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    [InlineData(2_000_000)]
+    public void Damage_anywhere_in_a_large_block_is_found(int offset)
+    {
+        var cluster = new SealingCluster();
+        var disk = cluster.Nodes[0].Disk;
+        var written = new WriteFile(Number, ContentOf([Cells(1, 40, 60_000)])).Run(new HistoryDisk(disk, 0));
+        var file = new HistoryFile(Number, (HistoryTable)written.Result!);
+
+        disk.FlipBit(file.Name, file.Table!.BlocksOffset + offset, 7);
+
+        Assert.Null(new HistoryDisk(disk, 0).ReadPack(AddressOf(file, 0)));
+        using var opened = disk.Open(file.Name);
+        Assert.False(HistoryFormat.IsWhole(opened, Number));
+    }
+
+    private static long AllocatedBy(Action action)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        action();
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+
+    private static PackAddress AddressOf(HistoryFile file, int ordinal) => new(0, file, ordinal);
+
+    private static ulong[] Digests(IEnumerable<Cell> cells) => [.. cells.Select(static cell => cell.Digest)];
+
+    private static List<Cell> Cells(int workflows, int each, int bytes, bool isRandom = true)
+    {
+        var prng = new Prng(1);
+        return [.. Enumerable.Range(0, workflows * each).Select(at => new Cell(
+            new CellKey(new WorkflowId((ulong)(at / each) << 30, ulong.MaxValue), (CellKind)250, new Subkey((ulong)at)), HlcTimestamp.From(1_000, 0),
+            new NodeId(1), new Dot(1, (ulong)at + 1), Payload()))];
+
+        byte[] Payload() => isRandom ? [.. Enumerable.Range(0, bytes).Select(_ => (byte)prng.NextUInt64())] : new byte[bytes];
+    }
+
+    // The rows are of no concern here, so each pack has that of a tombstone.
+    private static FileContent ContentOf(List<Cell>[] packs)
+    {
+        var content = new FileContent();
+        foreach (var cells in packs) content.Add(cells, [HistoryRow.Of(cells[0], content.Packs)]);
+        return content;
+    }
+
+    private HistoryFile Write(int number, params List<Cell>[] packs) => Write(number, ContentOf(packs));
+
+    private HistoryFile Write(int number, FileContent content) =>
+        new(number, (HistoryTable)new WriteFile(number, content).Run(new HistoryDisk(_disk, 0)).Result!);
+}
