@@ -31,13 +31,22 @@ public sealed record SubmitCommand(
     /// <summary>Bytes of <see cref="Trace"/>.</summary>
     public const int TraceBytesMax = 1_024;
 
+    private const int QuickBytes = 8 << 10;
+    private const int ThinBytesPerSecond = 8 << 10;
+    private const int TransferSecondsMax = 10;
+
     internal override bool IsRead => false;
 
     internal override int OwnerLevel => 0;
 
     internal override int ClusterLevel => CanonicalWorkflow.LevelOf(Definition.Span);
 
-    internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
+    internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20)) + TransferTime;
+
+    // On a thin link, a node that gave up sooner would send the submission again and again, and discard each answer as late.
+    private TimeSpan TransferTime => InjectedBugs.Is(Mutant.LargeSubmissionTimesOut)
+        ? TimeSpan.Zero
+        : TimeSpan.FromSeconds(Math.Clamp((Definition.Length + Plan.Length + Input.Length - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
 
     internal static WireForm<SubmitCommand> Form => CommandForm.Of<SubmitCommand>(
         4,

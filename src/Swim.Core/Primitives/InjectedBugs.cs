@@ -522,6 +522,9 @@ internal enum Mutant : byte
     /// <summary>The next owner plans as soon as the planner is down, without what only other owners have received.</summary>
     NewPlannerSkipsRepair,
 
+    /// <summary>A large submission gets no more time to reach its owner than a small one.</summary>
+    LargeSubmissionTimesOut,
+
     /// <summary>A node does not tell its peers that its clock has stepped forward, so each waits for the others.</summary>
     StepIsNotTold,
 
