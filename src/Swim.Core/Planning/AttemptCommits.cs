@@ -10,6 +10,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning;
@@ -131,9 +132,11 @@ internal sealed class AttemptCommits(
 
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
         cells.Run!.LastResultBytes = outcome.Output.Length;
-        if (writes.Memory.FailureOf(cells, outcome.Output.Length) is { } full)
-            CommitFailure(executor, cells, cells.Definition!.Tasks[attempt.Task], new(attempt, AsFailure(outcome, full)), status);
-        else writes.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
+        if (writes.Memory.FailureOf(cells, outcome.Output.Length) is not { } full)
+            writes.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
+        // The refund has happened, and no task reads its result.
+        else if (cells.IsUndo) CommitSuccess(executor, cells, attempt, outcome with { Output = "null"u8.ToArray() }, status);
+        else CommitFailure(executor, cells, cells.Definition!.Tasks[attempt.Task], new(attempt, AsFailure(outcome, full)), status);
     }
 
     private static AttemptOutcome AsFailure(AttemptOutcome success, TaskFailure why) => success with

@@ -54,6 +54,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     {
         if (child is not { Root: { } root, Effects: { } book }) return;
         if (child.IsUndo) _undos.NoteEnd(root, child);
+        if (child.IsUndo && book.Find(Undos.EffectOf(child)) is { } effect) book.Changes.Effects.Add(effect.Id);
         book.Changes.Sagas.Add(child.SagaId);
         agenda.Soon(root.Id);
     }
@@ -64,7 +65,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         var changes = book.Changes;
         NoteChanges(root, book);
         var (verdicts, sagasLeft, effectsLeft) = (new Verdicts(call, writes, root), new List<ulong>(), new List<EffectId>());
-        while (!store.Budget.IsSpent && (changes.Sagas.Count > 0 || changes.Effects.Count > 0))
+        while (!store.Budget.IsSpent && (changes.Sagas.Count > 0 || changes.Effects.Count > 0 || TryResume(root, changes)))
         {
             store.Budget.Spend(CallBudget.OfItem);
             if (TryTake(changes.Effects, out var effect))
@@ -79,7 +80,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         changes.Sagas.UnionWith(sagasLeft);
         changes.Effects.UnionWith(effectsLeft);
         if (store.Budget.IsSpent) agenda.Soon(root.Id);
-        else if (waits) agenda.Later(root.Id, Agenda.Rollback);
+        else if (waits || changes.Deferred.Count > 0) agenda.Later(root.Id, Agenda.Rollback);
     }
 
     private static bool TryTake<T>(SortedSet<T> set, out T first)
@@ -98,6 +99,10 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
 
     private static IEnumerable<EffectId> WithUndos(Saga saga) =>
         saga.Effects.Where(static effect => effect.Children.Any()).Select(static effect => effect.Id);
+
+    // One at a time, or each end of an undo would cost a look at all sagas that wait.
+    private bool TryResume(WorkflowCells root, EffectChanges changes) =>
+        changes.Deferred.Count > 0 && _undos.Open.HasRoom(root) && TryTake(changes.Deferred, out var saga) && changes.Sagas.Add(saga);
 
     private bool TryPlan(WorkflowCells root, EffectBook book, Verdicts verdicts, ulong id)
     {
@@ -119,6 +124,12 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         var hasEnded = id == Saga.Whole ? root.Run!.Rules.HasMainEnded : verdicts.DecidingOf(saga)?.IsOpen != true;
         while (hasEnded && saga.Next is { } effect)
         {
+            if (!_undos.Open.HasRoom(root))
+            {
+                book.Changes.Deferred.Add(id);
+                break;
+            }
+
             if (store.Budget.IsSpent || !TryStart(root, book, effect)) return false;
             // A false cell stands where the fact of the start belongs.
             if (saga.Next == effect) return false;
@@ -133,8 +144,15 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         var undos = effect.Children.Select(root.Undo).OfType<WorkflowCells>().Where(undo => Undos.EffectOf(undo) == effect.Id).ToList();
         foreach (var undo in undos)
         {
-            if (undo.IsOpen) agenda.Soon(undo.Id);
-            else _undos.NoteEnd(root, undo);
+            if (undo.IsOpen)
+            {
+                _undos.Open.Count(undo);
+                agenda.Soon(undo.Id);
+                continue;
+            }
+
+            _undos.NoteEnd(root, undo);
+            _undos.MakeRoom(root, undo);
         }
 
         effect = book.Find(effect.Id)!;

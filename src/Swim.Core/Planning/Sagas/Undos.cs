@@ -10,18 +10,28 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Sagas;
 
-/// <summary>Starts the child that undoes an effect, and notes how it has ended. No limit on the size of a tree holds for it.</summary>
+/// <summary>
+/// Starts the child that undoes an effect, and notes how it has ended. No limit on the size of a tree refuses it: where memory is short, it
+/// is deleted after its end instead.
+/// </summary>
 internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
 {
     private const int MessageBytesMax = 1_024;
+    private const int ShortMessageBytesMax = 128;
+
+    // About what stays of a deleted undo: the facts of its start and its end, and its tombstone.
+    private const int BytesOfRemains = 1_400;
 
     private readonly EffectWriter _facts = new(call, writes);
+
+    public OpenUndos Open { get; } = new(call, store, writes.Memory);
 
     /// <summary>The effect that an undo is for.</summary>
     public static EffectId EffectOf(WorkflowCells undo) => new(undo.SagaId, undo.Lineage!.Key);
 
     /// <summary>
-    /// The ID is made from the facts, so starting it again writes the same child. False where the task's workflow or output is missing.
+    /// The ID is made from the facts, so starting it again writes the same child. False where the task's workflow or output is missing,
+    /// or the end of an undo that was deleted.
     /// </summary>
     public bool TryStart(WorkflowCells root, Effect effect)
     {
@@ -42,8 +52,10 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         var content = StableHash.Of(lineage, WorkflowId.FromRandom(0, definition, input).Content);
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, source.Task, source.Generation), content);
         store.Budget.Spend(CallBudget.OfEvaluation + definition.Length + input.Length);
+        if (root.Home!.Forgotten.Find(id) is { } tombstone && !Forgotten.IsOfEarlierTree(tombstone, root.Created)) return false;
         if (root.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input, lineage);
         _facts.Write(root, effect.Id, new UndoFact(EffectFactKind.UndoStarted, effect.Covers, effect.Number, id));
+        if (root.Undo(id) is { } undo) Open.Count(undo);
         agenda.Soon(id);
         return true;
     }
@@ -55,6 +67,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
     /// <summary>The undo has ended.</summary>
     public void NoteEnd(WorkflowCells root, WorkflowCells undo)
     {
+        Open.Count(undo);
         var (run, lineage) = (undo.Run!, undo.Lineage!);
         var kind = run[0] switch
         {
@@ -67,6 +80,20 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         if (kind == EffectFactKind.UndoDropped && undo.Phase == WorkflowPhase.Active)
             (kind, failure) = (EffectFactKind.UndoFailed, undo.StatusOf(0)?.Detail.Failure ?? FlowCodes.UndoWithoutValues);
         Note(root, EffectOf(undo), new UndoFact(kind, lineage.Covers, lineage.Attempt, undo.Id), failure);
+    }
+
+    /// <summary>Deletes an undo whose end is noted, if the rest of the rollback needs its memory.</summary>
+    public void MakeRoom(WorkflowCells root, WorkflowCells undo)
+    {
+        // Until the planner has seen its end, it may hold a concurrency key.
+        if (undo.WasSeenOpen || !IsShortOfMemory(root)) return;
+        var tree = undo.Tree().Reverse().ToList();
+        if (tree.Exists(static cells => cells.IsOpen)) return;
+        foreach (var cells in tree)
+        {
+            var tombstone = new TombstoneValue(cells.Created, cells.Run!.Outcome);
+            writes.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
+        }
     }
 
     private static byte[]? InputOf(WorkflowCells root, Effect effect, bool readsOutput)
@@ -82,12 +109,18 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         Consistency = parent.Consistency,
     };
 
+    private bool IsShortOfMemory(WorkflowCells root) =>
+        root.Effects!.Debts.Owed is > 0 and var owed && !InjectedBugs.Is(Mutant.UndosWithoutBound)
+        && (writes.Memory.WhyNotAdd(root, (long)owed * BytesOfRemains) is not null || writes.Memory.WhyWait(root.Bucket) is not null);
+
     private void Note(WorkflowCells root, EffectId id, UndoFact fact, TaskFailure failure)
     {
+        if (root.Effects!.Find(id)?.HasNoted(fact) == true) return;
+        var isShort = failure.Message.Length > 0 && IsShortOfMemory(root);
         fact = fact with
         {
             Code = CellPayloads.Clip(failure.Code, MessageBytesMax),
-            Message = CellPayloads.Clip(failure.Message, MessageBytesMax),
+            Message = CellPayloads.Clip(failure.Message, isShort ? ShortMessageBytesMax : MessageBytesMax),
         };
         if (!_facts.Write(root, id, fact) || fact.Kind == EffectFactKind.UndoDropped) return;
         call.Outbox.Notify(new UndoEnded(root.Id, root.Run!.Effects!.Find(id) is { } effect ? root.PathOf(effect) : "", fact.Code));

@@ -83,6 +83,10 @@ internal sealed class Effect
     public IEnumerable<WorkflowId> Children =>
         _undos.Where(static undo => undo.Kind == EffectFactKind.UndoStarted).Select(static undo => undo.Child);
 
+    /// <summary>True where it has that fact, whatever its code and message.</summary>
+    public bool HasNoted(UndoFact fact) =>
+        _undos.Exists(undo => (undo.Kind, undo.Covers, undo.Number, undo.Child) == (fact.Kind, fact.Covers, fact.Number, fact.Child));
+
     private IEnumerable<UndoFact> Of(EffectFactKind kind) => _undos.Where(undo => undo.Kind == kind && undo.Covers == Covers);
 
     // An attempt that was given up or lost may charge after the undo has found nothing.

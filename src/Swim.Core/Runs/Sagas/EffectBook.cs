@@ -134,6 +134,9 @@ internal sealed class EffectChanges
     /// <summary>Only such as have an undo.</summary>
     public SortedSet<EffectId> Effects { get; } = [];
 
+    /// <summary>The sagas whose next undo waits for memory.</summary>
+    public SortedSet<ulong> Deferred { get; } = [];
+
     /// <summary>True where everything is to be looked at: the phase has changed, or another node may have planned.</summary>
     public bool IsAll { get; set; } = true;
 

@@ -34,6 +34,7 @@ internal static class RollbackViews
                 (failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax)),
             _ => ("", ""),
         };
-        return new EffectView(root.PathOf(effect), effect.Id.Key, effect.Standing, effect.Children.LastOrDefault(), code, message);
+        var undo = root.Undo(effect.Children.LastOrDefault())?.Id ?? default;
+        return new EffectView(root.PathOf(effect), effect.Id.Key, effect.Standing, undo, code, message);
     }
 }

@@ -1,0 +1,65 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Planning.Sagas;
+
+/// <summary>Bounds the memory of the undos that this planner has open. Design: docs/internals/execution.md.</summary>
+internal sealed class OpenUndos(ReplicaCall call, CellStore store, MemoryRoom memory)
+{
+    // One rollback whose undos wait for a worker must not hold up all others on a full node.
+    private const int SharesOfFirstUndos = 4;
+
+    private static readonly TimeSpan RecountPeriod = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<WorkflowId, (WorkflowId Root, long Bytes)> _undos = [];
+    private readonly Dictionary<WorkflowId, long> _ofRoots = [];
+    private long _bytes;
+    private long _recountTicks;
+
+    /// <summary>True where a top-level workflow may start one more. Each has a share of its own until an owner is full.</summary>
+    public bool HasRoom(WorkflowCells root)
+    {
+        if (InjectedBugs.Is(Mutant.UndosWithoutBound)) return true;
+        if (call.Now.Ticks >= _recountTicks) Recount();
+        var share = store.Commons.Shares.OfBuffer;
+        var own = _ofRoots.GetValueOrDefault(root.Id);
+        if (memory.WhyWait(root.Bucket) is null) return own < share;
+        return _bytes < (own == 0 ? SharesOfFirstUndos * share : share);
+    }
+
+    /// <summary>Counts an undo with what it takes now, or no longer if it has ended.</summary>
+    public void Count(WorkflowCells undo)
+    {
+        Remove(undo.Id);
+        if (!undo.IsOpen) return;
+        _undos[undo.Id] = (undo.RootId, undo.HeldBytes);
+        Add(undo.RootId, undo.HeldBytes);
+    }
+
+    // Undos grow with their attempts, and some are deleted or get another planner.
+    private void Recount()
+    {
+        _recountTicks = call.Now.After(RecountPeriod);
+        store.Budget.Spend((long)_undos.Count * CallBudget.OfItem);
+        foreach (var id in _undos.Keys.ToList())
+        {
+            if (store.Find(id) is { } undo && call.Plans(undo)) Count(undo);
+            else Remove(id);
+        }
+    }
+
+    private void Remove(WorkflowId undo)
+    {
+        if (_undos.Remove(undo, out var counted)) Add(counted.Root, -counted.Bytes);
+    }
+
+    private void Add(WorkflowId root, long bytes)
+    {
+        _bytes += bytes;
+        var sum = _ofRoots.GetValueOrDefault(root) + bytes;
+        if (sum == 0) _ofRoots.Remove(root);
+        else _ofRoots[root] = sum;
+    }
+}
