@@ -44,6 +44,9 @@ public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 {
     /// <summary>The ID of the worker that was lost; empty where none was.</summary>
     public string Worker { get; init; } = "";
+
+    /// <summary>The milliseconds from the claim of a lost attempt until its loss was noticed; null where that was not recorded.</summary>
+    public long? RunMs { get; init; }
 }
 
 /// <summary>The value of a tombstone: when the workflow was submitted and how it had ended.</summary>
@@ -104,13 +107,14 @@ public static class CellPayloads
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
     {
         // A node of the first release would drop the cell for a fifth field. It can be an owner after a partition.
-        var needsWorker = value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure);
-        writer.WriteArrayHeader(needsWorker ? 5 : 4);
+        var needsWorker = value.RunMs is not null || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
+        writer.WriteArrayHeader(value.RunMs is not null ? 6 : needsWorker ? 5 : 4);
         writer.Write(value.Lost);
         writer.Write(value.Failure.Code);
         writer.Write(value.Failure.Message);
         writer.Write(value.Failure.Retryable);
         if (needsWorker) writer.Write(value.Worker);
+        if (value.RunMs is { } runMs) writer.Write(runMs);
     });
 
     /// <summary>Bytes of a tombstone: at most 11.</summary>
@@ -260,7 +264,11 @@ public static class CellPayloads
         Expect(fields >= 4);
         var isLost = reader.ReadBoolean();
         var failure = new TaskFailure(reader.ReadString() ?? "", reader.ReadString() ?? "", reader.ReadBoolean());
-        return new AttemptEndValue(isLost, failure) { Worker = fields > 4 ? reader.ReadText() : OldTexts.WorkerIn(failure) };
+        return new AttemptEndValue(isLost, failure)
+        {
+            Worker = fields > 4 ? reader.ReadText() : OldTexts.WorkerIn(failure),
+            RunMs = fields > 5 && reader.NextMessagePackType == MessagePackType.Integer ? reader.ReadCount(1L << 48) : null,
+        };
     }
 
     internal static void Expect(bool condition)

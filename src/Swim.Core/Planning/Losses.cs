@@ -22,11 +22,11 @@ internal static class Losses
     /// <summary>A task is preempted at most so often.</summary>
     public const int PreemptionsMax = 3;
 
-    /// <summary>A task that lost so many different nodes or workers is POISONED.</summary>
+    /// <summary>A task that lost so many different nodes or workers is POISONED, if the last loss came during its trial.</summary>
     public const int PlacesMax = 3;
 
-    // A worker may have the same ID after each crash.
-    private const int OfWorkersMax = 10;
+    // A worker may have the same ID after each crash, and a cluster may have only one or two nodes.
+    private const int CountMax = 10;
 
     /// <summary>How an attempt ends that an orderly stop has interrupted.</summary>
     public static readonly TaskFailure Stop = new(Stopped, "The executor stopped.", true);
@@ -43,12 +43,13 @@ internal static class Losses
     /// <summary>Why the task is taken for the cause of its losses; null where it is not.</summary>
     public static string? WhyPoisoned(WorkflowCells cells, TaskDefinition task, int generation)
     {
-        var places = cells.EndsOf(task.Index, generation)
-            .Where(static end => end.End is { Lost: true, Failure.Code: not (Stopped or Unbegun or Preempted) })
-            .Select(static end => (end.End.Worker, Node: end.End.Worker.Length > 0 ? NodeId.None : end.Executor)).ToList();
+        if (LossRecord.Of(cells, task.Index, generation) is not { HasFailedTrial: true, Places: var places }) return null;
         var different = places.Distinct().Count();
-        if (!task.Need.IsForWorker) return different >= PlacesMax ? $"The task lost its executor on {different} different nodes." : null;
-        return different >= PlacesMax || places.Count >= OfWorkersMax ? $"The task lost its worker {places.Count} times." : null;
+        if (different < PlacesMax && places.Count < CountMax) return null;
+        if (task.Need.IsForWorker) return $"The task lost its worker {places.Count} times.";
+        return different >= PlacesMax
+            ? $"The task lost its executor on {different} different nodes."
+            : $"The task lost its executor {places.Count} times.";
     }
 
     /// <summary>How long the next attempt waits. A worker that stops each attempt at once must not keep the planner busy.</summary>

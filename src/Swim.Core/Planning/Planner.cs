@@ -146,7 +146,9 @@ internal sealed class Planner
         else if (run.Stops(task)) Cancel(cells, run, task, null);
         else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
         else if (NextOf(cells, run, task) is { } next) Start(next, turn);
-        if (run.Definition.Level >= Scheduling.Level && !task.IsControl) FollowLimits(cells, run, task);
+        // A task of any level may need a trial once it has lost attempts.
+        var mayBeHeld = run.Definition.Level >= Scheduling.Level || cells.MayHave(CellKind.AttemptEnd);
+        if (mayBeHeld && !task.IsControl) FollowLimits(cells, run, task);
     }
 
     // An attempt holds its limits from its claim to its end. Between two attempts the task holds nothing.

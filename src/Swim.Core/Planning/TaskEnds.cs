@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -96,6 +97,13 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         var name = store.NameOf(workflow, task);
         if (end.Failure.Code == Losses.Preempted) call.Outbox.Notify(new AttemptPreempted(workflow, name, status.Attempt, executor));
         else call.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor) { WasStopped = end.Failure.Code == Losses.Stopped });
-        writes.Write(new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(end));
+        var stamp = writes.Tick();
+        var timed = end with { RunMs = RunMsOf(TokenOf(workflow, task, status), stamp) };
+        writes.Write(stamp, new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(timed));
     }
+
+    // Only a cluster in which every planner holds trials records it. The first release would drop the cell for it.
+    private long? RunMsOf(ulong token, HlcTimestamp lost) => token != 0 && call.Placement.Lowest?.Meta.Level >= LanguageLevel.OfLongOperation
+        ? Math.Max(0, lost.PhysicalMs - new HlcTimestamp(token).PhysicalMs)
+        : null;
 }

@@ -40,6 +40,10 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1114, LogLevel.Warning, "Attempt {Attempt} of task {Task} of workflow {Workflow} was lost with {Executor}")]
     public partial void Lost(WorkflowId workflow, string task, int attempt, NodeId executor);
 
+    [LoggerMessage(1172, LogLevel.Information,
+        "Attempt {Attempt} of task {Task} of workflow {Workflow} was interrupted by an orderly stop on {Executor}")]
+    public partial void Interrupted(WorkflowId workflow, string task, int attempt, NodeId executor);
+
     [LoggerMessage(1115, LogLevel.Information, "Attempt {Attempt} of task {Task} of workflow {Workflow} was preempted on {Executor}")]
     public partial void Preempted(WorkflowId workflow, string task, int attempt, NodeId executor);
 

@@ -5,7 +5,10 @@ using Swim.Client;
 
 namespace Swim.Cluster.Tests.Pools;
 
-/// <summary>This assembly as a program that nodes start: <c>worker</c> with one slot, or <c>mcp</c> for <see cref="TestTools"/>.</summary>
+/// <summary>
+/// This assembly as a program that nodes start: <c>worker</c> with one slot, <c>shared</c> with two, or <c>mcp</c> for
+/// <see cref="TestTools"/>.
+/// </summary>
 internal static class ChildProgram
 {
     public static string Location => typeof(ChildProgram).Assembly.Location;
@@ -14,7 +17,7 @@ internal static class ChildProgram
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         if (args is ["mcp"]) builder.Services.AddMcpServer().WithStdioServerTransport().WithTools(new TestTools());
-        else AddTasks(builder.Services.AddSwimWorker().Configure(static options => options.Slots = 1));
+        else AddTasks(builder.Services.AddSwimWorker().Configure(options => options.Slots = args is ["shared"] ? 2 : 1));
         await builder.Build().RunAsync();
     }
 

@@ -40,6 +40,24 @@ public sealed class ElasticPoolTests
     }
 
     [Fact]
+    public async Task A_task_that_shares_its_process_with_one_that_crashes_it_is_not_poisoned()
+    {
+        await using var cluster = await PoolCluster.WithPoolAsync($"{PoolCluster.Command("shared")}, max: 1");
+        var bystander = await cluster.BeginAsync("p:hold");
+        await cluster.UntilLoggedAsync(1304, "holding");
+
+        var killer = await cluster.BeginAsync("p:crash");
+        await cluster.UntilLoggedAsync(1302, "exit code 137", times: 2);
+        await cluster.UntilLoggedAsync(1302, "exit code 137", times: 3);
+        Assert.Equal("POISONED", (await TestApp.EndOfAsync(killer)).Error.Code);
+
+        cluster.Write("go");
+        var task = await TestApp.EndOfAsync(bystander);
+        Assert.Equal(V1.TaskState.Succeeded, task.State);
+        Assert.InRange(task.Attempt, 2, 4);
+    }
+
+    [Fact]
     public async Task A_process_whose_handler_hangs_is_replaced_and_the_next_ends_with_its_node()
     {
         await using var cluster = await PoolCluster.WithPoolAsync(Worker);

@@ -5,6 +5,7 @@ using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
@@ -316,7 +317,7 @@ internal sealed partial class KernelCluster
 
     private ImmutableSortedDictionary<NodeId, MemberRecord> MembersAsSeenBy(NodeId node) =>
         _kernels.Keys.Where(id => !_absent.Contains(id) && _forgottenBy.GetValueOrDefault(id)?.Contains((int)node.Value) != true).ToImmutableSortedDictionary(id => id, id => new MemberRecord(
-            id, 1, 0, _forgottenBy.ContainsKey(id) ? MemberState.Left
+            id, 1 + _restarts.GetValueOrDefault(id), 0, _forgottenBy.ContainsKey(id) ? MemberState.Left
             : _dead.Contains(id) || IsCut(node, id) ? MemberState.Dead : MemberState.Alive,
             MetaOf(id)))
         .Add(_stranger, new MemberRecord(_stranger, 1, 0, MemberState.Left, new MemberMeta("stranger", "h", 1, 2, 3, "", 16)));
@@ -356,6 +357,8 @@ internal sealed partial class KernelCluster
                 case SetTimer timer: After(node, timer.DueTicks - _ticks, k => k.OnTimer(NowOf(node), timer.Timer)); break;
                 case StartTask task: Run(node, task); break;
                 case StopTask stop: Stop(node, stop); break;
+                case AssignToWorker given: OnAssigned?.Invoke((int)node.Value, given); break;
+                case PingWorker ping: Say((int)node.Value, ping.Connection, new WorkerHeartbeat()); break;
                 case RemovalsChanged removals: Removed[node] = removals.Removals; break;
                 case Notice notice: Notices.Add(notice); break;
                 case Answer answer: _answers.Add(answer.CommandId, answer.Reply); break;

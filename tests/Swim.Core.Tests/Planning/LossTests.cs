@@ -39,6 +39,8 @@ public sealed class LossTests
         var up = Enumerable.Range(1, 6).ToList();
         for (var ended = 0; ended < 3; ended++)
         {
+            // The third attempt waits for its trial, which a new owner of that key does not grant at once.
+            if (ended == 2) cluster.RunUntil(() => cluster.Started == 3, 30_000);
             cluster.RunFor(afterMs);
             var executor = (int)Show(cluster, up[0], submit).Executor.Value;
             up.Remove(executor);

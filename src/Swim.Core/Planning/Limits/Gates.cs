@@ -10,7 +10,7 @@ namespace Swim.Core.Planning.Limits;
 
 /// <summary>
 /// Holds ready tasks back until their limits let them wait for a slot: first the workflow's <c>max_concurrency</c>, then a permit of each
-/// key and rate. All of it can be made anew from the cells.
+/// key and rate, then their trial if they need one. All of it can be made anew from the cells.
 /// </summary>
 internal sealed class Gates(ReplicaCall call, CellStore store)
 {
@@ -24,26 +24,24 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private readonly Turnstile<(LimitKey, OnLimit, Kind, ulong)> _asking = new(call.Settings.Aging);
     private readonly Turnstile<Kind> _ahead = new(call.Settings.Aging);
     private readonly PermitBook _permits = new(call);
+    private readonly Trials _trials = new(call);
     private readonly Queue<TaskRef> _moved = [];
 
     /// <summary>How many tasks wait for limits, or hold them.</summary>
-    public int Count => _passages.Count;
+    public int Count => _passages.Count + _trials.Tasks.Count;
 
     /// <summary>True when the attempt may have a slot. If not, <see cref="TakeMoved"/> gives its task once it may.</summary>
     public bool Lets(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
-        if (!IsLimited(cells, terms.Task)) return true;
-        if (Find(terms.Ref, generation, attempt) is { } known)
-            return known.HasStarted || (!GiveUpLapsed(known) && known is { HasPlace: true, Awaited: null });
-        var passage = Open(cells, terms, generation, attempt);
-        if (LimitOf(cells) is var (owner, max)) _places.Enter(passage, owner, max);
-        else GoOn(passage);
+        if (LimitsLet(cells, terms, generation, attempt)) return _trials.Lets(cells, terms, generation, attempt);
+        _trials.Release(terms.Ref);
         return false;
     }
 
     /// <summary>The attempt is claimed, by this planner or a former one: it counts from now on.</summary>
     public void Hold(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
+        _trials.Hold(cells, task);
         if (!IsLimited(cells, task)) return;
         var known = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
         if (known is { HasStarted: true } || (known is null && InjectedBugs.Is(Mutant.TakeoverForgetsLimits))) return;
@@ -62,13 +60,17 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     public void OnEnded(TaskRef task, AttemptHealth health) => _passages.GetValueOrDefault(task)?.End = health;
 
     /// <summary>The task neither runs nor is ready.</summary>
-    public void Release(TaskRef task) => Close(task, isHandedOver: false);
+    public void Release(TaskRef task)
+    {
+        Close(task, isHandedOver: false);
+        _trials.Release(task);
+    }
 
     /// <summary>Those workflows have ended, or others plan them now.</summary>
     public void Drop(IReadOnlySet<WorkflowId> workflows)
     {
-        foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow)))
-            Close(task, isHandedOver: store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true);
+        foreach (var task in _passages.Keys.Where(task => workflows.Contains(task.Workflow))) Close(task, IsHandedOver(task));
+        foreach (var task in _trials.Tasks.Where(task => workflows.Contains(task.Workflow))) _trials.Release(task, IsHandedOver(task));
     }
 
     /// <summary>Why a limit cancels the task; null where none does.</summary>
@@ -77,6 +79,7 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     /// <summary>What the task waits for, in words; null where no limit holds it back.</summary>
     public string? WhyHeld(TaskRef task)
     {
+        if (_trials.WhyHeld(task) is { } trial) return trial;
         if (_passages.GetValueOrDefault(task) is not { HasStarted: false } passage) return null;
         if (_places.InTheWayOf(passage) is { } others)
             return $"the workflow's max_concurrency. {LimitWords.HeldBy(others.Select(static one => one.Terms.Task.Id), others.Count)}";
@@ -88,7 +91,8 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     {
         foreach (var answer in answers.Answers)
         {
-            if (_permits.OnAnswer(owner, answer) is { } permit) OnAnswer(permit, answer);
+            if (answer.Id.Key.Namespace == Trials.Namespace) _trials.OnAnswer(owner, answer);
+            else if (_permits.OnAnswer(owner, answer) is { } permit) OnAnswer(permit, answer);
         }
     }
 
@@ -103,18 +107,23 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         }
 
         while (_ahead.TakeAdmitted() is { } ahead) _permits.Want(ahead, ahead.Awaited!);
-        return _moved.TryDequeue(out var task) ? task : null;
+        return _moved.TryDequeue(out var task) ? task : _trials.TakeMoved();
     }
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
         _places.Age(call.Now.WallMs);
+        _trials.Tend();
         foreach (var permit in _permits.Renew().Where(permit => GiveUpLapsed(permit.Passage))) _moved.Enqueue(permit.Passage.Terms.Ref);
     }
 
     /// <summary>Sends what this call has to say.</summary>
-    public void Tell() => _permits.Tell();
+    public void Tell()
+    {
+        _permits.Tell();
+        _trials.Tell();
+    }
 
     private static bool IsLimited(WorkflowCells cells, TaskDefinition task) =>
         task.Scheduling.Limits.Count > 0 || LimitOf(cells) is not null;
@@ -133,12 +142,25 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
         return new Kind(terms.Task.Need, terms.Precedence.Priority, locality == Locality.Any ? null : terms.Affinity);
     }
 
+    private bool LimitsLet(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
+    {
+        if (!IsLimited(cells, terms.Task)) return true;
+        if (Find(terms.Ref, generation, attempt) is { } known)
+            return known.HasStarted || (!GiveUpLapsed(known) && known is { HasPlace: true, Awaited: null });
+        var passage = Open(cells, terms, generation, attempt);
+        if (LimitOf(cells) is var (owner, max)) _places.Enter(passage, owner, max);
+        else GoOn(passage);
+        return false;
+    }
+
+    private bool IsHandedOver(TaskRef task) => store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true;
+
     private Passage? Find(TaskRef task, int generation, int attempt) =>
         _passages.TryGetValue(task, out var one) && (one.Attempt.Generation, one.Attempt.Attempt) == (generation, attempt) ? one : null;
 
     private Passage Open(WorkflowCells cells, TaskTerms terms, int generation, int attempt)
     {
-        Release(terms.Ref);
+        Close(terms.Ref, isHandedOver: false);
         return _passages[terms.Ref] = new Passage(cells, terms, generation, attempt);
     }
 

@@ -12,6 +12,12 @@ internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generati
 {
     public TaskTerms Terms => terms;
 
+    /// <summary>The namespace of its keys.</summary>
+    public string Namespace { get; init; } = cells.Submission!.Namespace;
+
+    /// <summary>Its place among those that wait for a permit.</summary>
+    public Precedence Precedence { get; init; } = terms.Precedence;
+
     public AttemptId Attempt => new(cells.Id, terms.Task.Index, generation, attempt, 0);
 
     /// <summary>For its first so many limits. All but the last are granted.</summary>
@@ -31,14 +37,14 @@ internal sealed class Passage(WorkflowCells cells, TaskTerms terms, int generati
     /// <summary>The first limit for which it has no permit; null where it has all.</summary>
     public Limit? Awaited => terms.Limits.ElementAtOrDefault(Permits is [.., { IsGranted: false }] ? Permits.Count - 1 : Permits.Count);
 
-    public LimitKey KeyOf(Limit limit) => new(cells.Submission!.Namespace, limit.Key, limit.Period);
+    public LimitKey KeyOf(Limit limit) => new(Namespace, limit.Key, limit.Period);
 
     public PermitAsk AskFor(Limit limit, ulong ticket)
     {
         // A task that was let in is not new any more. Its own last attempt may still count.
         var onLimit = attempt > 1 && limit.OnLimit == OnLimit.CancelNew ? OnLimit.Queue : limit.OnLimit;
         var id = new PermitId(KeyOf(limit), Attempt, ticket);
-        return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, terms.Precedence, cells.Created.Value, terms.Task.Id)
+        return new PermitAsk(id, PermitStep.Want, limit.Max, onLimit, Precedence, cells.Created.Value, terms.Task.Id)
         {
             IsAdaptive = limit.IsAdaptive,
         };
