@@ -570,9 +570,6 @@ internal enum Mutant : byte
     /// <summary>An effect that succeeds after its undo has begun counts as undone.</summary>
     LateEffectCountsAsUndone,
 
-    /// <summary>One failed undo holds back the undos of independent elements.</summary>
-    FailedUndoHoldsAll,
-
     /// <summary>An attempt that an orderly stop has interrupted counts as a loss.</summary>
     OrderlyStopCounts,
 

@@ -29,7 +29,8 @@ internal static class PeerSamples
     private static readonly AttemptId Attempt = new(Workflow, 3, 0, 2, 0xABCDEF);
 
     /// <summary>At least one of every message.</summary>
-    public static IEnumerable<PeerMessage> All() => OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree());
+    public static IEnumerable<PeerMessage> All() =>
+        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour());
 
     private static IEnumerable<PeerMessage> OfLevelZero()
     {
@@ -158,6 +159,21 @@ internal static class PeerSamples
         yield return new ForwardAnswer(1, new LogsShown(View().Tasks[0] with { Progress = progress }, 1, notes.Entries, 4));
     }
 
+    /// <summary>With the fields of language level 4.</summary>
+    public static IEnumerable<PeerMessage> OfLevelFour()
+    {
+        var late = new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 10, 20)) { IsLate = true };
+        return
+        [
+            new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
+            new MemoryReport(1L << 36, 1) { CanSeal = true },
+            new MemoryReport(1L << 36, 1) { AwaitsCheckpoint = true },
+            late,
+            late with { IsFromWorker = true },
+            new AttemptEndedAck(Attempt) { AwaitsHandler = true },
+        ];
+    }
+
     /// <summary>What only nodes of language level 3 are sent.</summary>
     public static IEnumerable<PeerMessage> OfLevelThree() =>
     [
@@ -180,7 +196,6 @@ internal static class PeerSamples
         new ForwardAnswer(1, new ClusterResumed(WasPaused: true, AckLevel.K)),
         new Forward(1, new BackupCommand(17, 1_700_000_000_000, new PagePlace(new NodeId(7), 5, 2))),
         new ForwardAnswer(1, new BackupPage(new PagePlace(new NodeId(7), 5, 2), DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: false)),
-        new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
         new WritesAsk(1, 17),
         new WritesTell(1, new DotContext(), IsComplete: true, HasCopiedFromAll: false),
         new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { Pause = DeltaFrame.Repair(Buckets.System, [], null) },
