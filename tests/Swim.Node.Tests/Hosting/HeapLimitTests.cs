@@ -1,8 +1,4 @@
-using System.Diagnostics;
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Swim.Client;
-using Swim.Node.Tests.Disk;
 using Swim.V1;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
@@ -16,24 +12,20 @@ namespace Swim.Node.Tests.Hosting;
 public sealed class HeapLimitTests : IDisposable
 {
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Patience = LimitedNode.Patience;
 
-    private readonly TemporaryDirectory _directory = new();
+    private readonly LimitedNode _node = new();
     private bool _hasHistoryFiles = true;
-    private Process? _node;
-    private SwimClient _client = null!;
 
-    public void Dispose()
-    {
-        Kill();
-        _directory.Dispose();
-    }
+    private SwimClient Client => _node.Client;
+
+    public void Dispose() => _node.Dispose();
 
     [Fact]
     public async Task Outputs_that_would_fill_the_heap_fail_their_workflow_and_the_node_goes_on_also_after_a_restart()
     {
         await StartAsync();
-        var run = await _client.StartAsync(
+        var run = await Client.StartAsync(
             """tasks: [{ id: t, foreach: "${{ range(1500) }}", tool: "builtin:echo", arguments: { value: "$INDEX $INPUT" } }]""",
             new string('x', 1_000_000));
 
@@ -42,8 +34,8 @@ public sealed class HeapLimitTests : IDisposable
         Assert.Equal(WorkflowState.Failed, end.State);
         Assert.Contains("NOT_ENOUGH_MEMORY", end.Tasks[0].Error.Message, StringComparison.Ordinal);
         await StartAsync();
-        Assert.Equal(WorkflowState.Failed, (await _client.Workflow(run.Id).EndAsync()).State);
-        Assert.Equal(WorkflowState.Succeeded, (await (await _client.StartAsync(Echo)).EndAsync()).State);
+        Assert.Equal(WorkflowState.Failed, (await Client.Workflow(run.Id).EndAsync()).State);
+        Assert.Equal(WorkflowState.Succeeded, (await (await Client.StartAsync(Echo)).EndAsync()).State);
     }
 
     [Fact]
@@ -54,17 +46,17 @@ public sealed class HeapLimitTests : IDisposable
         var ids = new List<string>();
         while (ids.Count < 400)
         {
-            var run = await _client.StartAsync(Document, new string('x', 40_000));
+            var run = await Client.StartAsync(Document, new string('x', 40_000));
             Assert.Equal(WorkflowState.Succeeded, (await run.EndAsync().WaitAsync(Patience)).State);
             ids.Add(run.Id);
         }
 
         await StartAsync();
 
-        Assert.InRange((await _client.StatusAsync()).History.Workflows, 200, long.MaxValue);
-        var listed = await _client.ListAsync(new() { PageSize = 1_000 });
+        Assert.InRange((await Client.StatusAsync()).History.Workflows, 200, long.MaxValue);
+        var listed = await Client.ListAsync(new() { PageSize = 1_000 });
         Assert.Equal(ids.Order(), listed.Workflows.Select(static one => one.WorkflowId).Order());
-        Assert.Equal(WorkflowState.Succeeded, (await _client.GetAsync(ids[0])).State);
+        Assert.Equal(WorkflowState.Succeeded, (await Client.GetAsync(ids[0])).State);
     }
 
     [Theory]
@@ -81,7 +73,7 @@ public sealed class HeapLimitTests : IDisposable
         {
             while (stored.Count < 5_000)
             {
-                var run = await _client.StartAsync($"tasks: [{task}]", new string('x', inputLength));
+                var run = await Client.StartAsync($"tasks: [{task}]", new string('x', inputLength));
                 if (!task.Contains("nobody")) await run.EndAsync();
                 stored.Add(run.Id);
             }
@@ -91,14 +83,14 @@ public sealed class HeapLimitTests : IDisposable
         Assert.Contains("of the 128 MiB of memory", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("retention of 7d", refusal.Message, StringComparison.Ordinal);
         await StartAsync();
-        foreach (var run in stored.Take(stored.Count / 4).Select(id => _client.Workflow(id)))
+        foreach (var run in stored.Take(stored.Count / 4).Select(id => Client.Workflow(id)))
         {
             await run.CancelAsync();
             await run.EndAsync();
-            await _client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id });
+            await Client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id });
         }
 
-        Assert.Equal(WorkflowState.Succeeded, (await (await _client.StartAsync(Echo)).EndAsync()).State);
+        Assert.Equal(WorkflowState.Succeeded, (await (await Client.StartAsync(Echo)).EndAsync()).State);
     }
 
     [Fact]
@@ -106,38 +98,13 @@ public sealed class HeapLimitTests : IDisposable
     {
         await StartAsync();
 
-        var refusal = await Assert.ThrowsAsync<SwimException>(() => _client.StartAsync(Echo, new int[900_000]));
+        var refusal = await Assert.ThrowsAsync<SwimException>(() => Client.StartAsync(Echo, new int[900_000]));
 
         Assert.Equal("NOT_ENOUGH_MEMORY", refusal.Code);
-        var together = Enumerable.Range(0, 8).Select(async _ => await (await _client.StartAsync(Echo, new int[60_000])).EndAsync());
+        var together = Enumerable.Range(0, 8).Select(async _ => await (await Client.StartAsync(Echo, new int[60_000])).EndAsync());
         Assert.All(await Task.WhenAll(together).WaitAsync(Patience), static end => Assert.Equal(WorkflowState.Succeeded, end.State));
     }
 
     // Kills the one before.
-    private async Task StartAsync()
-    {
-        Assert.False(_node?.HasExited ?? false, "the node has ended by itself");
-        Kill();
-        var start = new ProcessStartInfo(Environment.ProcessPath!)
-        {
-            ArgumentList = { Path.Combine(AppContext.BaseDirectory, "swim.dll"),
-                "node", "--data", _directory.Path, "--log-level=critical" },
-            Environment = { ["DOTNET_GCHeapHardLimit"] = "0x8000000", ["SWIM_CHECKPOINT_MIB"] = "16", ["SWIM_SLOTS"] = "16" },
-            RedirectStandardOutput = true,
-        };
-        foreach (var port in new[] { "GRPC", "HTTP", "UDP" }) start.Environment[$"SWIM_{port}_PORT"] = "0";
-        if (!_hasHistoryFiles) start.Environment["SWIM_HISTORY_AFTER_MIB"] = "1000";
-        _node = Process.Start(start)!;
-        var ready = await _node.StandardOutput.ReadLineAsync().WaitAsync(Patience);
-        var grpc = int.Parse(Regex.Match(ready ?? "", @"grpc=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
-        _client = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", grpc)], RoundsMax = 10 });
-    }
-
-    private void Kill()
-    {
-        _client?.Dispose();
-        _node?.Kill();
-        _node?.WaitForExit();
-        _node?.Dispose();
-    }
+    private Task StartAsync() => _node.StartAsync(_hasHistoryFiles ? [] : ["--history-after-mib=1000"]);
 }

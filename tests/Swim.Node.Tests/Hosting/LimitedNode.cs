@@ -1,0 +1,83 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Swim.Client;
+using Swim.Node.Tests.Disk;
+using Xunit;
+
+namespace Swim.Node.Tests.Hosting;
+
+/// <summary>A real process of <c>swim node</c> with a heap of 128 MiB, and its directory.</summary>
+internal sealed class LimitedNode : IDisposable
+{
+    public const long HeapBytes = 128 << 20;
+
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
+
+    private readonly TemporaryDirectory _directory = new();
+    private Process? _process;
+    private Task<string> _log = Task.FromResult("");
+
+    public SwimClient Client { get; private set; } = null!;
+
+    /// <summary>Where it serves gRPC. Each start takes other ports.</summary>
+    public string Address { get; private set; } = "";
+
+    public Uri Http { get; private set; } = null!;
+
+    /// <summary>Starts the node, and waits until it is ready. One that runs is killed first.</summary>
+    public async Task StartAsync(params string[] options)
+    {
+        Kill();
+        _process = Launch(["node", "--log-level=error", "--checkpoint-mib=16", "--slots=16", "--grpc-port=0", "--http-port=0", "--udp-port=0", .. options]);
+        _log = _process.StandardError.ReadToEndAsync();
+        var ready = await _process.StandardOutput.ReadLineAsync().WaitAsync(Patience) ?? throw Ended();
+        Address = $"127.0.0.1:{PortOf("grpc")}";
+        Http = new Uri($"http://127.0.0.1:{PortOf("http")}");
+        Client = new SwimClient(new SwimClientOptions
+        {
+            Servers = [new ServerAddress("127.0.0.1", PortOf("grpc"))],
+            RoundsMax = 30,
+            CallTimeout = TimeSpan.FromMinutes(1),
+        });
+
+        int PortOf(string name) => int.Parse(Regex.Match(ready, name + @"=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Fills the directory from a backup, under the same heap limit.</summary>
+    public async Task RestoreAsync(string file, string cluster)
+    {
+        using var process = Launch(["restore", file, "--cluster", cluster]);
+        var output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, string.Concat(output));
+    }
+
+    /// <summary>Throws, with the node's log, if it has ended by itself.</summary>
+    public void Kill()
+    {
+        if (_process is null) return;
+        var failure = _process.HasExited ? Ended() : null;
+        Client?.Dispose();
+        _process.Kill();
+        _process.WaitForExit();
+        _process.Dispose();
+        _process = null;
+        if (failure is not null) throw failure;
+    }
+
+    public void Dispose()
+    {
+        using (_directory) Kill();
+    }
+
+    private InvalidOperationException Ended() => new($"The node has ended by itself:\n{_log.GetAwaiter().GetResult()}");
+
+    private Process Launch(string[] arguments) => Process.Start(
+        new ProcessStartInfo(Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "swim.dll"), .. arguments, "--data", _directory.Path])
+        {
+            Environment = { ["DOTNET_GCHeapHardLimit"] = HeapBytes.ToString("x", CultureInfo.InvariantCulture) },
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        })!;
+}
