@@ -14,24 +14,38 @@ public sealed partial class SwimClient
     /// <param name="cancel">Ends the backup.</param>
     /// <returns>How many workflows it has, children included; those submitted meanwhile may not be counted.</returns>
     /// <exception cref="SwimException">As <c>Backup</c> in cluster.proto says, no server answered, or the stream broke off.</exception>
-    public async Task<long> BackupAsync(Stream destination, IProgress<double>? progress = null, CancellationToken cancel = default)
-    {
-        ArgumentNullException.ThrowIfNull(destination);
-        using var stream = await _caller.OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).Backup(new(), call), cancel)
-            .ConfigureAwait(false);
-        var workflows = 0L;
-        while (await stream.NextAsync(cancel).ConfigureAwait(false))
-        {
-            await destination.WriteAsync(stream.Current.Data.Memory, cancel).ConfigureAwait(false);
-            progress?.Report(stream.Current.Progress);
-            workflows = stream.Current.Workflows;
-        }
+    public async Task<long> BackupAsync(Stream destination, IProgress<double>? progress = null, CancellationToken cancel = default) =>
+        (await DownloadBackupAsync(new(), destination, progress, cancel).ConfigureAwait(false)).Workflows;
 
-        return workflows;
-    }
+    /// <summary>As <see cref="BackupAsync"/>, but it leaves out the ended workflows that no running owner can read, instead of failing.</summary>
+    /// <param name="destination">Gets the bytes of the file, in order. It is neither flushed nor closed.</param>
+    /// <param name="progress">Told how far the backup is, from 0 to 1.</param>
+    /// <param name="cancel">Ends the backup.</param>
+    /// <returns>How many workflows it has, and how many it has left out; children included.</returns>
+    /// <exception cref="SwimException">As <c>Backup</c> in cluster.proto says, no server answered, or the stream broke off.</exception>
+    public Task<(long Workflows, long LeftOut)> BackupReadableAsync(
+        Stream destination, IProgress<double>? progress = null, CancellationToken cancel = default) =>
+        DownloadBackupAsync(new() { SkipUnreadable = true }, destination, progress, cancel);
 
     /// <summary>Ends the pause in which a restored cluster starts. It changes nothing in a cluster that is not paused.</summary>
     /// <exception cref="SwimException">As <c>ResumeCluster</c> in cluster.proto says, or no server answered.</exception>
     public Task<ResumeClusterResponse> ResumeClusterAsync(CancellationToken cancel = default) =>
         _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ResumeClusterAsync(new(), call), TimeSpan.Zero, cancel);
+
+    private async Task<(long Workflows, long LeftOut)> DownloadBackupAsync(
+        BackupRequest request, Stream destination, IProgress<double>? progress, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        using var stream = await _caller.OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).Backup(request, call), cancel)
+            .ConfigureAwait(false);
+        var counts = (0L, 0L);
+        while (await stream.NextAsync(cancel).ConfigureAwait(false))
+        {
+            await destination.WriteAsync(stream.Current.Data.Memory, cancel).ConfigureAwait(false);
+            progress?.Report(stream.Current.Progress);
+            counts = (stream.Current.Workflows, stream.Current.LeftOut);
+        }
+
+        return counts;
+    }
 }

@@ -15,17 +15,20 @@ internal static class BackupCommand
     {
         var command = new Command("backup", "Writes all workflows, schedules and limits of the running cluster into one file.");
         var file = new Argument<string>("FILE") { Description = "Where to write, such as shop.swimb; - for standard output. An existing file is replaced." };
+        var skip = new Option<bool>("--skip-unreadable") { Description = "Leaves out the ended workflows that no running node can read, instead of failing." };
         command.Add(file);
+        command.Add(skip);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
         {
-            if (parsed.GetRequiredValue(file) is var path && path == "-") await WriteToOutputAsync(run, limit).ConfigureAwait(false);
-            else Print(run, path, await WriteToFileAsync(run, path, limit).ConfigureAwait(false));
+            var (path, skips) = (parsed.GetRequiredValue(file), parsed.GetValue(skip));
+            if (path == "-") await WriteToOutputAsync(run, skips, limit).ConfigureAwait(false);
+            else Print(run, path, await WriteToFileAsync(run, path, skips, limit).ConfigureAwait(false));
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static async Task WriteToOutputAsync(CommandRun run, CancellationToken limit)
+    private static async Task WriteToOutputAsync(CommandRun run, bool skips, CancellationToken limit)
     {
         if (run.Terminal.OutScreen is not null) throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
         await using var output = run.Terminal.OutBytes();
@@ -34,8 +37,9 @@ internal static class BackupCommand
         using var over = CancellationTokenSource.CreateLinkedTokenSource(limit, closed);
         try
         {
-            await DownloadAsync(run, output, over.Token).ConfigureAwait(false);
+            var (_, leftOut) = await DownloadAsync(run, output, skips, over.Token).ConfigureAwait(false);
             closed.ThrowIfCancellationRequested();
+            if (leftOut > 0) await run.Terminal.Error.WriteLineAsync(LeftOutText(leftOut)).ConfigureAwait(false);
         }
         catch (OperationCanceledException stopped) when (!limit.IsCancellationRequested)
         {
@@ -43,7 +47,7 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task<Written> WriteToFileAsync(CommandRun run, string path, CancellationToken limit)
+    private static async Task<Written> WriteToFileAsync(CommandRun run, string path, bool skips, CancellationToken limit)
     {
         if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
         // The finished file would take the device's place.
@@ -53,16 +57,16 @@ internal static class BackupCommand
         var temporary = $"{path}.{Environment.ProcessId}.partial";
         try
         {
-            long workflows;
+            long workflows, leftOut;
             await using (var output = PrivateFile.Open(temporary, FileMode.Create))
             {
-                workflows = await DownloadAsync(run, output, limit).ConfigureAwait(false);
+                (workflows, leftOut) = await DownloadAsync(run, output, skips, limit).ConfigureAwait(false);
                 PrivateFile.Sync(output);
             }
 
             var file = ReadBack(temporary, run.Terminal, limit);
             PrivateFile.Rename(temporary, path);
-            return new Written(file, workflows);
+            return new Written(file, workflows, leftOut);
         }
         catch (Exception fault) when (fault is DiskException || FileFault.Covers(fault))
         {
@@ -74,11 +78,15 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task<long> DownloadAsync(CommandRun run, Stream output, CancellationToken limit)
+    private static async Task<(long Workflows, long LeftOut)> DownloadAsync(CommandRun run, Stream output, bool skips, CancellationToken limit)
     {
         using var bar = new ProgressBar(run.Terminal, "Backing up");
-        return await run.Client.BackupAsync(output, bar, limit).ConfigureAwait(false);
+        return skips
+            ? await run.Client.BackupReadableAsync(output, bar, limit).ConfigureAwait(false)
+            : (await run.Client.BackupAsync(output, bar, limit).ConfigureAwait(false), 0);
     }
+
+    private static string LeftOutText(long count) => FormattableString.Invariant($"{count} unreadable workflows were left out.");
 
     private static BackupFile ReadBack(string path, Terminal terminal, CancellationToken limit)
     {
@@ -95,13 +103,15 @@ internal static class BackupCommand
 
     private static void Print(CommandRun run, string path, Written written)
     {
-        var (file, workflows) = written;
+        var (file, workflows, leftOut) = written;
         var (json, table) = (file.ToJson(path), file.ToTable(path));
         json["workflows"] = workflows;
+        json["left_out"] = leftOut;
         table.Add("workflows", workflows.ToString(CultureInfo.InvariantCulture));
+        if (leftOut > 0) table.Add("left out", FormattableString.Invariant($"{leftOut} unreadable workflows"));
         if (run.IsJson) run.Terminal.Out.WriteLine(json.ToJsonString());
         else table.WriteTo(run.Terminal.Out);
     }
 
-    private sealed record Written(BackupFile File, long Workflows);
+    private sealed record Written(BackupFile File, long Workflows, long LeftOut);
 }

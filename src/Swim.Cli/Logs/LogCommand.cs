@@ -8,7 +8,7 @@ using Command = System.CommandLine.Command;
 
 namespace Swim.Cli.Logs;
 
-/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. <c>unseal</c> and <c>restamp</c> change it.</summary>
+/// <summary><c>swim log</c>: what lies in the directory of a node that does not run. Some of its commands change it.</summary>
 internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
 {
     public Command Create()
@@ -23,6 +23,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         }));
         command.Add(Unsealer());
         command.Add(new RestampCommand(runner, terminal, static directory => Look(directory, StoredBuckets.Verify)).Create(Directory()));
+        command.Add(new DropUnreadableCommand(runner, terminal, static directory => Look(directory, static disk => LogInspection.Of(disk))).Create(Directory()));
         return command;
     }
 

@@ -19,7 +19,8 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
 
     private static readonly Refused Lost = new(
         RefusalReason.FailedPrecondition, Code,
-        "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken.");
+        "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken "
+        + "until it expires. To give it up now, stop the node and run 'swim log drop-unreadable'.");
 
     public bool MustWait(BucketCommand command) => PlaceOf(command) is { } place && loads.MustLoad(place)
         && !(command is SubmitCommand && InjectedBugs.Is(Mutant.SealedKeyIsFree));

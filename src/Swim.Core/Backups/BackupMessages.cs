@@ -40,7 +40,15 @@ internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place =
             to.Write(command.SinceMs);
             command.Place.Write(ref to);
         },
-        static (ref from, _, _) => new(Buckets.Read(ref from), from.ReadCount(), PagePlace.Read(ref from)));
+        static (ref from, _, _) => new(Buckets.Read(ref from), from.ReadCount(), PagePlace.Read(ref from)))
+        .Then(
+            LanguageLevel.OfLongOperation,
+            static command => command.SkipsUnreadable,
+            static (ref to, command) => to.Write(command.SkipsUnreadable),
+            static (ref from, command) => command with { SkipsUnreadable = from.ReadBoolean() });
+
+    /// <summary>True where packs that no running owner can read are to be left out.</summary>
+    public bool SkipsUnreadable { get; init; }
 
     internal override bool IsRead => true;
 
@@ -60,7 +68,7 @@ internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place =
 /// <param name="IsLast">True where the snapshot has no more.</param>
 internal sealed record BackupPage(PagePlace Place, DeltaFrame Frame, bool IsSealed, bool IsLast) : Reply
 {
-    public static WireForm<BackupPage> Form => new(
+    public static WireForm<BackupPage> Form => new WireForm<BackupPage>(
         3 + PagePlace.Fields,
         static (ref to, page) =>
         {
@@ -69,7 +77,15 @@ internal sealed record BackupPage(PagePlace Place, DeltaFrame Frame, bool IsSeal
             to.Write(page.IsSealed);
             to.Write(page.IsLast);
         },
-        static (ref from) => new(PagePlace.Read(ref from), DeltaFrameCodec.Read(ref from), from.ReadBoolean(), from.ReadBoolean()));
+        static (ref from) => new(PagePlace.Read(ref from), DeltaFrameCodec.Read(ref from), from.ReadBoolean(), from.ReadBoolean()))
+        .Then(
+            LanguageLevel.OfLongOperation,
+            static page => page.LeftOut > 0,
+            static (ref to, page) => to.Write(page.LeftOut),
+            static (ref from, page) => page with { LeftOut = from.ReadIndex() });
+
+    /// <summary>On the last page of the first pass: how many unreadable workflows the snapshot has left out.</summary>
+    public int LeftOut { get; init; }
 }
 
 /// <summary>Asks which writes of a bucket the receiver has.</summary>

@@ -29,11 +29,19 @@ public sealed class BackupRun
     private readonly Dictionary<int, Reading> _open = [];
     private readonly Queue<BackupCommand> _asks = [];
     private readonly long _sinceMs;
+    private readonly bool _skipsUnreadable;
     private int _begun;
 
     /// <summary>Begins the file.</summary>
     public BackupRun(BackupHead head)
+        : this(head, skipsUnreadable: false)
     {
+    }
+
+    /// <summary>Begins a file that may lack the ended workflows that no running owner can read.</summary>
+    public BackupRun(BackupHead head, bool skipsUnreadable)
+    {
+        _skipsUnreadable = skipsUnreadable;
         // No owner writes while its clock is further behind.
         _sinceMs = head.BegunMs - HybridLogicalClock.HoldAheadMs;
         _file.Begin(head);
@@ -53,6 +61,9 @@ public sealed class BackupRun
 
     /// <summary>How many workflows the finished buckets had in the first pass, children included.</summary>
     public long Workflows { get; private set; }
+
+    /// <summary>How many unreadable workflows the finished buckets lack, children included.</summary>
+    public long LeftOut { get; private set; }
 
     /// <summary>Takes the next command. Each gets one call of <see cref="OnReply"/>, in any order.</summary>
     public bool TryTakeAsk([NotNullWhen(true)] out Command? command)
@@ -91,6 +102,7 @@ public sealed class BackupRun
         if (page.Place.Number == 0) (reading.Snapshots, reading.Workflows) = (reading.Snapshots + 1, 0);
         if (command.SinceMs == 0) reading.Workflows += page.Frame.Cells.Count(IsOfWorkflow);
         if (page.Frame.Cells.Count > 0) _file.Add(new BackupCells(page.Frame, page.IsSealed));
+        LeftOut += page.LeftOut;
         if (page.IsLast) EndBucket(now, command.Number);
         else if (reading.Snapshots <= SnapshotsPerBucketMax) _asks.Enqueue(command with { Place = page.Place with { Number = page.Place.Number + 1 } });
         else Failure = new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", "The owners of some data failed again and again while they sent it.");
@@ -111,7 +123,7 @@ public sealed class BackupRun
         {
             var command = _begun < Buckets.CountOfAll ? new BackupCommand(_begun, 0) : new BackupCommand(_begun - Buckets.CountOfAll, _sinceMs);
             _open[command.Number] = new Reading();
-            _asks.Enqueue(command);
+            _asks.Enqueue(command with { SkipsUnreadable = _skipsUnreadable });
             _begun++;
         }
     }

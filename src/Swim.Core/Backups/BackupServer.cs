@@ -1,5 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
@@ -106,7 +107,7 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
     private void OnRead(Served served, PacksRead? read)
     {
-        if (read is { Unreadable: [], LacksRoom: false } && !call.IsDiskFull)
+        if (read is { LacksRoom: false } && MayLeaveOut(served.Command, read.Unreadable) && !call.IsDiskFull)
         {
             served.Snapshot.OnRead(read);
             Answer(served, served.Snapshot.NextPage(served.Place));
@@ -128,16 +129,23 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
     private void Answer(Served served, Reply reply)
     {
+        if (reply is BackupPage { IsLast: true } last && served.Command.SinceMs == 0) reply = last with { LeftOut = served.Snapshot.UnreadWorkflows };
         served.Reply = reply;
         if (reply is BackupPage { IsLast: true }) _served.Remove(served.Place.Snapshot);
         CountHeld();
         served.Asker.Answer(call, reply);
     }
 
+    // Another owner that is up may have them, and a pack that has died has moved to another file.
+    private bool MayLeaveOut(BackupCommand command, List<PackAddress> unreadable) => unreadable.Count == 0
+        || (command.SkipsUnreadable && unreadable.TrueForAll(static address => address.IsAlive)
+            && call.Placement.Map.HomeOwners(command.Number).ToArray().All(owner => owner == call.Self || call.Placement.IsDown(owner)));
+
     // The asker tries the next owner only after Unavailable.
     private Refused CannotRead(int bucket, string file) => new(
         call.Placement.Map.HomeOwners(bucket).Length > 1 ? RefusalReason.Unavailable : RefusalReason.FailedPrecondition, Unreadable,
-        $"{call.Placement.NameOf(call.Self)} cannot read its history file {file}, so a backup would lack workflows.");
+        $"{call.Placement.NameOf(call.Self)} cannot read its history file {file}, so a backup would lack workflows. "
+        + "'swim backup --skip-unreadable' leaves them out. Or wait until they expire, or stop that node and run 'swim log drop-unreadable'.");
 
     private sealed record Served(BackupCommand Command, BucketSnapshot Snapshot)
     {

@@ -27,6 +27,7 @@ internal sealed class BucketSnapshot
         Add(bucket?.Unsealed ?? []);
         var packs = (bucket?.Sealed?.All ?? []).Where(address => sinceMs == 0 || LateCells.MayBeIn(address.File, sinceMs));
         _packs = new(packs.OrderBy(static address => (address.File.Number, address.Ordinal)));
+        UnreadWorkflows = bucket?.Sealed?.Sums.Workflows ?? 0;
     }
 
     /// <summary>True where the next page needs <see cref="NextRead"/> first.</summary>
@@ -37,9 +38,14 @@ internal sealed class BucketSnapshot
 
     public ReadPacks NextRead(int bytes) => new([.. _packs.Take(PacksAtOnce)], bytes);
 
-    /// <summary>All packs of the job were readable.</summary>
+    /// <summary>The sealed workflows that were not read so far. After the last page of all cells, those that it has left out.</summary>
+    public int UnreadWorkflows { get; private set; }
+
+    /// <summary>The unreadable packs of the job are left out.</summary>
     public void OnRead(PacksRead read)
     {
+        read.Unreadable.ForEach(_ => _packs.Dequeue());
+        UnreadWorkflows -= read.Packs.Sum(static pack => pack.Outline.Sums.Workflows);
         _isAtPacks = true;
         HeldBytes = read.HeldBytes;
         foreach (var pack in read.Packs)

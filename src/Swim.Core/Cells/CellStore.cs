@@ -274,6 +274,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Packs = new PackRecovery(Commons, files);
     }
 
+    /// <summary>The damaged buckets whose index the checkpoint did not give, each opened; before <see cref="EndReadingHistory"/>.</summary>
+    public IEnumerable<Bucket> OpenUnindexed() => _damaged.Except(Packs.Indexed).Select(Open);
+
     /// <summary>The log was opened: from now on packs are read by jobs.</summary>
     public void EndReadingHistory() => Packs = new PackRecovery(Commons, null);
 

@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Sealing;
 using Swim.Core.Storage;
 
 namespace Swim.Core.Kernel;
@@ -58,6 +59,12 @@ public sealed class ReplicaCore : ReplicaView
 
     /// <summary>As above, for every bucket there may be: a part of the log cannot be read, and nobody knows what it told of.</summary>
     public void LoseAll() => Store.LoseAll();
+
+    /// <summary>
+    /// Finds the sealed workflows of damaged buckets in the history files again, and gives their number. Only for a node without another
+    /// owner, after its log was opened.
+    /// </summary>
+    public long RebuildIndex(IDisk disk) => new IndexRebuild(Store, new HistoryDisk(disk, Store.Commons.Shares.OfPackCache)).Run();
 
     /// <summary>Begins.</summary>
     public void Start(Now now, Outbox outbox) => _inputs.Start(now, outbox);

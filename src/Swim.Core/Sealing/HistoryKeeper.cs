@@ -13,6 +13,7 @@ internal sealed class HistoryKeeper
     private readonly Scrubber _scrubber;
     private readonly FileRemover _remover;
     private readonly Mender _mender;
+    private readonly UnreadableExpiry _unreadable;
 
     public HistoryKeeper(ReplicaCall call, CellStore store, Replicator replicator, MemoryRoom room, SealingRules rules)
     {
@@ -24,6 +25,7 @@ internal sealed class HistoryKeeper
         _scrubber = new Scrubber(call, store, jobs, loads.Options);
         _remover = new FileRemover(call, store, room, jobs, loads.Options);
         _mender = new Mender(call, store, replicator, jobs);
+        _unreadable = new UnreadableExpiry(call, store, replicator);
     }
 
     public Sealer Sealer { get; }
@@ -43,6 +45,7 @@ internal sealed class HistoryKeeper
         if (_store.History.All.Count == 0) return;
         _replicator.Loads.Tend();
         _mender.Tend();
+        _unreadable.Tend();
         _expiry.Tend();
         _rewriter.Tend();
         _scrubber.Tend();

@@ -13,17 +13,23 @@ namespace Swim.Core.Sealing;
 internal sealed class Mender(ReplicaCall call, CellStore store, Replicator replicator, HistoryJobs jobs)
 {
     private readonly Dictionary<int, long> _doubtedSinceTicks = [];
+    private readonly CorruptFiles _corrupt = new(store, jobs);
     private bool _isBusy;
 
     /// <summary>How many packs were given up since the start.</summary>
     public long LostCount { get; private set; }
+
+    // A bad checksum does not pass. The short wait lets the other owners say what they have.
+    private TimeSpan Patience => replicator.Loads.Options.Patience / (_corrupt.ExplainAllDamage ? 60 : 1);
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
         var suspected = store.History.SuspectedBuckets;
         if (_isBusy || suspected.Count == 0 || call.IsDiskFull || !replicator.Readiness.IsReady) return;
-        var number = suspected.FirstOrDefault(MayGiveUp, -1);
+        if (_doubtedSinceTicks.Count > 0) _corrupt.Tend();
+        var patience = Patience;
+        var number = suspected.FirstOrDefault(bucket => MayGiveUp(bucket, patience), -1);
         if (!suspected.Remove(number) || store.Find(number) is not { Sealed: { } part } bucket) return;
         _isBusy = true;
         var changes = part.Changes;
@@ -31,28 +37,33 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
         {
             _isBusy = false;
             if (store.Find(number) != bucket) return;
-            if (counted is null || part.Changes != changes || call.IsDiskFull || !MayGiveUp(number)) suspected.Add(number);
+            foreach (var file in counted?.Unreadable.Select(static address => address.File).Distinct() ?? []) jobs.OnDamaged(file);
+            if (counted is null || part.Changes != changes || call.IsDiskFull || !MayGiveUp(number, Patience)) suspected.Add(number);
             else if (counted.Unreadable.Count > 0) GiveUp(bucket, counted);
             if (!suspected.Contains(number)) _doubtedSinceTicks.Remove(number);
             if (counted is not null) Tend();
         });
     }
 
-    private bool MayGiveUp(int bucket)
+    private bool MayGiveUp(int bucket, TimeSpan patience)
     {
         // The loss is not in the log. Records from before it, replayed over a checkpoint from after it, would bring the context back.
         if (store.History.IsCheckpointUnderWay) return false;
-        var others = call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
-        if (!others.Any()) return false;
-        if (others.Any(owner => replicator.Acks.IsWith(owner, bucket, store.Find(bucket)?.Sealed?.Version ?? 0))) return true;
+        if (!OthersUp(bucket).Any()) return false;
+        if (IsWithAnother(bucket)) return true;
         // This may be the only copy, and the failure may pass. But an owner that lacks the bucket waits for its end.
         _doubtedSinceTicks.TryAdd(bucket, call.Now.Ticks);
-        return call.Now.Since(_doubtedSinceTicks[bucket]) >= replicator.Loads.Options.Patience;
+        return call.Now.Since(_doubtedSinceTicks[bucket]) >= patience;
     }
+
+    private IEnumerable<NodeId> OthersUp(int bucket) =>
+        call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
+
+    private bool IsWithAnother(int bucket) =>
+        OthersUp(bucket).Any(owner => replicator.Acks.IsWith(owner, bucket, store.Find(bucket)?.Sealed?.Version ?? 0));
 
     private void GiveUp(Bucket bucket, Counted counted)
     {
-        foreach (var file in counted.Unreadable.Select(static address => address.File).Distinct()) jobs.OnDamaged(file);
         // What is in memory is not lost.
         if (counted.Unreadable.Any(bucket.IsLoaded))
         {
@@ -61,9 +72,10 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
             return;
         }
 
+        var lost = new HistoryLost(bucket.Number, counted.Unreadable.Count) { MayBeOnlyCopy = !IsWithAnother(bucket.Number) };
         bucket.LosePacks(counted.Unreadable, counted.Sums);
         LostCount += counted.Unreadable.Count;
-        call.Outbox.Notify(new HistoryLost(bucket.Number, counted.Unreadable.Count));
+        call.Outbox.Notify(lost);
         if (!InjectedBugs.Is(Mutant.LostPacksStaySeen)) replicator.CopyAgain(bucket);
     }
 }
@@ -73,10 +85,16 @@ internal sealed record Recount(IReadOnlyList<PackAddress> Addresses) : HistoryJo
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
 
-    protected override Counted Work(HistoryDisk disk)
+    protected override Counted Work(HistoryDisk disk) => Counted.Of(Addresses, disk);
+}
+
+/// <summary>The sums of the packs that can be read, and the others.</summary>
+internal sealed record Counted(PackSums Sums, HashSet<PackAddress> Unreadable)
+{
+    public static Counted Of(IReadOnlyList<PackAddress> addresses, HistoryDisk disk)
     {
         var counted = new Counted(new PackSums(), []);
-        foreach (var address in Addresses.OrderBy(static address => (address.File.Number, address.Ordinal)))
+        foreach (var address in addresses.OrderBy(static address => (address.File.Number, address.Ordinal)))
         {
             if (disk.ReadPack(address) is { } pack) counted.Sums.Add(pack.Outline.Sums);
             else counted.Unreadable.Add(address);
@@ -85,6 +103,3 @@ internal sealed record Recount(IReadOnlyList<PackAddress> Addresses) : HistoryJo
         return counted;
     }
 }
-
-/// <summary>The sums of the packs that can be read, and the others.</summary>
-internal sealed record Counted(PackSums Sums, HashSet<PackAddress> Unreadable);

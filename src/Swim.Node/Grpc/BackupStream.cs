@@ -20,10 +20,10 @@ internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupRe
 
     private static readonly Refused Busy = new(RefusalReason.ResourceExhausted, "BUSY", "This node has too much to do. Try again later.");
 
-    public async Task SendAsync(CancellationToken cancel)
+    public async Task SendAsync(BackupRequest request, CancellationToken cancel)
     {
         var members = parts.Membership.Members.Members.Values.Where(static member => member.Epoch > 0).Select(static member => (member.Id, member.Epoch));
-        var run = new BackupRun(new BackupHead(parts.Options.Cluster, parts.NowMs, [.. members]));
+        var run = new BackupRun(new BackupHead(parts.Options.Cluster, parts.NowMs, [.. members]), request.SkipUnreadable);
         var (asked, toldPercent) = (new List<Task<(Command Command, Reply Reply)>>(), -1);
         while (!run.IsOver)
         {
@@ -45,7 +45,13 @@ internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupRe
         {
             var piece = bytes[..Math.Min(bytes.Length, PieceBytesMax)];
             bytes = bytes[piece.Length..];
-            var answer = new BackupResponse { Data = UnsafeByteOperations.UnsafeWrap(piece), Progress = run.Progress, Workflows = run.Workflows };
+            var answer = new BackupResponse
+            {
+                Data = UnsafeByteOperations.UnsafeWrap(piece),
+                Progress = run.Progress,
+                Workflows = run.Workflows,
+                LeftOut = run.LeftOut,
+            };
             await answers.WriteAsync(answer, cancel).ConfigureAwait(false);
         }
         while (!bytes.IsEmpty);

@@ -29,6 +29,7 @@ internal sealed class LogOpening(NodeOptions node, IDisk disk, StateLoop state, 
             var log = CellLog.Open(disk, options, state.Receiver, out report);
             if (report.DamagedBuckets > 0 && !options.AcceptsDamage)
                 throw new DamagedStateException(node.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
+            if (report.DamagedBuckets > 0 && !hasOthers && state.RebuildIndex(disk) is var found and > 0) lines.History.IndexRebuilt(found);
             state.OnRecovered(report.LastPosition);
             ReadAside(options);
             Tell(report,

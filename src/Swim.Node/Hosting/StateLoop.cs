@@ -205,6 +205,9 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Told when all that was put aside is held by others.</summary>
     public event Action? AllCovered;
 
+    /// <summary>As <see cref="ReplicaCore.RebuildIndex"/>.</summary>
+    public long RebuildIndex(IDisk disk) => _replica.RebuildIndex(disk);
+
     /// <summary>The log was read; its last record has this position.</summary>
     public void OnRecovered(long position) => _kernel.OnRecovered(position);
 

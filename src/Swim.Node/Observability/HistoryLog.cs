@@ -25,6 +25,21 @@ internal sealed partial class HistoryLog(ILogger logger)
         + "directory is a copy of another node's, stop this node and give it an empty one")]
     public partial void IdentityRecovered();
 
+    [LoggerMessage(1056, LogLevel.Error, "Some ended workflows in {File} cannot be read, and no other node stores them. Until they are gone, "
+        + "backups need --skip-unreadable. To give them up now, stop the node and run 'swim log drop-unreadable'")]
+    public partial void Unreadable(string file);
+
+    [LoggerMessage(1057, LogLevel.Information, "{Count} unreadable workflows of bucket {Bucket} have expired")]
+    public partial void Expired(int count, int bucket);
+
+    [LoggerMessage(1058, LogLevel.Error, "{Count} ended workflows of bucket {Bucket} cannot be read, and no other owner is known to have "
+        + "them. They were given up so that the others can copy the bucket. Their keys are free unless an owner restores them")]
+    public partial void GivenUp(int count, int bucket);
+
+    [LoggerMessage(1059, LogLevel.Warning, "{Count} ended workflows of the damaged buckets were found again in the history files. Some "
+        + "may have been deleted or retried since they were written there")]
+    public partial void IndexRebuilt(long count);
+
     [LoggerMessage(1060, LogLevel.Warning, "The cluster was restored and is paused: no task starts until 'swim cluster resume'")]
     public partial void ClusterPaused();
 

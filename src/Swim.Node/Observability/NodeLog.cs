@@ -67,7 +67,10 @@ internal sealed partial class NodeLog(ILogger logger)
             case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case HistoryFailed m: History.Failed(m.Reason); break;
             case HistoryFileDamaged m: History.Damaged(m.File); break;
+            case HistoryLost { MayBeOnlyCopy: true } m: History.GivenUp(m.Packs, m.Bucket); break;
             case HistoryLost m: History.Lost(m.Packs, m.Bucket); break;
+            case HistoryUnreadable m: History.Unreadable(m.File); break;
+            case UnreadableExpired m: History.Expired(m.Workflows, m.Bucket); break;
             case ClusterPauseChanged { IsPaused: true }: History.ClusterPaused(); break;
             case ClusterPauseChanged: History.ClusterResumed(); break;
             case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;

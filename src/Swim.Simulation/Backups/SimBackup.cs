@@ -17,12 +17,12 @@ internal sealed class SimBackup
     private readonly List<byte> _bytes = [];
 
     /// <summary>Begins. The node must be up.</summary>
-    public SimBackup(Simulator cluster, SimNode node)
+    public SimBackup(Simulator cluster, SimNode node, bool skipsUnreadable = false)
     {
         (_cluster, _node, _process) = (cluster, node, node.Process!);
         BegunTicks = cluster.Timeline.Ticks;
         var members = node.Members!.Members.Values.Select(static member => (member.Id, member.Epoch));
-        _run = new BackupRun(new BackupHead("simulated", _process.Now.WallMs, [.. members]));
+        _run = new BackupRun(new BackupHead("simulated", _process.Now.WallMs, [.. members]), skipsUnreadable);
         Ask();
     }
 
@@ -38,6 +38,8 @@ internal sealed class SimBackup
     public bool IsOver => _run.IsOver || _process.Life.IsOver;
 
     public Refused? Failure => _run.Failure;
+
+    public long LeftOut => _run.LeftOut;
 
     /// <summary>What it has written so far.</summary>
     public byte[] File => [.. _bytes];

@@ -168,6 +168,8 @@ internal static class PeerSamples
             new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
             new MemoryReport(1L << 36, 1) { CanSeal = true },
             new MemoryReport(1L << 36, 1) { AwaitsCheckpoint = true },
+            new Forward(1, new BackupCommand(17, 0) { SkipsUnreadable = true }),
+            new ForwardAnswer(1, new BackupPage(default, DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: true) { LeftOut = 3 }),
             late,
             late with { IsFromWorker = true },
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },

@@ -88,6 +88,14 @@ internal sealed class SealingCluster
 
     public WorkflowId SealOne(string json = Succeeds) => Seal(["k"], json)[0];
 
+    /// <summary>Runs further jobs until the first node has a checkpoint of all that it holds now.</summary>
+    public void Checkpoint()
+    {
+        // One that is under way may have passed the bucket already.
+        var wanted = Nodes[0].Checkpoints + 2;
+        for (var key = 0; Nodes[0].Checkpoints < wanted; key++) Seal([$"filler{wanted}-{key}"]);
+    }
+
     /// <summary>A cell of a kind that a later version may have, as a node would write it that was cut off.</summary>
     public Cell LateCell(WorkflowId id, int number = 1) => new(
         new CellKey(id, (CellKind)250, new Subkey((ulong)number)), HlcTimestamp.From(Simulator.TrueMs - 1_000, 0), new NodeId(Stranger),

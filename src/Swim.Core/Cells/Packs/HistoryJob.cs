@@ -75,4 +75,14 @@ public sealed record HistoryFailed(string Reason) : Notice;
 public sealed record HistoryFileDamaged(string File) : Notice;
 
 /// <summary>So many packs of a bucket cannot be read. This node has given them up, and copies them from the other owners.</summary>
-public sealed record HistoryLost(int Bucket, int Packs) : Notice;
+public sealed record HistoryLost(int Bucket, int Packs) : Notice
+{
+    /// <summary>True where no other owner is known to have them.</summary>
+    public bool MayBeOnlyCopy { get; init; }
+}
+
+/// <summary>Some workflows of this history file cannot be read, and this node is their only owner. Told once after each start.</summary>
+public sealed record HistoryUnreadable(string File) : Notice;
+
+/// <summary>So many unreadable workflows of a bucket were dropped, since their retention is over.</summary>
+public sealed record UnreadableExpired(int Bucket, int Workflows) : Notice;

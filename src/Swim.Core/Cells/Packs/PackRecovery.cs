@@ -5,12 +5,16 @@ namespace Swim.Core.Cells.Packs;
 /// <summary>Reads packs at once, while a log is opened and nobody waits. Without a <paramref name="disk"/> no pack is read.</summary>
 internal sealed class PackRecovery(Commons commons, HistoryDisk? disk)
 {
+    /// <summary>The buckets whose block in the checkpoint was read to its end.</summary>
+    public HashSet<int> Indexed { get; } = [];
+
     /// <summary>Takes the index that ends a bucket's block in a checkpoint, if there is one.</summary>
     public void ReadIndex(ref MessagePackReader reader, Bucket bucket)
     {
         // Only where the manifest is lost does a bucket come twice. The later block has all that the earlier one had, and may
         // have sealed some of it.
         bucket.DropPacks();
+        Indexed.Add(bucket.Number);
         if (reader.End) return;
         bucket.Adopt(SealedPart.Read(ref reader, bucket.Number, commons));
         var places = bucket.CellsAndTombstones.Select(static cell => cell.Key.Workflow.Place).Distinct();

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Swim.Core.Sealing;
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Hosting;
+using Command = System.CommandLine.Command;
+
+namespace Swim.Cli.Logs;
+
+/// <summary><c>swim log drop-unreadable</c>: gives up the ended workflows that their only owner cannot read.</summary>
+/// <param name="runner">Runs it.</param>
+/// <param name="terminal">Takes its output.</param>
+/// <param name="inspect">Checks the log and the checkpoint of a directory without changing it.</param>
+internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal terminal, Func<string, LogInspection> inspect)
+{
+    public Command Create(Argument<string> directory)
+    {
+        var onlyOwner = new Option<bool>("--only-owner") { Description = "Says that no other member stores this node's data, as with --replicas 1." };
+        var command = new Command("drop-unreadable", "Gives up the ended workflows of damaged or missing history files, and frees their keys.")
+        {
+            directory, onlyOwner,
+        };
+        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        {
+            var workflows = Drop(parsed.GetRequiredValue(directory), parsed.GetValue(onlyOwner));
+            terminal.Out.WriteLine(isJson
+                ? new JsonObject { ["workflows"] = workflows }.ToJsonString()
+                : FormattableString.Invariant($"{workflows} unreadable workflows were given up. All that is left can be read."));
+            return ExitCode.Ok;
+        }));
+        return command;
+    }
+
+    private long Drop(string directory, bool isOnlyOwner)
+    {
+        if (inspect(directory) is not { Faults: [], Owner: { } owner })
+            throw new BadInputException($"The log or checkpoint in {directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+        try
+        {
+            using var disk = LinuxDisk.OpenDirectory(directory);
+            if (isOnlyOwner || !Identity.KnowsOthers(disk)) return UnreadableRemoval.Run(disk, owner, new NodeOptions().Memory.Bytes);
+            throw new BadInputException(
+                "This node has other members. Start it: it copies what it cannot read from the other owners. With --replicas 1, add --only-owner.");
+        }
+        catch (Exception failure) when (failure is DiskException or CorruptLogException)
+        {
+            throw new BadInputException(failure.Message);
+        }
+    }
+}
