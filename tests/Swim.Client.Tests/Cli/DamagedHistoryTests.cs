@@ -64,7 +64,7 @@ public sealed class DamagedHistoryTests : IDisposable
     private static SwimClient ClientOf(NodeHost node) => new(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", node.GrpcPort)] });
 
     private Task<CliRun> BackUpAsync(NodeHost node, params string[] options) =>
-        CliRun.OfAsync(["backup", Path.Combine(_home.FullName, "backup"), "--json", $"--server=127.0.0.1:{node.GrpcPort}", .. options]);
+        CliRun.OfAsync(["backup", Path.Combine(_home.FullName, "backup"), "-o", "json", $"--server=127.0.0.1:{node.GrpcPort}", .. options]);
 
     // They are so large that sealing them makes a checkpoint due.
     private async Task<List<string>> SealJobsAsync()
