@@ -3,7 +3,6 @@ using Swim.Core.Cells.Packs;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
-using Swim.Core.Replication.Packs;
 
 namespace Swim.Core.Sealing;
 
