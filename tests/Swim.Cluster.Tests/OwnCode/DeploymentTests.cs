@@ -35,7 +35,8 @@ public sealed class DeploymentTests : IDisposable
         var first = await next.Client.LogsAsync(new GetLogsRequest { WorkflowId = id, TaskId = "t", Attempt = 1 });
         Assert.Equal((TaskState.Succeeded, "STOPPED"), (task.State, first.Error.Code));
         Assert.Contains(_lines.All, line => line.Event == logged);
-        Assert.DoesNotContain(_lines.All, static line => line.Event == 2014);
+        Assert.Contains(_lines.All, static line => line.Event == 1172);
+        Assert.DoesNotContain(_lines.All, static line => line.Event is 1114 or 2014);
     }
 
     [Fact]
