@@ -93,6 +93,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
         var byAndAt = SystemCells.Encode(self, now.WallMs);
         Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), byAndAt);
+        Write(ClusterOrigins.KeyOfOrigin(self), byAndAt);
         Write(ClusterPause.Key, ClusterPause.Encode(isOn: true));
         foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), byAndAt);
 

@@ -26,6 +26,10 @@ public abstract class ReplicaView
     /// <summary>How many cells are held.</summary>
     public long CellCount => Store.CellCount;
 
+    /// <summary>Those among them that tell of the cluster's origin. They stay for good.</summary>
+    internal int OriginCellCount =>
+        Store.Find(Buckets.System)?.Cells.Count(static cell => cell.Key.Kind is CellKind.ClusterOrigin or CellKind.ClustersJoined) ?? 0;
+
     /// <summary>How much memory its workflows take, in bytes, as it counts them.</summary>
     public long HeldBytes => Parts.Writes.Memory.HeldBytes;
 

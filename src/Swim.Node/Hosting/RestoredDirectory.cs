@@ -41,8 +41,7 @@ internal sealed class RestoredDirectory(NodeOptions node)
         {
             Empty(disk);
             var self = Identity.Open(disk).Id;
-            var restore = new Restore(disk, self, node.Memory.Bytes) { OnProgress = onProgress };
-            var restored = restore.Run(file, HostClock.Now, new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));
+            var restored = Fill(disk, self, file, onProgress);
             if (IsAhead(backup.LatestMs)) new Restamping(disk, self, node.Memory.Bytes).Run(HostClock.Now.WallMs);
             RestoreMarks.End(disk, node.Cluster);
             return restored;
@@ -71,6 +70,11 @@ internal sealed class RestoredDirectory(NodeOptions node)
         if (files.FirstOrDefault(name => name != LockName && !(isUnfinished && IsOwn(name))) is not { } name) return;
         throw new DiskException($"{node.DataDirectory} is not empty: it has the file {name}. Name an empty directory.");
     }
+
+    // In a method of its own, the restored state is garbage before restamping loads it again.
+    private Restored Fill(LinuxDisk disk, NodeId self, Stream file, Action<long> onProgress) =>
+        new Restore(disk, self, node.Memory.Bytes) { OnProgress = onProgress }
+            .Run(file, HostClock.Now, new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))));
 
     private string? WhyNot(CheckedBackup backup)
     {

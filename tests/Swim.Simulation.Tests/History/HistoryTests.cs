@@ -58,7 +58,8 @@ public sealed class HistoryTests
         RestartAll(cluster.Simulator);
 
         Assert.True(cluster.RunUntil(() => cluster.Nodes.All(node => cluster.FilesOf(node.Index).Count == 0), 60));
-        Assert.All(cluster.Nodes, static node => Assert.Equal((0, 0), (node.Replica!.CellCount, node.Replica.TombstoneCount)));
+        Assert.All(cluster.Nodes, static node =>
+            Assert.Equal((1, 1, 0), (node.Replica!.OriginCellCount, node.Replica.CellCount, node.Replica.TombstoneCount)));
     }
 
     // Only two streams of pages run at a time. The two members that hold one bucket take them for over a minute here.

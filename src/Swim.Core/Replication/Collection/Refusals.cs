@@ -14,7 +14,7 @@ namespace Swim.Core.Replication.Collection;
 internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync initialSync, Predicate<NodeId> hasCopiedFrom)
 {
     // By bucket, and only for workflows that are held here, which bounds it.
-    private readonly SortedDictionary<int, SortedDictionary<WorkflowId, NodeId[]>> _words = [];
+    private readonly SortedDictionary<int, SortedDictionary<WorkflowId, (HlcTimestamp Created, NodeId[] By)>> _words = [];
 
     /// <summary>Workflows set aside here since the start.</summary>
     public long SetAsideCount { get; private set; }
@@ -31,10 +31,10 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
         if (IsJoining || !call.Placement.Map.IsHomeOwner(refused.Bucket, from) || store.Find(refused.Bucket) is not { } bucket) return;
         if (!_words.TryGetValue(refused.Bucket, out var words)) _words[refused.Bucket] = words = [];
         var held = refused.Workflows.Where(id => bucket.Find(id) is not null).Distinct().ToList();
-        foreach (var id in held) words[id] = [.. words.GetValueOrDefault(id, []).Union([from])];
+        foreach (var id in held) words[id] = (bucket.Find(id)!.Created, [.. RefusersOf(id).Union([from])]);
         // An exchange brings the origin of the other's cluster. Before it, nobody knows whose mark has refused.
         var others = OtherOwners(refused.Bucket);
-        var aside = others.TrueForAll(hasCopiedFrom) ? held.FindAll(id => others.TrueForAll(words[id].Contains)) : [];
+        var aside = others.TrueForAll(hasCopiedFrom) ? held.FindAll(id => others.TrueForAll(words[id].By.Contains)) : [];
         if (aside.Count > 0) SetAside(refused.Bucket, aside);
         foreach (var id in words.Keys.Where(id => bucket.Find(id) is null).ToList()) words.Remove(id);
         if (words.Count == 0) _words.Remove(refused.Bucket);
@@ -54,9 +54,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     /// </summary>
     public bool IsInDoubt(WorkflowId id)
     {
-        var bucket = Buckets.BucketOf(id.Place);
-        if (_words.Count == 0 || _words.GetValueOrDefault(bucket)?.GetValueOrDefault(id) is not { } refusers) return false;
-        var others = OtherOwners(bucket);
+        if (_words.Count == 0 || RefusersOf(id) is not [_, ..] refusers) return false;
+        var others = OtherOwners(Buckets.BucketOf(id.Place));
         return others.Exists(refusers.Contains)
             && others.TrueForAll(owner => refusers.Contains(owner) || call.Placement.IsDown(owner))
             && !InjectedBugs.Is(Mutant.OldCopyPlansAtOnce);
@@ -79,6 +78,12 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
 
     private static bool HasEnded(WorkflowCells cells) =>
         cells.Id.Content != ScheduleCommand.Content && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
+
+    // What was said of an earlier use of the same key does not count.
+    private NodeId[] RefusersOf(WorkflowId id) =>
+        _words.TryGetValue(Buckets.BucketOf(id.Place), out var words) && words.TryGetValue(id, out var word) && word.Created == store.Find(id)?.Created
+            ? word.By
+            : [];
 
     private List<NodeId> OtherOwners(int bucket) => [.. call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self)];
 

@@ -29,7 +29,7 @@ internal sealed class Repairer(
     // An answer that is on its way is here by then, mostly.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(50);
     private readonly SharedBuckets _shared = new(call, store);
-    private readonly CopyPace _pace = new(store);
+    private readonly CopyPace _pace = new(call, store);
     private readonly StallTimeouts _timeouts = new();
     private readonly SortedDictionary<NodeId, RepairExchange> _open = [];
     private readonly SortedDictionary<(NodeId Peer, int Bucket), BucketRepair> _broken = [];
@@ -172,7 +172,7 @@ internal sealed class Repairer(
         if (cells is { Request: 0, Last: true } && NoteIfEqual(from, cells, theirs)) Skip(from, cells.Frame.Bucket);
         if (Under(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
         var exchange = Progress(from, repair);
-        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf));
+        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), isCopy: store.Find(repair.Bucket)?.HasSealed != true);
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
         else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !IsUnexplained(cells, theirs)) Finish(from, exchange, repair, cells, theirs);
@@ -310,6 +310,7 @@ internal sealed class Repairer(
             initialSync.Heard(peer);
             if (StreamCount() >= _pace.Streams || !_pace.MayBegin(exchange)) return;
             repair.IsWaiting = false;
+            exchange.AskedTicks = call.Now.Ticks;
             AskNext(peer, repair);
         }
     }
@@ -342,6 +343,7 @@ internal sealed class Repairer(
             var repair = exchange.Dequeue(isFirst: call.Self < peer);
             var bucket = repair.Bucket;
             exchange.Pending.Add(bucket, repair);
+            exchange.AskedTicks = call.Now.Ticks;
             if (_broken.Remove((peer, bucket), out var broken) && (broken.IsWhole || !repair.IsWhole)) repair.Resume(broken);
             AskNext(peer, repair);
         }

@@ -47,7 +47,7 @@ internal sealed class SealedPages(ReplicaCall call, CellStore store, PackLoads l
         var key = (from, question.Ask.Bucket);
         var isOutdated = _questions[key] != question;
         // The asker begins anew when it hears nothing.
-        var hasFailed = read is null || read.Unreadable.Exists(static address => address.IsAlive) || call.IsDiskFull;
+        var hasFailed = read is null or { LacksRoom: true } || read.Unreadable.Exists(static address => address.IsAlive) || call.IsDiskFull;
         if (isOutdated || (!hasFailed && !TryAnswer(from, question, read!))) Read(from, key.Bucket);
         else _questions.Remove(key);
     }
