@@ -60,6 +60,29 @@ public sealed class LateEffectTests
     }
 
     [Fact]
+    public void A_late_failure_keeps_a_waiver()
+    {
+        var order = new Order("run");
+        order.Settle(60_000);
+        order.Node.Ask(new WaiveCommand("default", order.Show().Id, "charge"));
+
+        order.Node.End(order.Charge, hasFailed: true);
+
+        Assert.Equal("Waived", order.Settle(1_000));
+    }
+
+    [Fact]
+    public void A_late_failure_repeats_no_undo_that_runs_at_most_once()
+    {
+        var order = new Order("run, at_most_once: true");
+        Assert.Equal("refund(null) Unknown", order.Settle(60_000));
+
+        order.Node.End(order.Charge, hasFailed: true);
+
+        Assert.Equal("Unknown", order.Settle(1_000));
+    }
+
+    [Fact]
     public void A_handler_that_stops_in_time_gets_one_undo()
     {
         var order = new Order("run");
@@ -121,12 +144,13 @@ public sealed class LateEffectTests
     [Theory]
     [InlineData("TIMEOUT", EffectStanding.Unknown)]
     [InlineData("HTTP_UNREACHABLE", EffectStanding.Unknown)]
-    [InlineData("HTTP_STATUS", EffectStanding.Undone)]
-    public void A_request_without_an_answer_may_charge_after_its_undo(string code, EffectStanding standing)
+    [InlineData("HTTP_STATUS", EffectStanding.Undone, "http:post: the answer was 402 Payment Required.")]
+    [InlineData("HTTP_STATUS", EffectStanding.Unknown, "http:post: the answer was 504 Gateway Timeout.")]
+    public void A_request_without_an_answer_may_charge_after_its_undo(string code, EffectStanding standing, string message = "no")
     {
         var cluster = new KernelCluster(1, meta: static (_, usual) => usual with { Capabilities = ToolCatalog.HttpCapability })
         {
-            Tool = (_, arguments) => arguments.ContainsKey("url") ? ToolOutcome.Failed(code, "no") : null,
+            Tool = (_, arguments) => arguments.ContainsKey("url") ? ToolOutcome.Failed(code, message) : null,
         };
         var submit = KernelCluster.Submission(Loose.Json("""
             {tasks: [{id: charge, tool: `http:post`, arguments: {url: `https://bank.invalid/`}, compensate: {echo(refund), if_unknown: run}}]}

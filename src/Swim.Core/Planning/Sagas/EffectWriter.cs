@@ -19,6 +19,9 @@ namespace Swim.Core.Planning.Sagas;
 internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 {
     private const string BrokenConnection = "HTTP_UNREACHABLE";
+    private const string McpTransportError = "MCP_ERROR";
+
+    private static readonly string[] GatewayAnswers = ["the answer was 502", "the answer was 504"];
 
     private static readonly byte[] Null = [.. "null"u8];
 
@@ -53,7 +56,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         if (cells.Effects is not { } book) return cells.Root is not null;
         var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
         var claim = KnownClaimOf(cells, attempt);
-        if (claim.End != ClaimEnd.Ended && book.Find(id)?.IsDone != true) Write(cells.Root!, id, claim with { End = ClaimEnd.Ended });
+        if (claim.End != ClaimEnd.Ended && MayUndoAgain(task, book.Find(id))) Write(cells.Root!, id, claim with { End = ClaimEnd.Ended });
         return true;
     }
 
@@ -92,14 +95,21 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
-    // A handler that its node has given up may still run, and so may a request that a server has not answered.
+    // A handler that its node has given up may still run. So may a request that a server has not answered itself, also one that a killed
+    // program has sent.
     private static bool MayGoOn(TaskDefinition task, AttemptEnded ended)
     {
         if (task.Need.IsForWorker && !ended.IsFromWorker) return true;
-        var isRequest = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost || WorkerTool.IsMcp(task.Tool);
-        return isRequest
-            && ended.Outcome is { Kind: AttemptOutcomeKind.Stopped } or { Failure.Code: ToolFailureCode.Timeout or BrokenConnection };
+        var isCutOff = ended.Outcome is { Kind: AttemptOutcomeKind.Stopped } or { Failure.Code: ToolFailureCode.Timeout or BrokenConnection };
+        var failure = ended.Outcome.Failure;
+        if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
+            return isCutOff || GatewayAnswers.Any(answer => failure.Message.StartsWith($"{task.Tool}: {answer}", StringComparison.Ordinal));
+        return WorkerTool.IsMcp(task.Tool) ? isCutOff || failure.Code == McpTransportError : task.Tool == ToolCatalog.Shell && isCutOff;
     }
+
+    // The end of an attempt makes its undo due once more, which a waiver and at_most_once forbid.
+    private static bool MayUndoAgain(TaskDefinition task, Effect? effect) => effect is null
+        || (effect is { IsDone: false, Standing: not EffectStanding.Waived } && !(task.Compensation!.Tasks[0].AtMostOnce && effect.Children.Any()));
 
     private static AttemptFact KnownClaimOf(WorkflowCells cells, AttemptId attempt)
     {
