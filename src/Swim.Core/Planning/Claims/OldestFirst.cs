@@ -72,7 +72,8 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     private bool IsFirstInLineFree() =>
         store.Find(_line.Min.Workflow) is { } first && memory.CanEmptyItself(first.Bucket) && MayLead(first);
 
-    // What the last ones have added has to leave first. Only one that has begun may be needed for that.
+    // What the last ones have added has to leave first. If they wait instead, it may be for another one, which then goes on.
     private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Commons.Shares.OfOverdraft
-        || (HasBegun(cells) && call.Now.Since(_activeTicks) >= SealingTime && !memory.IsBeingEmptied(cells.Bucket));
+        || (call.Now.Since(_activeTicks) >= SealingTime && !memory.IsBeingEmptied(cells.Bucket)
+            && (HasBegun(cells) || memory.WhyNotGrow(cells.Bucket, 0) is null));
 }

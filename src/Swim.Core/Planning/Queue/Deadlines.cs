@@ -15,6 +15,9 @@ internal sealed class Deadlines(ReplicaCall call)
     private readonly ClockJumps _jumps = new();
     private long _skippedTicks;
 
+    /// <summary>True for deadlines that limit a wait on this node, which a jump must not cut short.</summary>
+    public bool IgnoresJumps { get; init; }
+
     /// <summary>When the first is due.</summary>
     public long NextTicks => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.Ticks - SkippedTicks();
 
@@ -46,7 +49,7 @@ internal sealed class Deadlines(ReplicaCall call)
     private long SkippedTicks()
     {
         var jumpMs = _jumps.Take(call.Now);
-        if (jumpMs > 0 && !InjectedBugs.Is(Mutant.JumpWakesNobody)) _skippedTicks += jumpMs * Now.TicksPerMs;
+        if (jumpMs > 0 && !IgnoresJumps && !InjectedBugs.Is(Mutant.JumpWakesNobody)) _skippedTicks += jumpMs * Now.TicksPerMs;
         return _skippedTicks;
     }
 }
