@@ -20,7 +20,9 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     /// <summary>The node starts. If all its data is its own, it is a cluster by itself, and may be about to join another.</summary>
     public void OnStart()
     {
-        if (Origins.Count > 0 || !store.WorkflowBuckets.Any(HasOldWork)) return;
+        // Damage clears contexts, which then no longer tell who has written.
+        if (Origins.Count > 0 || store.IsDamaged) return;
+        if (!store.WorkflowBuckets.Any(bucket => bucket.Context.Writers.Any() && HasOldWork(bucket))) return;
         var family = WriterId.FamilyOf(call.Self);
         if (store.Buckets.All(bucket => bucket.Context.Writers.All(writer => WriterId.FamilyOf(writer) == family))) WriteOrigin();
     }
