@@ -19,12 +19,15 @@ internal sealed class ClusterOrigins(CellStore store)
         get
         {
             Refresh();
-            return _count;
+            return _count + (IsOwnUnwritten ? 1 : 0);
         }
     }
 
+    /// <summary>True where this node was a cluster by itself, and has yet to write that origin. It counts already.</summary>
+    public bool IsOwnUnwritten { get; set; }
+
     /// <summary>True from the moment when another origin arrives until a member has written the time of that join.</summary>
-    public bool IsJoinUnrecorded => Count > 1 && (_join is null || _join.Key.Subkey.A < (ulong)_count);
+    public bool IsJoinUnrecorded => Count > 1 && (_join is null || _join.Key.Subkey.A < (ulong)Count);
 
     /// <summary>When the last join was recorded; zero if there was none.</summary>
     public HlcTimestamp JoinedAt => Count > 1 && _join is not null ? _join.Timestamp : HlcTimestamp.Zero;

@@ -17,14 +17,16 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     private bool IsWriter =>
         !call.Placement.LivePeers.Any(peer => peer < call.Self && call.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
 
-    /// <summary>The node starts. If all its data is its own, it is a cluster by itself, and may be about to join another.</summary>
+    /// <summary>
+    /// The node starts. If all its data is its own, it is a cluster by itself, and may be about to join another. It must not write yet.
+    /// </summary>
     public void OnStart()
     {
         // Damage clears contexts, which then no longer tell who has written.
         if (Origins.Count > 0 || store.IsDamaged) return;
         if (!store.WorkflowBuckets.Any(bucket => bucket.Context.Writers.Any() && HasOldWork(bucket))) return;
         var family = WriterId.FamilyOf(call.Self);
-        if (store.Buckets.All(bucket => bucket.Context.Writers.All(writer => WriterId.FamilyOf(writer) == family))) WriteOrigin();
+        Origins.IsOwnUnwritten = store.Buckets.All(bucket => bucket.Context.Writers.All(writer => WriterId.FamilyOf(writer) == family));
     }
 
     /// <summary>The collector's round has come to the bucket.</summary>
@@ -36,6 +38,9 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
+        if (call.IsDiskFull) return;
+        if (Origins.IsOwnUnwritten) WriteOrigin();
+        Origins.IsOwnUnwritten = false;
         if (!Origins.IsJoinUnrecorded || !IsWriter) return;
         Write(ClusterOrigins.KeyOfJoin(Origins.Count));
         call.Outbox.Notify(new ClustersJoined());
