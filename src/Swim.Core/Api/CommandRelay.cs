@@ -20,6 +20,9 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     private static readonly Refused Unreachable = new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE",
         "No node that stores this workflow answered in time. 'swim members' shows which nodes are down; if none is, try again later.");
 
+    // An owner that hangs must not hold a large command for long. Its answer still counts after the next one was asked.
+    private static readonly TimeSpan TransferWaitMax = TimeSpan.FromSeconds(3);
+
     private readonly Dictionary<long, Relay> _relays = [];
     private long _requests;
 
@@ -59,7 +62,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     {
         foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
         {
-            if (call.Now.Since(relay.BegunTicks) >= call.Settings.CommandTimeout + relay.Command.OwnTime) Finish(relay, Unreachable);
+            var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
+            if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, Unreachable);
             else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay)) AskNext(relay);
         }
     }
@@ -103,7 +107,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
         if (relay.Command is GetCommand get) return timeout + get.Wait;
         // An owner that is up may be waiting for acknowledgements.
         var isUp = relay.Asked is { } owner && !call.Placement.IsDown(owner);
-        return isUp ? timeout + settings.AckTimeout + relay.Command.OwnTime : timeout;
+        var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
+        return isUp ? timeout + settings.AckTimeout + relay.Command.OwnTime + transfer : timeout;
     }
 
     private void AskNext(Relay relay)

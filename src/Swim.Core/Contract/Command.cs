@@ -34,8 +34,11 @@ public abstract record BucketCommand : Command
     /// <summary>The owner that is asked before the others, if it acts for the bucket.</summary>
     internal virtual NodeId FirstAsked => NodeId.None;
 
-    /// <summary>What it may take with an owner that is well: a wait that was asked for, or sending and reading a large document.</summary>
+    /// <summary>What it may take on an owner that is well: a wait that was asked for, or reading a large document.</summary>
     internal virtual TimeSpan OwnTime => TimeSpan.Zero;
+
+    /// <summary>What it may take on its way over a thin link.</summary>
+    internal virtual TimeSpan TransferTime => TimeSpan.Zero;
 }
 
 /// <summary>A command about one workflow.</summary>

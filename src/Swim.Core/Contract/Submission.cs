@@ -41,12 +41,14 @@ public sealed record SubmitCommand(
 
     internal override int ClusterLevel => CanonicalWorkflow.LevelOf(Definition.Span);
 
-    internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20)) + TransferTime;
+    internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
 
     // On a thin link, a node that gave up sooner would send the submission again and again, and discard each answer as late.
-    private TimeSpan TransferTime => InjectedBugs.Is(Mutant.LargeSubmissionTimesOut)
+    internal override TimeSpan TransferTime => InjectedBugs.Is(Mutant.LargeSubmissionTimesOut)
         ? TimeSpan.Zero
-        : TimeSpan.FromSeconds(Math.Clamp((Definition.Length + Plan.Length + Input.Length - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
+        : TimeSpan.FromSeconds(Math.Clamp((Bytes - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
+
+    private int Bytes => Definition.Length + Plan.Length + Input.Length;
 
     internal static WireForm<SubmitCommand> Form => CommandForm.Of<SubmitCommand>(
         4,

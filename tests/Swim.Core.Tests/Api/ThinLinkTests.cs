@@ -14,11 +14,11 @@ public sealed class ThinLinkTests
     private const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";
 
     [Fact]
-    public void A_large_submission_is_sent_once_and_its_answer_is_awaited()
+    public void The_answer_to_a_large_submission_is_awaited_and_only_one_more_owner_is_asked()
     {
         var (reply, copies) = Submit();
         Assert.IsType<Submitted>(reply);
-        Assert.Equal(1, copies);
+        Assert.Equal(2, copies);
     }
 
     [Fact]
