@@ -549,6 +549,9 @@ internal enum Mutant : byte
     /// <summary>No task starts once open workflows alone fill the memory for tasks.</summary>
     FullNodeStartsNothing,
 
+    /// <summary>In a full node, no job begins while those that have had their turn wait for an event.</summary>
+    ParkedWorkflowsHoldAll,
+
     /// <summary>A node goes on copying buckets although its disk is nearly full.</summary>
     CopyFillsShortDisk,
 

@@ -74,6 +74,7 @@ public sealed class BackupTests
         Assert.True(Assert.IsType<Submitted>(restored.Ask(SealingCluster.Submission("a"), node: 2)).Existing);
         Assert.Equal(5, Assert.IsType<NamespacesShown>(restored.Ask(new NamespacesCommand(null), node: 1)).All.Single().Workflows);
         Assert.Equal([77UL], restored.Simulator.Nodes[2].Replica!.RevokedTokens);
+        Assert.Equal(1, restored.Simulator.Nodes[2].Replica!.OriginCellCount);
     }
 
     [Fact]

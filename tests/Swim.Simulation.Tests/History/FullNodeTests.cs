@@ -70,6 +70,31 @@ public sealed class FullNodeTests
     }
 
     [Fact]
+    public void Jobs_begin_although_those_before_them_have_grown_and_wait_for_an_event()
+    {
+        Assert.True(Drains());
+        Assert.False(InjectedBugs.Run(Mutant.ParkedWorkflowsHoldAll, Drains));
+
+        bool Drains()
+        {
+            const string Echo = """{"id":"a","concurrency":"line","tool":"builtin:echo","arguments":{"value":"$RUN.id $INPUT"}}""";
+            const string Wait = """{"id":"b","depends_on":["a"],"wait_for":{"event":"go"}}""";
+            const string Job = """{"tasks":[{"id":"a","concurrency":"line","tool":"builtin:echo","arguments":{"value":1}}]}""";
+
+            // It keeps all others from beginning, until the restart ends it.
+            const string Blocker = """
+                {"tasks":[{"id":"a","concurrency":"line","at_most_once":true,"tool":"builtin:delay","arguments":{"ms":25000,"value":1}}]}
+                """;
+            var cluster = Start(1);
+            Submit(cluster, "blocker", Blocker);
+            for (var number = 0; number < 20; number++) Submit(cluster, $"old{number}", $$"""{"tasks":[{{Echo}},{{Wait}}]}""");
+            var backlog = Fill(cluster, Job);
+            Restart(cluster, mib: 13);
+            return Watch(cluster, () => backlog.TrueForAll(id => !IsOpen(cluster, id)), 300);
+        }
+    }
+
+    [Fact]
     public void A_node_that_is_to_write_no_history_files_writes_none_and_fails_nothing()
     {
         var cluster = Start(1, beginBytes: 1 << 30);
@@ -171,12 +196,12 @@ public sealed class FullNodeTests
 
     private static WorkflowState StateOf(SealingCluster cluster, WorkflowId id) => Assert.IsType<Shown>(cluster.Ask(Get(id))).View.State;
 
-    private static List<WorkflowId> Fill(SealingCluster cluster)
+    private static List<WorkflowId> Fill(SealingCluster cluster, string? json = null)
     {
         var replies = new List<Reply>();
         for (var number = 0; number < 1_000 && !replies.Exists(static reply => reply is Refused); number++)
         {
-            cluster.Nodes[0].Ask(WithInput($"k{number}", Delayed), replies.Add);
+            cluster.Nodes[0].Ask(WithInput($"k{number}", json ?? Delayed), replies.Add);
             cluster.Run(0.005);
         }
 

@@ -56,7 +56,7 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
 
     private static HlcTimestamp CreatedOf(WorkflowCells cells) => (cells.Root ?? cells).Created;
 
-    private static bool HasBegun(WorkflowCells cells) => cells.Lineage is not null || cells.MayHave(CellKind.Status);
+    private static bool HasBegun(WorkflowCells cells) => cells.Lineage is not null || cells.OfKind(CellKind.Status).Any();
 
     private bool MayGoOn(WorkflowCells cells)
     {
@@ -75,5 +75,5 @@ internal sealed class OldestFirst(ReplicaCall call, CellStore store, MemoryRoom 
     // What the last ones have added has to leave first. If they wait instead, it may be for another one, which then goes on.
     private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Commons.Shares.OfOverdraft
         || (call.Now.Since(_activeTicks) >= SealingTime && !memory.IsBeingEmptied(cells.Bucket)
-            && (HasBegun(cells) || memory.WhyNotGrow(cells.Bucket, 0) is null));
+            && (HasBegun(cells) || (memory.WhyNotGrow(cells.Bucket, 0) is null && !InjectedBugs.Is(Mutant.ParkedWorkflowsHoldAll))));
 }
