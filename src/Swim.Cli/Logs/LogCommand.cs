@@ -23,7 +23,8 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         }));
         command.Add(Unsealer());
         command.Add(new RestampCommand(runner, terminal, static directory => Look(directory, StoredBuckets.Verify)).Create(Directory()));
-        command.Add(new DropUnreadableCommand(runner, terminal, static directory => Look(directory, static disk => LogInspection.Of(disk))).Create(Directory()));
+        var drop = new DropUnreadableCommand(runner, terminal, static directory => Look(directory, static disk => LogInspection.Of(disk)));
+        command.Add(drop.Create(Directory()));
         return command;
     }
 

@@ -129,7 +129,8 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
     private void Answer(Served served, Reply reply)
     {
-        if (reply is BackupPage { IsLast: true } last && served.Command.SinceMs == 0) reply = last with { LeftOut = served.Snapshot.UnreadWorkflows };
+        if (reply is BackupPage { IsLast: true } last && served.Command.SinceMs == 0)
+            reply = last with { LeftOut = served.Snapshot.UnreadWorkflows };
         served.Reply = reply;
         if (reply is BackupPage { IsLast: true }) _served.Remove(served.Place.Snapshot);
         CountHeld();

@@ -109,7 +109,8 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 
     // The end of an attempt makes its undo due once more, which a waiver and at_most_once forbid.
     private static bool MayUndoAgain(TaskDefinition task, Effect? effect) => effect is null
-        || (effect is { IsDone: false, Standing: not EffectStanding.Waived } && !(task.Compensation!.Tasks[0].AtMostOnce && effect.Children.Any()));
+        || (effect is { IsDone: false, Standing: not EffectStanding.Waived }
+            && !(task.Compensation!.Tasks[0].AtMostOnce && effect.Children.Any()));
 
     private static AttemptFact KnownClaimOf(WorkflowCells cells, AttemptId attempt)
     {

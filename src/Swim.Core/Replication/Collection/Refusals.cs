@@ -81,7 +81,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
 
     // What was said of an earlier use of the same key does not count.
     private NodeId[] RefusersOf(WorkflowId id) =>
-        _words.TryGetValue(Buckets.BucketOf(id.Place), out var words) && words.TryGetValue(id, out var word) && word.Created == store.Find(id)?.Created
+        _words.TryGetValue(Buckets.BucketOf(id.Place), out var words) && words.TryGetValue(id, out var word)
+        && word.Created == store.Find(id)?.Created
             ? word.By
             : [];
 
