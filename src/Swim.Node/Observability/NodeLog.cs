@@ -61,7 +61,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case WinnerFlipped m: Work.Flipped(m.Workflow, m.Task, m.Attempt, m.To, m.ToExecutor, m.From, m.FromExecutor); break;
             case WorkflowCollected m: Work.Collected(m.Workflow, m.State); break;
             case WorkflowRefused m: Work.BelowFloor(m.Workflow, m.From); break;
-            case ClustersJoined: Work.ClustersJoined(); break;
+            case ClustersJoined: ClustersMerged(); break;
             case WorkflowSetAside m: Work.SetAside(m.Workflow); break;
             case MemoryFull { IsFull: true } m: Limits.MemoryFull(m.HeldBytes >> 20, m.Bytes >> 20); break;
             case MemoryFull m: Limits.MemoryHasRoom(m.HeldBytes >> 20, m.Bytes >> 20); break;
@@ -155,6 +155,9 @@ internal sealed partial class NodeLog(ILogger logger)
         "The clock was set back by {ByMs} ms. This node's time runs 1 % slower until they agree. "
         + "To follow at once, stop all nodes and run 'swim log restamp' on each data directory")]
     public partial void ClockSetBack(long byMs);
+
+    [LoggerMessage(1074, LogLevel.Warning, "Two clusters of the same name have joined. All workflows and schedules of both are merged")]
+    public partial void ClustersMerged();
 
     [LoggerMessage(1017, LogLevel.Error, "Node {Teller} has writes of this node that are missing on this disk, as after a restore from a backup. This node gets a new writer ID and copies the missing data from the others")]
     public partial void DiskSetBack(NodeId teller);

@@ -70,9 +70,6 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1132, LogLevel.Error, "Workflow {Workflow} is quarantined: every other owner rejects it. Its data stays on this node's disk")]
     public partial void SetAside(WorkflowId workflow);
 
-    [LoggerMessage(1139, LogLevel.Warning, "Two clusters of the same name have joined. All workflows and schedules of both are merged")]
-    public partial void ClustersJoined();
-
     [LoggerMessage(1120, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} starts here: {Tool}")]
     public partial void Begun(WorkflowId workflow, string task, int attempt, string tool);
 

@@ -8,24 +8,24 @@ namespace Swim.Node.Tests.Disk;
 [Trait("Needs", "Linux")]
 public sealed class SyncFailureTests
 {
-    /// <summary>The kernel answers the third <c>fdatasync</c> of each thread, and every later one, with EIO.</summary>
+    /// <summary>The kernel answers the sixth <c>fdatasync</c> of each thread, and every later one, with EIO. Opening needs fewer.</summary>
     [StraceFact]
     public async Task A_sync_that_the_kernel_fails_stops_the_process()
     {
         using var directory = new TemporaryDirectory();
         string[] command =
         [
-            "-f", "-qq", "-o", directory["trace"], "-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=3+",
+            "-f", "-qq", "-o", directory["trace"], "-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=6+",
             Environment.ProcessPath is { } host && Path.GetFileName(host) == "dotnet" ? host : "dotnet",
             "exec", typeof(DiskChild).Assembly.Location, directory["data"],
         ];
         var (exitCode, output) = await RunAsync("strace", command);
         Assert.Equal(DiskChild.FatalExitCode, exitCode);
-        Assert.Equal(2, output.Length - 1);
-        Assert.Equal(["durable 1", "durable 2"], output[..2]);
-        Assert.StartsWith("fatal DiskSyncException fdatasync cells-0000000000000001.log", output[2], StringComparison.Ordinal);
-        Assert.EndsWith("(error 5).", output[2], StringComparison.Ordinal);
-        Assert.True(CountRecovered(directory["data"]) >= 2);
+        Assert.Equal(5, output.Length - 1);
+        Assert.Equal(["durable 1", "durable 2", "durable 3", "durable 4", "durable 5"], output[..5]);
+        Assert.StartsWith("fatal DiskSyncException fdatasync cells-0000000000000001.log", output[5], StringComparison.Ordinal);
+        Assert.EndsWith("(error 5).", output[5], StringComparison.Ordinal);
+        Assert.True(CountRecovered(directory["data"]) >= 5);
     }
 
     private static int CountRecovered(string directory)
