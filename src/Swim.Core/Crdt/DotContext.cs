@@ -147,9 +147,16 @@ public sealed class DotContext
     /// <summary>An independent copy.</summary>
     public DotContext Clone()
     {
+        var copy = UpToGaps();
+        copy._cloud.UnionWith(_cloud);
+        return copy;
+    }
+
+    /// <summary>A copy without the writes beyond gaps.</summary>
+    internal DotContext UpToGaps()
+    {
         var copy = new DotContext();
         foreach (var (writerId, seq) in _vector) copy._vector.Add(writerId, seq);
-        copy._cloud.UnionWith(_cloud);
         return copy;
     }
 

@@ -91,11 +91,11 @@ internal static class RepairCodec
     {
         table.Add(MessageType.RepairAsk, new WireForm<RepairAsk>(
             5,
-            static (ref to, ask) =>
+            static (ref to, ask, level) =>
             {
                 to.Write(ask.Request);
                 to.Write(ask.Bucket);
-                ask.Context.Write(ref to);
+                ContextRanges.WriteRest(ref to, ask.Context, level);
                 WriteKey(ref to, ask.After);
                 WriteDigests(ref to, ask.Wants);
             },
@@ -105,7 +105,12 @@ internal static class RepairCodec
                 LanguageLevel.OfLongOperation,
                 static ask => ask.Old.Count > 0,
                 static (ref to, ask) => OldWorkflow.WriteList(ref to, ask.Old),
-                static (ref from, ask) => ask with { Old = OldWorkflow.ReadList(ref from) }));
+                static (ref from, ask) => ask with { Old = OldWorkflow.ReadList(ref from) })
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static ask => ContextRanges.AreWorthwhile(ask.Context),
+                static (ref to, ask) => ContextRanges.Write(ref to, ask.Context),
+                static (ref from, ask) => ask with { Context = ContextRanges.Read(ref from, ask.Context) }));
 
         table.Add(MessageType.RepairCells, new WireForm<RepairCells>(
             5,
