@@ -47,8 +47,13 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
     public void Tend()
     {
         if (_served.Count == 0) return;
-        foreach (var old in _served.Values.Where(served => served.UntilTicks <= call.Now.Ticks).ToList()) _served.Remove(old.Place.Snapshot);
+        foreach (var old in _served.Values.Where(served => served.UntilTicks <= call.Now.Ticks).ToList()) Drop(old.Place.Snapshot);
         CountHeld();
+    }
+
+    private void Drop(long snapshot)
+    {
+        if (_served.Remove(snapshot, out var served)) store.Commons.Loans.End(served.Loan);
     }
 
     private void CountHeld()
@@ -81,10 +86,12 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
 
     private void TakeSnapshot(Origin asker, BackupCommand command)
     {
-        if (_served.Count >= SnapshotsMax) _served.Remove(_served.MinBy(static one => one.Value.UntilTicks).Key);
+        if (_served.Count >= SnapshotsMax) Drop(_served.MinBy(static one => one.Value.UntilTicks).Key);
         var number = Forward.NumberOf(call.Placement.Epoch, ++_snapshots);
-        var snapshot = new BucketSnapshot(command.Number, store.Find(command.Number), command.SinceMs);
-        _served[number] = new Served(command, snapshot) { Asker = asker, UntilTicks = call.Now.After(Life) };
+        var bucket = store.Find(command.Number);
+        var snapshot = new BucketSnapshot(command.Number, bucket, command.SinceMs);
+        var loan = bucket is null ? [] : store.Commons.Loans.Lend(bucket, store.Commons.Shares.OfBuffer / BackupRun.Window);
+        _served[number] = new Served(command, snapshot, loan) { Asker = asker, UntilTicks = call.Now.After(Life) };
         GoOn(_served[number], new PagePlace(call.Self, number, 0));
     }
 
@@ -122,7 +129,7 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
         }
 
         // A file that has died since the snapshot is no fault: the next try takes another one.
-        if (damaged.Count == 0) _served.Remove(served.Place.Snapshot);
+        if (damaged.Count == 0) Drop(served.Place.Snapshot);
         Answer(served, read is { LacksRoom: true } ? NoRoom
             : damaged.Count == 0 ? OwnerRefusals.NotYet : CannotRead(served.Command.Number, damaged[0].File.Name));
     }
@@ -132,7 +139,8 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
         if (reply is BackupPage { IsLast: true } last && served.Command.SinceMs == 0)
             reply = last with { LeftOut = served.Snapshot.UnreadWorkflows };
         served.Reply = reply;
-        if (reply is BackupPage { IsLast: true }) _served.Remove(served.Place.Snapshot);
+        if (!served.Snapshot.SharesPayloads) store.Commons.Loans.End(served.Loan);
+        if (reply is BackupPage { IsLast: true }) Drop(served.Place.Snapshot);
         CountHeld();
         served.Asker.Answer(call, reply);
     }
@@ -148,7 +156,7 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
         $"{call.Placement.NameOf(call.Self)} cannot read its history file {file}, so a backup would lack workflows. "
         + "'swim backup --skip-unreadable' leaves them out. Or wait until they expire, or stop that node and run 'swim log drop-unreadable'.");
 
-    private sealed record Served(BackupCommand Command, BucketSnapshot Snapshot)
+    private sealed record Served(BackupCommand Command, BucketSnapshot Snapshot, List<WorkflowCells> Loan)
     {
         public Origin Asker { get; set; }
 

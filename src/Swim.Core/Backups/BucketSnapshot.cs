@@ -33,6 +33,9 @@ internal sealed class BucketSnapshot
     /// <summary>True where the next page needs <see cref="NextRead"/> first.</summary>
     public bool MustRead => _lists.Count == 0 && _packs.Count > 0;
 
+    /// <summary>True until it has given out all cells that were in memory.</summary>
+    public bool SharesPayloads => !_isAtPacks && _lists.Count > 0;
+
     /// <summary>The memory of the packs that it has read and not given out yet.</summary>
     public long HeldBytes { get; private set; }
 

@@ -21,6 +21,7 @@ internal sealed class Checkpointer(CellStore store)
     private bool _begins;
     private List<HistoryFile> _dead = [];
     private long _freedBytes;
+    private List<WorkflowCells> _loan = [];
 
     /// <summary>True while a round is under way.</summary>
     public bool IsUnderWay { get => store.History.IsCheckpointUnderWay; private set => store.History.IsCheckpointUnderWay = value; }
@@ -40,6 +41,7 @@ internal sealed class Checkpointer(CellStore store)
     public CheckpointPiece Next(long position)
     {
         Invariant.Holds(IsUnderWay && (_begins || _left.Count > 0), "a piece is taken from a round that has one");
+        store.Commons.Loans.End(_loan);
         var shard = _left.Count > 0 ? _left.Min : 0;
         var (blocks, isEnd) = _left.Count > 0 ? Fill(shard) : ([], false);
         if (isEnd) _left.Remove(shard);
@@ -55,6 +57,7 @@ internal sealed class Checkpointer(CellStore store)
         else store.History.Unnamed.AddRange(_dead);
         // Also after a round without room, or the next would be asked for at once.
         store.History.FreedBytes -= _freedBytes;
+        store.Commons.Loans.End(_loan);
         _left.Clear();
         _round = [];
         IsUnderWay = false;
@@ -71,7 +74,12 @@ internal sealed class Checkpointer(CellStore store)
             if (own is { Count: > 1 } && blocks.Count > 0) return (blocks, false);
             _nextBucket = number + 1;
             if (own is null) continue;
-            if (own.Count > 1) return (own, false);
+            if (own.Count > 1)
+            {
+                _loan = store.Commons.Loans.Lend(store.Find(number)!, store.Commons.Shares.OfBuffer);
+                return (own, false);
+            }
+
             blocks.Add(own[0]);
             bytes += own[0].Bytes.Length;
         }

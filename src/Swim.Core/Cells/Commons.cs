@@ -24,6 +24,8 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
 
     public HistoryFiles History => field ??= new(Memory);
 
+    public Loans Loans => field ??= new(this);
+
     public IndexPages Index => field ??= new(Memory, index ?? new IndexLimits(Shares.OfIndex));
 
     /// <summary>True while nothing is to be kept that can be made again.</summary>
@@ -36,4 +38,11 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
     /// nothing is made of them.
     /// </summary>
     public SortedSet<WorkflowId> Offenders { get; } = [];
+
+    /// <summary>Counts cells that are in memory outside the buckets for a moment, or counts them no longer.</summary>
+    public void HoldOutside(long bytes)
+    {
+        Memory.Add(bytes);
+        History.ReadBytes += bytes;
+    }
 }

@@ -119,6 +119,7 @@ public sealed partial class WorkflowCells
     /// <summary>It is held no longer. Whoever has it may go on reading.</summary>
     internal void OnTaken()
     {
+        _commons.Loans.OnTaken(this);
         Charge(-_heldBytes);
         if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
         _isTaken = true;

@@ -543,6 +543,9 @@ internal enum Mutant : byte
     /// <summary>A large workflow is copied whole on its way into a history file.</summary>
     PackIsHeldWhole,
 
+    /// <summary>A workflow that is sealed while a backup or a checkpoint shares its payloads counts as freed.</summary>
+    SharedPayloadsAreNotCounted,
+
     /// <summary>A node that is short of memory waits for the usual threshold before it seals.</summary>
     FullNodeSealsNothing,
 

@@ -198,13 +198,13 @@ internal sealed class Sealer(ReplicaCall call, CellStore store, SealingRules rul
         Rest(TimeSpan.Zero, wasInVain: false);
     }
 
-    // Gives the memory that is freed.
+    // Gives the memory that is freed, now or once it is no longer lent.
     private long IndexBucket(IGrouping<Bucket, PackedFamily> packed, HistoryFile file)
     {
-        var (bucket, families, before) = (packed.Key, FamiliesOf(packed.Key), HeldBytes);
+        var (bucket, families, before) = (packed.Key, FamiliesOf(packed.Key), HeldBytes - store.History.ReadBytes);
         foreach (var one in packed.Where(one => IsUnchanged(one.Mark, families) || InjectedBugs.Is(Mutant.ChangedFamilyIsIndexed)))
             bucket.Seal(new PackAddress(bucket.Number, file, one.Ordinal), one.Outline, one.Mark.Version);
-        return before - HeldBytes;
+        return before - (HeldBytes - store.History.ReadBytes);
     }
 
     // Those that may still leave; none where the bucket was dropped meanwhile.

@@ -31,11 +31,7 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
     }
 
     /// <summary>Counts packs that are in memory outside the buckets, or counts them no longer.</summary>
-    public void Hold(long bytes)
-    {
-        store.Commons.Memory.Add(bytes);
-        store.History.ReadBytes += bytes;
-    }
+    public void Hold(long bytes) => store.Commons.HoldOutside(bytes);
 
     /// <summary>Time has passed, or a job is done.</summary>
     public void Tend()
