@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
 
@@ -14,6 +15,12 @@ public readonly record struct MemoryShares(long Bytes)
 
     /// <summary>The error code of whatever needs more than its share.</summary>
     public const string NotEnough = "NOT_ENOUGH_MEMORY";
+
+    /// <summary>From this size on, arguments, results, requests and answers are counted while they are on their way.</summary>
+    public const int LargeValueBytes = 64 * 1024;
+
+    // A value of more than this part of the memory counts for more than its size.
+    private const int PartOfPlainWeight = 512;
 
     // What a stream of large values needs beside what is held, in values: their copies on the way, and room for the garbage collector.
     private const int ValuesOfReserve = 160;
@@ -85,6 +92,13 @@ public readonly record struct MemoryShares(long Bytes)
     /// <summary>The same with another limit in the place of two thirds.</summary>
     internal long FailsAt(long resultBytes, long limit) =>
         Math.Clamp(Bytes - Math.Min(ValuesOfReserve * resultBytes, ReserveMax), Bytes / 3, limit);
+
+    /// <summary>
+    /// What a large value takes of <see cref="OfBuffer"/> on its way. That is its size, but more on a small node, which has no room
+    /// for the copies of as many values.
+    /// </summary>
+    public long WeightOf(long valueBytes) =>
+        Math.Max(valueBytes, valueBytes * Math.Min(valueBytes, WorkflowLimits.ResultBytesMax) * PartOfPlainWeight / Bytes);
 
     /// <summary>A size for people, rounded up.</summary>
     public static string Text(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{(bytes + (1 << 20) - 1) >> 20} MiB");

@@ -40,7 +40,8 @@ internal sealed class StateLoop : IDisposable
     private readonly ReplicaCore _replica;
     private readonly SchedulerCore _scheduler;
     private readonly ToolRunner _tools;
-    private readonly ConcurrentDictionary<long, TaskCompletionSource<Reply>> _commands = new();
+    private readonly ConcurrentDictionary<long, (TaskCompletionSource<Reply> Answer, AnswerLease? Lease)> _commands = new();
+    private readonly LargeAnswers _largeAnswers;
     private readonly Admission _admission;
     private readonly long _framesBytesMax;
     private readonly Counters _counters;
@@ -83,6 +84,7 @@ internal sealed class StateLoop : IDisposable
             new HistoryThreads(disk, options.Memory.OfPackCache, done => Post(now => _kernel.OnHistoryDone(now, done)), onFatal);
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
+        _largeAnswers = new LargeAnswers(options.Memory);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal) { OnTurnEnded = EndTurn };
         _tools = new ToolRunner(
             options.AllowShell, new HttpAccess(options.HttpAllow),
@@ -116,7 +118,7 @@ internal sealed class StateLoop : IDisposable
         set
         {
             if ((_refusal = value) is null) return;
-            foreach (var (_, waiting) in _commands) waiting.TrySetResult(value!);
+            foreach (var (_, waiting) in _commands) waiting.Answer.TrySetResult(value!);
         }
     }
 
@@ -301,7 +303,17 @@ internal sealed class StateLoop : IDisposable
 
     /// <summary>Asks the state core; null when the node has too much to do. A submission that would wait too long is refused at once.</summary>
     public Task<Reply?> AskAsync(Command command, CancellationToken cancellation) =>
-        command is SubmitCommand submit ? AdmitAsync(submit, cancellation) : AnswerAsync(command, cancellation);
+        command is SubmitCommand submit ? AdmitAsync(submit, cancellation) : AnswerAsync(command, null, cancellation);
+
+    /// <summary>Asks a command that changes nothing. A large answer waits for room, which it keeps by the <paramref name="lease"/>.</summary>
+    public async Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancellation)
+    {
+        var reply = await AnswerAsync(command, lease, cancellation).ConfigureAwait(false);
+        if (reply is not LargeAnswers.Withheld withheld) return reply;
+        await _largeAnswers.WaitAsync(withheld, lease, cancellation).ConfigureAwait(false);
+        var again = command is GetCommand get ? get with { Wait = TimeSpan.Zero } : command;
+        return await AnswerAsync(again, null, cancellation).ConfigureAwait(false);
+    }
 
     private async Task<Reply?> AdmitAsync(SubmitCommand submit, CancellationToken cancellation)
     {
@@ -309,7 +321,7 @@ internal sealed class StateLoop : IDisposable
         Reply? reply = null;
         try
         {
-            return reply = await AnswerAsync(submit, cancellation).ConfigureAwait(false);
+            return reply = await AnswerAsync(submit, null, cancellation).ConfigureAwait(false);
         }
         finally
         {
@@ -326,11 +338,11 @@ internal sealed class StateLoop : IDisposable
         { RetryAfter = comeBack };
     }
 
-    private async Task<Reply?> AnswerAsync(Command command, CancellationToken cancellation)
+    private async Task<Reply?> AnswerAsync(Command command, AnswerLease? lease, CancellationToken cancellation)
     {
         var id = Interlocked.Increment(ref _nextCommand);
         var answer = new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _commands[id] = answer;
+        _commands[id] = (answer, lease);
         var asked = HostClock.Now;
         try
         {
@@ -487,7 +499,8 @@ internal sealed class StateLoop : IDisposable
                 AllCovered?.Invoke();
                 break;
             case Answer answer:
-                if (_commands.TryGetValue(answer.CommandId, out var waiting)) waiting.TrySetResult(answer.Reply);
+                if (_commands.TryGetValue(answer.CommandId, out var waiting))
+                    waiting.Answer.TrySetResult(waiting.Lease is null ? answer.Reply : _largeAnswers.Admit(answer.Reply, waiting.Lease));
                 break;
             case SpanEnded span:
                 NodeSpans.Record(span);

@@ -11,6 +11,9 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
     /// <summary>True where messages are to name the settings of an application, and not the options of <c>swim node</c>.</summary>
     public bool NamesSettings { get; init; }
 
+    /// <summary>The request of a call of either face.</summary>
+    public static HttpContext HttpOf(ServerCallContext any) => any is HttpCall call ? call.Http : any.GetHttpContext();
+
     protected override string MethodCore => context.Request.Path;
 
     protected override string HostCore => context.Request.Host.Value ?? "";

@@ -93,10 +93,12 @@ internal static class RequestBody
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = BytesMax;
         using var bytes = new MemoryStream();
         var piece = new byte[16 << 10];
+        var counted = request.HttpContext.Features.Get<LargeRequests.Request>();
         // Counted here too: in an application the server's limit may be fixed already, or a middleware may unpack the body.
         while (await request.Body.ReadAsync(piece, request.HttpContext.RequestAborted).ConfigureAwait(false) is > 0 and var length)
         {
             if (bytes.Length + length > BytesMax) throw TooLarge($"The body has more than {BytesMax} bytes. Pass large data by reference.");
+            counted?.OnArrived(bytes.Length + length);
             bytes.Write(piece, 0, length);
         }
 

@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Node.Calls;
+using Swim.Node.Hosting;
+using Swim.Node.Http;
 using Swim.Node.Security.Access;
 
 namespace Swim.Node.Serving;
@@ -22,7 +24,10 @@ internal sealed class CoreCalls(IApiNode node)
         if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         try
         {
-            return await node.AskAsync(command, deadline.Token).ConfigureAwait(false) switch
+            var asked = command is GetCommand or InputCommand or LogsCommand
+                ? ReadAsync(command, context, deadline.Token)
+                : node.AskAsync(command, deadline.Token);
+            return await asked.ConfigureAwait(false) switch
             {
                 T reply => reply,
                 Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
@@ -38,6 +43,22 @@ internal sealed class CoreCalls(IApiNode node)
         catch (OperationCanceledException)
         {
             throw ApiErrors.Of(StatusCode.DeadlineExceeded, "TIMEOUT", "The answer took too long. Try again.", true);
+        }
+    }
+
+    // A call that comes over the network keeps the room for its answer until that is sent.
+    private async Task<Reply?> ReadAsync(Command command, ServerCallContext context, CancellationToken cancel)
+    {
+        var request = HttpCall.HttpOf(context).Features.Get<LargeRequests.Request>();
+        var lease = request?.Answer ?? new AnswerLease();
+        lease.Release();
+        try
+        {
+            return await node.ReadAsync(command, lease, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (request is null) lease.Release();
         }
     }
 }

@@ -68,6 +68,9 @@ internal interface IApiNode
     /// <summary>Asks the state core; null when the node has too much to do.</summary>
     Task<Reply?> AskAsync(Command command, CancellationToken cancel);
 
+    /// <summary>The same for a command that changes nothing and may have a large answer.</summary>
+    Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancel) => AskAsync(command, cancel);
+
     /// <summary>The workers that are connected here right now; null before the node takes part.</summary>
     Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync();
 

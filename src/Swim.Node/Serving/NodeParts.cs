@@ -101,6 +101,8 @@ internal sealed record NodeParts(
 
     public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => State.AskAsync(command, cancel);
 
+    public Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancel) => State.ReadAsync(command, lease, cancel);
+
     public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => State.LookAtWorkersAsync();
 
     public CallInvoker InvokerOf(MemberRecord member) => Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();

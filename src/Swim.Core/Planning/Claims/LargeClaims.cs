@@ -10,8 +10,6 @@ namespace Swim.Core.Planning.Claims;
 /// </summary>
 internal sealed class LargeClaims(CellStore store, Deadlines retries)
 {
-    private const int LargeBytes = 64 * 1024;
-
     // More than one, since some may have ended or become small meanwhile. Whoever is not woken comes back by its own time.
     private const int WokenByEnd = 8;
 
@@ -31,8 +29,9 @@ internal sealed class LargeClaims(CellStore store, Deadlines retries)
     /// <summary>The claim is of a task of that workflow whose arguments have just been made.</summary>
     public void Add(ClaimWatch claim, WorkflowCells cells)
     {
-        _bytes += BytesOf(cells) - claim.LargeBytes;
-        claim.LargeBytes = BytesOf(cells);
+        var weight = (int)Math.Min(store.Commons.Shares.WeightOf(BytesOf(cells)), int.MaxValue);
+        _bytes += weight - claim.LargeBytes;
+        claim.LargeBytes = weight;
     }
 
     /// <summary>The claim is watched no longer.</summary>
@@ -49,5 +48,7 @@ internal sealed class LargeClaims(CellStore store, Deadlines retries)
 
     // The next task of a workflow is taken to be like the last.
     private static int BytesOf(WorkflowCells cells) =>
-        cells.Run is { } run && Math.Max(run.LastArgumentBytes, run.LastResultBytes) is >= LargeBytes and var bytes ? bytes : 0;
+        cells.Run is { } run && Math.Max(run.LastArgumentBytes, run.LastResultBytes) is >= MemoryShares.LargeValueBytes and var bytes
+            ? bytes
+            : 0;
 }

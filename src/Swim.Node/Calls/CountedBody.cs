@@ -1,0 +1,42 @@
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Swim.Node.Calls;
+
+/// <summary>The body of a gRPC call, counted as it arrives. The server consumes none of a message until it has all of it.</summary>
+internal sealed class CountedBody(PipeReader body, LargeRequests.Request request) : PipeReader, IRequestBodyPipeFeature
+{
+    public PipeReader Reader => this;
+
+    public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
+        Count(await body.ReadAsync(cancellationToken).ConfigureAwait(false));
+
+    public override bool TryRead(out ReadResult result)
+    {
+        if (!body.TryRead(out result)) return false;
+        Count(result);
+        return true;
+    }
+
+    public override void AdvanceTo(SequencePosition consumed) => body.AdvanceTo(consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => body.AdvanceTo(consumed, examined);
+
+    public override void CancelPendingRead() => body.CancelPendingRead();
+
+    public override void Complete(Exception? exception = null) => body.Complete(exception);
+
+    private ReadResult Count(ReadResult read)
+    {
+        try
+        {
+            request.OnArrived(read.Buffer.Length);
+            return read;
+        }
+        catch
+        {
+            body.AdvanceTo(read.Buffer.End);
+            throw;
+        }
+    }
+}

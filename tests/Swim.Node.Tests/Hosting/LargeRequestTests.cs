@@ -1,0 +1,121 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text;
+using System.Text.Json;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Swim.Core.Cells;
+using Swim.Node.Calls;
+using Swim.V1;
+using Xunit;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Tests.Hosting;
+
+/// <summary>Large requests and answers are counted on their way, so that no number of callers fills the heap.</summary>
+[Trait("Needs", "Linux")]
+public sealed class LargeRequestTests
+{
+    private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
+    private const string Accepted = "accepted";
+    private const int Mib = 1 << 20;
+
+    [Fact]
+    public async Task Large_ones_are_refused_while_another_fills_the_room_or_where_the_heap_is_too_small()
+    {
+        using var node = new LimitedNode();
+        await node.StartAsync();
+        using var channel = GrpcChannel.ForAddress($"http://{node.Address}");
+        using var http = new HttpClient { BaseAddress = node.Http };
+
+        using (var slow = await BeginRequestAsync(node.Http, 5 * Mib))
+        {
+            await UntilAsync("BUSY", slow);
+            Assert.Equal("BUSY", await ByHttpAsync(http, 100_000));
+            Assert.Equal(Accepted, await ByGrpcAsync(channel, 1_000));
+            Assert.Equal(Accepted, await ByHttpAsync(http, 1_000));
+        }
+
+        await UntilAsync(Accepted, null);
+        Assert.Equal(Accepted, await ByHttpAsync(http, 100_000));
+        Assert.Equal("NOT_ENOUGH_MEMORY", await ByGrpcAsync(channel, 39 * Mib));
+        Assert.Equal(Accepted, await ByGrpcAsync(channel, 100_000));
+
+        async Task UntilAsync(string answer, TcpClient? keptOpen)
+        {
+            for (var time = Stopwatch.StartNew(); await ByGrpcAsync(channel, 100_000) != answer; await Task.Delay(200))
+            {
+                Assert.True(time.Elapsed < LimitedNode.Patience);
+                if (keptOpen is not null) await keptOpen.GetStream().WriteAsync(new byte[100]);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Callers_that_read_more_than_the_heap_at_once_all_get_their_answers()
+    {
+        using var node = new LimitedNode();
+        await node.StartAsync();
+        using var channel = GrpcChannel.ForAddress($"http://{node.Address}");
+        using var http = new HttpClient { BaseAddress = node.Http };
+        var run = await node.Client.StartAsync("tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: $INPUT } }]", new string('x', 1_000_000));
+        await run.EndAsync();
+        var grpc = new V1.Workflows.WorkflowsClient(channel);
+
+        var lengths = await Task.WhenAll(Enumerable.Range(0, 120).Select(async caller => (caller % 3) switch
+        {
+            0 => (await http.GetByteArrayAsync(new Uri($"v1/workflows/{run.Id}", UriKind.Relative))).Length,
+            1 => (await grpc.GetWorkflowAsync(new GetWorkflowRequest { WorkflowId = run.Id })).CalculateSize(),
+            _ => (await grpc.GetInputAsync(new GetInputRequest { WorkflowId = run.Id })).CalculateSize(),
+        }));
+
+        Assert.All(lengths, static length => Assert.InRange(length, 1_000_000, 1_010_000));
+    }
+
+    [Fact]
+    public void Of_two_that_grow_together_one_goes_on()
+    {
+        var all = new LargeRequests(new MemoryShares(1_024 * Mib), heapBytes: 600 * Mib);
+        using var first = all.Begin();
+        using var second = all.Begin();
+        first.OnArrived(8 * Mib);
+        second.OnArrived(32 * Mib);
+
+        Assert.Equal("BUSY", ApiErrors.CodeOf(Assert.Throws<RpcException>(() => first.OnArrived(9 * Mib))));
+
+        second.OnArrived(100 * Mib);
+        Assert.Equal(100 * Mib, second.Bytes);
+        Assert.Equal("NOT_ENOUGH_MEMORY", ApiErrors.CodeOf(Assert.Throws<RpcException>(() => second.OnArrived(101 * Mib))));
+    }
+
+    private static async Task<TcpClient> BeginRequestAsync(Uri node, int bytes)
+    {
+        var client = new TcpClient();
+        await client.ConnectAsync(node.Host, node.Port);
+        var head = $"POST /v1/workflows HTTP/1.1\r\nHost: {node.Authority}\r\nContent-Type: application/yaml\r\nContent-Length: {2 * bytes}\r\n\r\n";
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(head + new string(' ', bytes)));
+        return client;
+    }
+
+    private static string InputOf(int bytes) => $"\"{new string('x', bytes)}\"";
+
+    private static async Task<string> ByGrpcAsync(GrpcChannel channel, int bytes)
+    {
+        try
+        {
+            await new V1.Workflows.WorkflowsClient(channel).SubmitWorkflowAsync(new SubmitWorkflowRequest { Document = Echo, InputJson = InputOf(bytes) });
+            return Accepted;
+        }
+        catch (RpcException refusal)
+        {
+            return ApiErrors.CodeOf(refusal);
+        }
+    }
+
+    private static async Task<string?> ByHttpAsync(HttpClient http, int bytes)
+    {
+        using var answer = await http.PostAsJsonAsync("v1/workflows", new { document = Echo, input_json = InputOf(bytes) });
+        return answer.IsSuccessStatusCode ? Accepted : (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("code").GetString();
+    }
+}
