@@ -33,6 +33,7 @@ internal static partial class WorkerLog
     public static partial void Interrupted(ILogger log, int attempt, string tool, Exception fault);
 
     [LoggerMessage(2041, LogLevel.Warning,
-        "Attempt {Attempt} of {Tool} returned after its token was cancelled. It has succeeded, and does not run again. A handler that is not finished must throw")]
+        "Attempt {Attempt} of {Tool} returned after its token was cancelled. It has succeeded, and does not run again. "
+        + "A handler that is not finished must throw")]
     public static partial void ReturnedDuringStop(ILogger log, int attempt, string tool);
 }

@@ -18,7 +18,9 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
     /// <summary>How many peers are asked at once.</summary>
     public const int AskedMax = 8;
 
-    private static readonly Refused OffRefusal = new(RefusalReason.Unavailable, "CLOCK_OFF", "This node's clock differs from the cluster's by more than 500 ms; it accepts no writes. Correct the clock, or use another node.");
+    private static readonly Refused OffRefusal = new(
+        RefusalReason.Unavailable, "CLOCK_OFF",
+        "This node's clock differs from the cluster's by more than 500 ms; it accepts no writes. Correct the clock, or use another node.");
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UrgentPeriod = TimeSpan.FromSeconds(1);

@@ -64,7 +64,10 @@ public static class NodeSettings
         Integer("history-after-mib", "N",
             "MiB of ended workflows in memory from which on they go into history files. Default: 256, or a quarter of the memory.",
             (o, v) => o with { HistoryAfterMib = v }),
-        Flag("accept-log-damage", "Starts a node with damaged data although it knows no other owner to restore it from. The damaged part is lost.", (o, v) => o with { AcceptLogDamage = v }),
+        Flag(
+            "accept-log-damage",
+            "Starts a node with damaged data although it knows no other owner to restore it from. The damaged part is lost.",
+            (o, v) => o with { AcceptLogDamage = v }),
         Duration("retention", "How long finished workflows are kept, unless they set their own retention; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { Retention = v } }),
         Duration("grace", "How long a member may be out of contact before the deletion of workflows waits for it; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { Grace = v } }),
         Duration("hint-ttl", "How long a stand-in may take to return data to its owners; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { HintTtl = v } }),
