@@ -4,27 +4,47 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Tells that clusters with separate pasts have become one. Each cluster writes one cell for its origin, so more than one means a join.
-/// A low-water mark from before the join says nothing about what the other cluster stored. Design: docs/internals/state.md.
+/// Tells that clusters with separate pasts have become one. An origin cell names the members of its cluster, so two that have no member in
+/// common mean a join. A low-water mark from before the join says nothing about what the other cluster stored.
+/// Design: docs/internals/state.md.
 /// </summary>
 internal sealed class ClusterOrigins(CellStore store)
 {
+    // All other digests are odd.
+    private const ulong Unwritten = 2;
+
+    private readonly SortedSet<NodeId> _own = [];
     private long _version;
     private int _count;
+    private ulong _digest;
+    private bool _isOwnUnwritten;
     private Cell? _join;
 
-    /// <summary>How many clusters this one is made of; zero until its origin is written.</summary>
+    /// <summary>How many clusters this one is made of; zero until it has an origin.</summary>
     public int Count
     {
         get
         {
             Refresh();
-            return _count + (IsOwnUnwritten ? 1 : 0);
+            return _count + (_isOwnUnwritten ? 1 : 0);
         }
     }
 
-    /// <summary>True where this node was a cluster by itself, and has yet to write that origin. It counts already.</summary>
-    public bool IsOwnUnwritten { get; set; }
+    /// <summary>The members that <see cref="NoteOwn"/> was given.</summary>
+    public IReadOnlySet<NodeId> Own => _own;
+
+    /// <summary>True while no origin cell names any of <see cref="Own"/>. That origin counts already.</summary>
+    public bool IsOwnUnwritten
+    {
+        get
+        {
+            Refresh();
+            return _isOwnUnwritten;
+        }
+    }
+
+    /// <summary>Equal on two nodes that know the same origins, all of them written. Never zero.</summary>
+    public ulong Digest => IsOwnUnwritten ? Unwritten : _digest | 1;
 
     /// <summary>True from the moment when another origin arrives until a member has written the time of that join.</summary>
     public bool IsJoinUnrecorded => Count > 1 && (_join is null || _join.Key.Subkey.A < (ulong)Count);
@@ -42,11 +62,30 @@ internal sealed class ClusterOrigins(CellStore store)
     /// <summary>The bucket's low-water mark, or zero while it does not cover all that a join has brought.</summary>
     public HlcTimestamp FloorOf(Bucket bucket) => HasJoinAfter(bucket.Forgotten.Floor) ? HlcTimestamp.Zero : bucket.Forgotten.Floor;
 
+    /// <summary>This node has old work of a cluster with these members, and knows of no origin for it.</summary>
+    public void NoteOwn(IEnumerable<NodeId> members)
+    {
+        _own.UnionWith(members);
+        _version = -1;
+    }
+
     private void Refresh()
     {
-        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return;
-        _version = bucket.Version;
-        _count = bucket.Cells.Count(static cell => cell.Key.Kind == CellKind.ClusterOrigin);
-        _join = bucket.Cells.LastOrDefault(static cell => cell.Key.Kind == CellKind.ClustersJoined);
+        var bucket = store.Find(Buckets.System);
+        if ((bucket?.Version ?? 0) == _version) return;
+        _version = bucket?.Version ?? 0;
+        var cells = bucket?.Cells ?? [];
+        var named = new HashSet<NodeId>();
+        (_count, _digest) = (0, 0);
+        foreach (var origin in cells.Where(static cell => cell.Key.Kind == CellKind.ClusterOrigin).OrderBy(static cell => cell.Timestamp))
+        {
+            var members = OriginCell.MembersOf(origin);
+            if (!named.Overlaps(members)) _count++;
+            named.UnionWith(members);
+            _digest = StableHash.Of(origin.Key.Subkey.A, _digest);
+        }
+
+        _isOwnUnwritten = _own.Count > 0 && (!named.Overlaps(_own) || InjectedBugs.Is(Mutant.OldCopyIsAnotherCluster));
+        _join = cells.LastOrDefault(static cell => cell.Key.Kind == CellKind.ClustersJoined);
     }
 }

@@ -30,6 +30,9 @@ public abstract class ReplicaView
     internal int OriginCellCount =>
         Store.Find(Buckets.System)?.Cells.Count(static cell => cell.Key.Kind is CellKind.ClusterOrigin or CellKind.ClustersJoined) ?? 0;
 
+    /// <summary>True where it holds old work, and knows of no origin of its cluster.</summary>
+    public bool LacksOrigin(long nowUnixMs) => Replicator.Origins.LacksOrigin(nowUnixMs);
+
     /// <summary>How much memory its workflows take, in bytes, as it counts them.</summary>
     public long HeldBytes => Parts.Writes.Memory.HeldBytes;
 

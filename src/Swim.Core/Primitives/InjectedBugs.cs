@@ -587,6 +587,21 @@ internal enum Mutant : byte
 
     /// <summary>A rollback begins all of its undos at once, however many they are.</summary>
     UndosWithoutBound,
+
+    /// <summary>A cluster gets its origin only in the collector's round, which may come after a join.</summary>
+    JoinsWithoutOrigin,
+
+    /// <summary>A node that stops before it has written its origin takes the other cluster's for its own.</summary>
+    CrashLosesOrigin,
+
+    /// <summary>A refusal quarantines a workflow although the two nodes do not know the same origins yet.</summary>
+    QuarantinesBeforeOrigin,
+
+    /// <summary>A copy of a directory from before the origin counts as another cluster, although the origin names its node.</summary>
+    OldCopyIsAnotherCluster,
+
+    /// <summary>The refusal of a deleted workflow counts against a new one with the same key.</summary>
+    RefusalOutlivesKey,
 }
 
 /// <summary>

@@ -22,7 +22,6 @@ internal sealed class Replicator
     private readonly MemoryRoom _memory;
     private readonly IReplicationListener _listener;
     private readonly OwnWriter _writer;
-    private readonly OriginWriter _origins;
     private readonly RepairRounds _rounds;
     private readonly RepairAnswers _answers;
     private readonly GossipHandler _gossip;
@@ -41,8 +40,8 @@ internal sealed class Replicator
         Intake = new FrameIntake(call, store, Clock, Arrivals);
         Readiness = new Readiness(call) { Clock = Clock };
         Retirement = new WriterRetirement(call, store, Acks);
-        _origins = new OriginWriter(call, store, writes);
-        Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement, _origins);
+        Origins = new OriginWriter(call, store, writes, Readiness);
+        Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement, Origins);
         Cap = new WriterCap(call, store, Retirement);
         InitialSync = new InitialSync(call, store);
         Refusals = new Refusals(call, store, InitialSync, HasCopiedFrom);
@@ -77,6 +76,8 @@ internal sealed class Replicator
     public Readiness Readiness { get; }
 
     public WriterRetirement Retirement { get; }
+
+    public OriginWriter Origins { get; }
 
     public GarbageCollector Collector { get; }
 
@@ -127,6 +128,7 @@ internal sealed class Replicator
         var begins = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
         var awaited = begins ? placement.LivePeers.ToList() : returned;
         if (previous is null) Start(isAlone: awaited.Count == 0);
+        else Origins.OnPlacement(previous);
         Readiness.Await(awaited);
         var asked = InitialSync.OnPlacement(begins ? null : previous);
         if (previous is not null) asked.UnionWith(Takeover.OnPlacement(previous));
@@ -296,7 +298,7 @@ internal sealed class Replicator
     {
         Clock.Begin();
         _writer.Begin();
-        _origins.OnStart();
+        Origins.OnStart();
         if (_call.Placement.OtherHolders.Any(_call.Placement.IsDown)) Readiness.Miss();
         if (!isAlone) return;
         Readiness.StartAlone();

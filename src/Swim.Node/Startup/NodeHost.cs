@@ -178,9 +178,12 @@ public sealed class NodeHost : IAsyncDisposable
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
         var incidents = new Incidents(_disk, _log.Limits);
         var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders, TellsOfSpans = NodeSpans.AreWanted };
+        settings = OriginMembers.Recall(_disk, identity, settings);
+        var replica = new ReplicaCore(settings, NewPrng());
         var scheduler = new SchedulerCore(_options.Slots) { HasWorkerBreakers = _options.WorkerBreaker };
-        _state = new StateLoop(Id, new ReplicaCore(settings, NewPrng()), scheduler, _options, _counters, _metrics, _log, OnFatal);
+        _state = new StateLoop(Id, replica, scheduler, _options, _counters, _metrics, _log, OnFatal);
         var log = new LogOpening(_options, _disk, _state, _log, _metrics).Open(identity, out var report);
+        if (!settings.OwesOrigin && replica.LacksOrigin(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())) OriginMembers.Keep(_disk, identity);
         var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
         _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
         {

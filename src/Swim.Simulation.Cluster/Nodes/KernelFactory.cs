@@ -9,8 +9,8 @@ namespace Swim.Simulation.Nodes;
 internal static class KernelFactory
 {
     /// <summary>The state core.</summary>
-    public static ReplicaCore Replica(NodeSetup setup, SimWorld world, Prng prng) =>
-        new(world.Settings(SettingsOf(setup, world)), prng);
+    public static ReplicaCore Replica(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known, Prng prng) =>
+        new(world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] }), prng);
 
     private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
     {

@@ -212,6 +212,10 @@ internal sealed class MembershipHost
         return answer;
     }
 
+    /// <summary>The members that a node with this disk remembers.</summary>
+    public static IEnumerable<NodeId> KnownOn(IDisk disk) =>
+        AtomicFile.TryRead(disk, KnownFile) is { } saved && KnownMembers.TryDecode(saved, out var known) ? known.Select(static one => one.Id) : [];
+
     private MembershipSetup ReadSetup()
     {
         var saved = AtomicFile.TryRead(_disk, KnownFile);

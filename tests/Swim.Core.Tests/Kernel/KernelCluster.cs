@@ -148,7 +148,8 @@ internal sealed partial class KernelCluster
     public Reply? AnswerTo(long command) => _answers.GetValueOrDefault(command);
 
     /// <summary>A node that is no part of the cluster says something to one.</summary>
-    public void Give(int from, int to, PeerMessage message) => After(new NodeId((ulong)to), 0, kernel => kernel.OnMessage(NowOf(new NodeId((ulong)to)), new NodeId((ulong)from), message));
+    public void Give(int from, int to, PeerMessage message) =>
+        After(new NodeId((ulong)to), 0, kernel => kernel.OnMessage(NowOf(new NodeId((ulong)to)), new NodeId((ulong)from), message));
 
     /// <summary>What an owner answers to a command that a node which is no part of the cluster passes on to it.</summary>
     public Reply AskOwner(int owner, Command command)
@@ -251,8 +252,10 @@ internal sealed partial class KernelCluster
     /// <summary>What a node would hold if it started again now.</summary>
     public ReplicaCore Recovered(int node)
     {
-        var core = new ReplicaCore(Adjust(node, new ReplicaSettings(new NodeId((ulong)node), 7)), new Prng(99));
-        foreach (var record in _logs[new NodeId((ulong)node)]) core.Recover(record);
+        var id = new NodeId((ulong)node);
+        var settings = new ReplicaSettings(id, 7) { KnownMembers = [.. Replicas[id].Placement?.OtherHolders ?? []] };
+        var core = new ReplicaCore(Adjust(node, settings), new Prng(99));
+        foreach (var record in _logs[id]) core.Recover(record);
         return core;
     }
 

@@ -166,6 +166,7 @@ internal static class PeerSamples
         return
         [
             new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
+            new WorkflowsRefused(17, [Workflow]) { Origins = ulong.MaxValue },
             new MemoryReport(1L << 36, 1) { CanSeal = true },
             new MemoryReport(1L << 36, 1) { AwaitsCheckpoint = true },
             new Forward(1, new BackupCommand(17, 0) { SkipsUnreadable = true }),

@@ -85,7 +85,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
     {
         RefusedCount += workflows.Count;
         foreach (var id in workflows) call.Outbox.Notify(new WorkflowRefused(id, to));
-        foreach (var ids in workflows.Chunk(WorkflowsRefused.CountMax)) call.Send(to, new WorkflowsRefused(bucket, ids));
+        foreach (var ids in workflows.Chunk(WorkflowsRefused.CountMax))
+            call.Send(to, new WorkflowsRefused(bucket, ids) { Origins = store.System.Origins.Digest });
     }
 
     private sealed class Passing(Bucket bucket, HlcTimestamp floor, TimeSpan grace)

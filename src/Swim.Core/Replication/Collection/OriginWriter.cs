@@ -1,65 +1,93 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
 /// Writes the cells that <see cref="ClusterOrigins"/> reads. A cluster gets its origin once it has work that is half a grace period old:
-/// no low-water mark refuses younger work, so a node that was alone for a moment joins without suspending any mark.
+/// no low-water mark refuses younger work, so a node that was alone for a moment joins without suspending any mark. The members of an
+/// origin are noted before those of another cluster can be among them, and written when the node may write.
 /// </summary>
-internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter writes)
+internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter writes, Readiness readiness)
 {
+    private const int WaitSecondsMax = 30;
+
+    private long? _mayWriteSinceTicks;
+
     private ClusterOrigins Origins => store.System.Origins;
 
-    // Two members that both wrote an origin would look like two clusters.
-    private bool IsWriter =>
-        !call.Placement.LivePeers.Any(peer => peer < call.Self && call.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
+    private bool WritesOrigins => call.Settings.Level >= LanguageLevel.OfLongOperation;
 
-    /// <summary>
-    /// The node starts. If all its data is its own, it is a cluster by itself, and may be about to join another. It must not write yet.
-    /// </summary>
+    private IEnumerable<NodeId> WritersBefore =>
+        call.Placement.LivePeers.Where(peer => peer < call.Self && call.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
+
+    /// <summary>True where this node holds old work and knows of no origin.</summary>
+    public bool LacksOrigin(long nowMs) => Origins.Count == 0 && store.WorkflowBuckets.Any(bucket => HasOldWork(bucket, nowMs));
+
+    /// <summary>The node starts. Its seeds may have told it of another cluster already, so only the members that it remembers count.</summary>
     public void OnStart()
     {
-        // Damage clears contexts, which then no longer tell who has written.
-        if (Origins.Count > 0 || store.IsDamaged) return;
-        if (!store.WorkflowBuckets.Any(bucket => bucket.Context.Writers.Any() && HasOldWork(bucket))) return;
-        var family = WriterId.FamilyOf(call.Self);
-        Origins.IsOwnUnwritten = store.Buckets.All(bucket => bucket.Context.Writers.All(writer => WriterId.FamilyOf(writer) == family));
+        var isOwed = call.Settings.OwesOrigin && !InjectedBugs.Is(Mutant.CrashLosesOrigin);
+        if ((isOwed || LacksOrigin(call.Now.WallMs)) && !InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) Note(call.Settings.KnownMembers);
+    }
+
+    /// <summary>The members changed. The work may have grown old since the collector's last round, as during a sleep.</summary>
+    public void OnPlacement(Placement previous)
+    {
+        if (Origins.Count > 0 || call.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
+        if (WouldKnowOrigin(previous) && LacksOrigin(call.Now.WallMs) && !InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) Note(MembersOf(previous));
     }
 
     /// <summary>The collector's round has come to the bucket.</summary>
     public void Look(Bucket bucket)
     {
-        if (Origins.Count == 0 && HasOldWork(bucket) && IsWriter) WriteOrigin();
+        if (Origins.Count == 0 && HasOldWork(bucket, call.Now.WallMs) && WouldKnowOrigin(call.Placement)) Note(MembersOf(call.Placement));
     }
 
-    /// <summary>Time has passed.</summary>
+    /// <summary>Time has passed, and the node is ready.</summary>
     public void Tend()
     {
-        if (call.IsDiskFull) return;
-        if (Origins.IsOwnUnwritten) WriteOrigin();
-        Origins.IsOwnUnwritten = false;
-        if (!Origins.IsJoinUnrecorded || !IsWriter) return;
-        Write(ClusterOrigins.KeyOfJoin(Origins.Count));
+        if (call.IsDiskFull || !WritesOrigins) return;
+        if (Origins.IsOwnUnwritten && HasWaited())
+            Write(ClusterOrigins.KeyOfOrigin(call.Self), OriginCell.Encode(call.Self, call.Now.WallMs, Origins.Own));
+        if (!Origins.IsJoinUnrecorded || Origins.IsOwnUnwritten || WritersBefore.Any()) return;
+        Write(ClusterOrigins.KeyOfJoin(Origins.Count), SystemCells.Encode(call.Self, call.Now.WallMs));
         call.Outbox.Notify(new ClustersJoined());
     }
 
-    private bool HasOldWork(Bucket bucket)
+    private static IEnumerable<NodeId> MembersOf(Placement placement) => placement.OtherHolders.Concat(placement.LeftMembers);
+
+    // A new member may receive old work before the system bucket.
+    private bool WouldKnowOrigin(Placement placement) => readiness.HasExchanged || !placement.OtherHolders.Any();
+
+    // The members take turns, since one cell is enough and each stays for good.
+    private bool HasWaited()
     {
-        var oldMs = call.Now.WallMs - (long)(call.Settings.Forgetting.Grace.TotalMilliseconds / 2);
+        _mayWriteSinceTicks ??= call.Now.Ticks;
+        var turn = Math.Min(WritersBefore.Count(Origins.Own.Contains), WaitSecondsMax);
+        return call.Now.Since(_mayWriteSinceTicks.Value) >= TimeSpan.FromSeconds(turn);
+    }
+
+    private bool HasOldWork(Bucket bucket, long nowMs)
+    {
+        var oldMs = nowMs - (long)(call.Settings.Forgetting.Grace.TotalMilliseconds / 2);
         return bucket.HasSealed
             || bucket.Forgotten.Floor != HlcTimestamp.Zero
             || bucket.Workflows.Any(cells => cells.Submission is not null && cells.Created.PhysicalMs < oldMs);
     }
 
-    private void WriteOrigin() => Write(ClusterOrigins.KeyOfOrigin(call.Self));
-
-    private void Write(CellKey key)
+    private void Note(IEnumerable<NodeId> members)
     {
-        if (call.IsDiskFull) return;
+        if (WritesOrigins) Origins.NoteOwn(members.Append(call.Self));
+    }
+
+    private void Write(CellKey key, byte[] payload)
+    {
         store.CutIfWide();
-        writes.WriteSystem(key, SystemCells.Encode(call.Self, call.Now.WallMs));
+        writes.WriteSystem(key, payload);
     }
 }

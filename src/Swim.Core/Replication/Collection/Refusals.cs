@@ -34,7 +34,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
         foreach (var id in held) words[id] = (bucket.Find(id)!.Created, [.. RefusersOf(id).Union([from])]);
         // An exchange brings the origin of the other's cluster. Before it, nobody knows whose mark has refused.
         var others = OtherOwners(refused.Bucket);
-        var aside = others.TrueForAll(hasCopiedFrom) ? held.FindAll(id => others.TrueForAll(words[id].By.Contains)) : [];
+        var isOwnCluster = others.TrueForAll(hasCopiedFrom) && HasSameOrigins(refused);
+        var aside = isOwnCluster ? held.FindAll(id => others.TrueForAll(words[id].By.Contains)) : [];
         if (aside.Count > 0) SetAside(refused.Bucket, aside);
         foreach (var id in words.Keys.Where(id => bucket.Find(id) is null).ToList()) words.Remove(id);
         if (words.Count == 0) _words.Remove(refused.Bucket);
@@ -76,13 +77,17 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
             .Select(static cells => new OldWorkflow(cells.Id, cells.Created))];
     }
 
+    // An origin that is unwritten or on its way may yet show a join. Whoever refuses says so again afterwards.
+    private bool HasSameOrigins(WorkflowsRefused refused) => InjectedBugs.Is(Mutant.QuarantinesBeforeOrigin)
+        || (!store.System.Origins.IsOwnUnwritten && (refused.Origins == 0 || refused.Origins == store.System.Origins.Digest));
+
     private static bool HasEnded(WorkflowCells cells) =>
         cells.Id.Content != ScheduleCommand.Content && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
 
     // What was said of an earlier use of the same key does not count.
     private NodeId[] RefusersOf(WorkflowId id) =>
         _words.TryGetValue(Buckets.BucketOf(id.Place), out var words) && words.TryGetValue(id, out var word)
-        && word.Created == store.Find(id)?.Created
+        && (word.Created == store.Find(id)?.Created || InjectedBugs.Is(Mutant.RefusalOutlivesKey))
             ? word.By
             : [];
 

@@ -8,4 +8,7 @@ public sealed record WorkflowsRefused(int Bucket, IReadOnlyList<WorkflowId> Work
 {
     /// <summary>Most workflows in one message.</summary>
     public const int CountMax = 4_096;
+
+    /// <summary>A digest of the origins that the sender knows; zero from a node of an earlier release.</summary>
+    public ulong Origins { get; init; }
 }

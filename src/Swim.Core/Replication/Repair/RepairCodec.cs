@@ -163,7 +163,12 @@ internal static class RepairCodec
                 to.Write(refused.Bucket);
                 to.WritePairs(refused.Workflows, Packed.WriteIdFields);
             },
-            static (ref from) => new(Buckets.Read(ref from), from.ReadPairs(Packed.ReadIdFields))));
+            static (ref from) => new(Buckets.Read(ref from), from.ReadPairs(Packed.ReadIdFields)))
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static refused => refused.Origins != 0,
+                static (ref to, refused) => to.Write(refused.Origins),
+                static (ref from, refused) => refused with { Origins = from.ReadUInt64() }));
 
         table.Add(MessageType.WritersRetired, new WireForm<WritersRetired>(
             3,

@@ -27,7 +27,7 @@ public sealed class ForgettingTests
         for (var node = 1; node <= 4; node++) Assert.IsType<Shown>(Get(cluster, node, id));
         Assert.True(RunUntil(cluster, () => cluster.Replicas.Values.Sum(static replica => replica.TombstoneCount) == 3, 40_000));
         for (var node = 1; node <= 4; node++) Assert.Equal("COLLECTED", Assert.IsType<Refused>(Get(cluster, node, id)).Code);
-        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(0, replica.CellCount));
+        Assert.All(cluster.Replicas.Values, static replica => Assert.Equal(replica.OriginCellCount, replica.CellCount));
         Assert.Equal(1, cluster.Replicas.Values.Sum(static replica => replica.CollectedCount));
     }
 
