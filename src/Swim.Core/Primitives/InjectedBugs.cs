@@ -602,6 +602,12 @@ internal enum Mutant : byte
 
     /// <summary>The refusal of a deleted workflow counts against a new one with the same key.</summary>
     RefusalOutlivesKey,
+
+    /// <summary>A jump of the clock cuts the wait for a slot short.</summary>
+    JumpEndsWaitForSlot,
+
+    /// <summary>The effect of a program or an MCP call that was cut off counts as undone.</summary>
+    CutOffCallCountsAsUndone,
 }
 
 /// <summary>

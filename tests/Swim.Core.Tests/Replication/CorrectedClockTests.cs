@@ -24,6 +24,34 @@ public sealed class CorrectedClockTests
         Assert.Equal("Running Running Running", InjectedBugs.Run(Mutant.JumpWakesNobody, () => StatesAfterSleep(1)));
     }
 
+    [Fact]
+    public void A_step_forward_does_not_shorten_the_wait_for_a_slot()
+    {
+        Assert.Equal("waits NO_SLOT", Story());
+        Assert.Equal("NO_SLOT NO_SLOT", InjectedBugs.Run(Mutant.JumpEndsWaitForSlot, Story));
+
+        static string Story()
+        {
+            var cluster = new KernelCluster(1, slots: 1);
+            cluster.RunFor(1_000);
+            Submit(cluster, "{tasks:[{id:a, tool:`builtin:delay`, arguments:{ms:600000}, timeout_ms:7200000}]}", "busy");
+            cluster.RunFor(1_000);
+            var id = Submit(cluster, "{tasks:[{id:a, echo(1), placement:{fallback:reject, wait_ms:30000}}]}");
+            cluster.RunFor(1_000);
+            cluster.SetClocks(Hour, 1);
+            var before = FailureAfter(28_000);
+            Assert.Equal(3_600_000, cluster.AheadMsOf(1));
+            return $"{before} {FailureAfter(2_000)}";
+
+            string FailureAfter(int ms)
+            {
+                cluster.RunFor(ms);
+                var task = Assert.IsType<Shown>(cluster.Ask(1, new GetCommand("default", id, TimeSpan.Zero))).View.Tasks[0];
+                return task.State == TaskState.Failed ? task.Failure!.Code : "waits";
+            }
+        }
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(3)]

@@ -10,7 +10,7 @@ namespace Swim.Core.Planning.Queue;
 /// <summary>The ready tasks of a planner that wait only for a slot; in memory only.</summary>
 internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offers)
 {
-    private readonly Deadlines _deadlines = new(call) { IgnoresJumps = true };
+    private readonly Deadlines _deadlines = new(call) { IgnoresJumps = !InjectedBugs.Is(Mutant.JumpEndsWaitForSlot) };
     private long _homesVersion;
 
     public SlotQueue Tasks { get; } = new(call.Settings.Aging, static wish => wish.Pool);

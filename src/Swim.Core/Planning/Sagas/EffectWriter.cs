@@ -104,6 +104,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var failure = ended.Outcome.Failure;
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
             return isCutOff || GatewayAnswers.Any(answer => failure.Message.StartsWith($"{task.Tool}: {answer}", StringComparison.Ordinal));
+        if (InjectedBugs.Is(Mutant.CutOffCallCountsAsUndone)) return false;
         return WorkerTool.IsMcp(task.Tool) ? isCutOff || failure.Code == McpTransportError : task.Tool == ToolCatalog.Shell && isCutOff;
     }
 
