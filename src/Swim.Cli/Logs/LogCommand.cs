@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Sealing;
 using Swim.Core.Storage;
+using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Command = System.CommandLine.Command;
 
@@ -52,11 +53,15 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);
-            return Unsealing.Run(disk, owner);
+            return Unsealing.Run(disk, owner, new NodeOptions().Memory.Bytes);
         }
         catch (Exception failure) when (failure is DiskException or CorruptLogException)
         {
             throw new BadInputException(failure.Message);
+        }
+        catch (OutOfMemoryException failure)
+        {
+            throw LackOfMemory.Of(directory, failure);
         }
     }
 
@@ -109,6 +114,10 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         catch (DiskException failure)
         {
             throw new BadInputException(failure.Message);
+        }
+        catch (OutOfMemoryException failure)
+        {
+            throw LackOfMemory.Of(directory, failure);
         }
     }
 }

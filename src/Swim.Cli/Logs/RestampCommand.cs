@@ -43,5 +43,9 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
         {
             throw new BadInputException(failure.Message);
         }
+        catch (OutOfMemoryException failure)
+        {
+            throw LackOfMemory.Of(directory, failure);
+        }
     }
 }

@@ -27,7 +27,7 @@ public sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
 
     private readonly CellStore _store = new(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));
     private readonly HistoryDisk _files = new(disk, 0);
-    private readonly HashSet<PackAddress> _packs = [];
+    private readonly List<PackAddress> _packs = [];
     private HlcTimestamp _now;
     private long _cells;
 
@@ -46,14 +46,11 @@ public sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
         var aheadMs = _store.Clock.Last.PhysicalMs - nowMs;
         if (aheadMs <= HybridLogicalClock.AcceptAheadMs) return new Restamped(0, 0);
         _now = HlcTimestamp.From(nowMs, 0);
+        UnloadPacks();
         var stamps = new NewStamps(_now, FindStampsAhead());
         var history = new RestoredHistory(_store, disk, BatchBytes);
-        foreach (var bucket in _store.Buckets)
-        {
-            Restamp(bucket, stamps);
-            if (bucket.Number != Buckets.System) history.OnMerged(bucket);
-        }
-
+        RestampHeld(stamps, history);
+        RestampPacks(stamps, history);
         _store.Clock.SetBack(stamps.Latest);
         _store.ReturnUnsaved(_store.Buckets.Select(static bucket => bucket.Number));
         Unsealing.WriteCheckpoint(_store, log);
@@ -62,65 +59,95 @@ public sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
 
     private bool IsAhead(Cell cell) => cell.Timestamp > _now;
 
-    private Pack Read(PackAddress address) =>
-        _files.ReadPack(address) ?? throw new CorruptLogException("history", 0, "an ended workflow cannot be read");
+    private static CorruptLogException Unreadable() => new("history", 0, "an ended workflow cannot be read");
+
+    // The replay has loaded them.
+    private void UnloadPacks()
+    {
+        while (_store.History.Loaded.TryDequeue(out var pack))
+        {
+            if (_store.Find(pack.Address.Bucket) is { } bucket && bucket.IsLoaded(pack)) bucket.Unload(pack);
+        }
+    }
 
     private List<ulong> FindStampsAhead()
     {
-        var stamps = _store.Buckets.SelectMany(static bucket => bucket.CellsAndTombstones).Where(IsAhead)
-            .Select(static cell => cell.Timestamp.Value).ToList();
+        var stamps = StampsAhead(_store.Buckets.SelectMany(static bucket => bucket.CellsAndTombstones));
         foreach (var address in _store.Buckets.SelectMany(static bucket => bucket.Sealed?.All ?? []))
         {
-            var before = stamps.Count;
-            stamps.AddRange(Read(address).Cells.Where(IsAhead).Select(static cell => cell.Timestamp.Value));
-            if (stamps.Count > before) _packs.Add(address);
+            var ofPack = _files.Scan(address, (cells, _) => StampsAhead(cells)) ?? throw Unreadable();
+            stamps.AddRange(ofPack);
+            if (ofPack.Count > 0) _packs.Add(address);
         }
 
         stamps.Sort();
         return [.. stamps.Where((stamp, at) => at == 0 || stamp != stamps[at - 1])];
     }
 
-    private void Restamp(Bucket bucket, NewStamps stamps)
+    private List<ulong> StampsAhead(IEnumerable<Cell> cells) => [.. cells.Where(IsAhead).Select(static cell => cell.Timestamp.Value).Distinct()];
+
+    // Where packs follow, what has ended makes room for them.
+    private void RestampHeld(NewStamps stamps, RestoredHistory history)
     {
-        var thawed = Thaw(bucket);
-        foreach (var tree in bucket.Workflows.GroupBy(static cells => cells.RootId).Where(tree => tree.Any(HasCellAhead)).ToList())
-            Restamp(bucket, [.. tree], stamps);
-        foreach (var tombstone in bucket.Forgotten.Tombstones.Select(static one => one.Cell).Where(IsAhead).ToList())
+        var bytes = 0L;
+        foreach (var bucket in _store.Buckets)
+        {
+            Restamp(bucket, bucket.Workflows, bucket.Forgotten.Tombstones.Select(static one => one.Cell), stamps);
+            if (bucket.Forgotten.Floor > _now) bucket.Forgotten.LoseFloor();
+            if (bucket.Number == Buckets.System) continue;
+            bytes += bucket.Workflows.Sum(static cells => cells.HeldBytes);
+            history.OnMerged(bucket);
+            if (_packs.Count == 0 || bytes < BatchBytes) continue;
+            history.SealNow();
+            bytes = 0;
+        }
+    }
+
+    // One at a time, since a bucket's history may be larger than the memory.
+    private void RestampPacks(NewStamps stamps, RestoredHistory history)
+    {
+        foreach (var address in _packs)
+        {
+            var bucket = _store.Find(address.Bucket)!;
+            var (places, tombstones) = Thaw(bucket, address);
+            Restamp(bucket, places.SelectMany(bucket.WorkflowsAt), tombstones, stamps);
+            foreach (var cells in places.SelectMany(bucket.WorkflowsAt)) DerivedRun.Of(cells).NoteReviewed();
+            if (!InjectedBugs.Is(Mutant.RestampingHoldsBucket)) history.OnMerged(bucket);
+        }
+    }
+
+    private (IReadOnlyList<ulong> Places, List<Cell> Tombstones) Thaw(Bucket bucket, PackAddress address)
+    {
+        var pack = _files.ReadPack(address) ?? throw Unreadable();
+        bucket.Load(pack);
+        bucket.Thaw(pack.Outline.Places[0]);
+        return (pack.Outline.Places, [.. pack.Cells.Where(static cell => cell.Key.Kind == CellKind.Tombstone)]);
+    }
+
+    // New stamps lie just ahead too, so nothing may come here twice.
+    private void Restamp(Bucket bucket, IEnumerable<WorkflowCells> workflows, IEnumerable<Cell> tombstones, NewStamps stamps)
+    {
+        var trees = workflows.GroupBy(static cells => cells.RootId, static cells => cells.Id).Where(tree => tree.Any(HasCellAhead)).ToList();
+        foreach (var tree in trees) Restamp(bucket, tree, stamps);
+        foreach (var tombstone in tombstones.Where(IsAhead).ToList())
         {
             bucket.DropTombstone(tombstone.Key.Workflow);
             bucket.Merge(stamps.OfTombstone(tombstone));
             _cells++;
         }
 
-        foreach (var cells in thawed.SelectMany(bucket.WorkflowsAt)) DerivedRun.Of(cells).NoteReviewed();
-        if (bucket.Forgotten.Floor > _now) bucket.Forgotten.LoseFloor();
-
-        bool HasCellAhead(WorkflowCells cells) => cells.All.Any(IsAhead);
-    }
-
-    // Gives the places that were sealed.
-    private List<ulong> Thaw(Bucket bucket)
-    {
-        var places = new List<ulong>();
-        foreach (var address in bucket.Sealed?.All.Where(_packs.Contains).ToList() ?? [])
-        {
-            var pack = Read(address);
-            if (!bucket.IsLoaded(address)) bucket.Load(pack);
-            bucket.Thaw(pack.Outline.Places[0]);
-            places.AddRange(pack.Outline.Places);
-        }
-
-        return places;
+        bool HasCellAhead(WorkflowId id) => bucket.Find(id)!.All.Any(IsAhead);
     }
 
     // A cell with an earlier stamp would lose a merge, so the workflows are taken out first.
-    private void Restamp(Bucket bucket, List<WorkflowCells> tree, NewStamps stamps)
+    private void Restamp(Bucket bucket, IGrouping<WorkflowId, WorkflowId> ids, NewStamps stamps)
     {
         _store.Budget.Renew();
+        var tree = ids.Select(id => bucket.Find(id)!);
         var lateFromMs = tree.SelectMany(stamps.PassedDeadlines).DefaultIfEmpty(long.MaxValue).Min();
-        var restamped = tree.SelectMany(cells => cells.All.Select(cell => stamps.Of(cell, cells, lateFromMs))).ToList();
+        var restamped = CompactCells.Of(bucket.Number, tree.SelectMany(cells => cells.All.Select(cell => stamps.Of(cell, cells, lateFromMs))));
         _cells += tree.Sum(cells => (long)cells.All.Count(IsAhead));
-        foreach (var cells in tree) bucket.Take(cells.Id);
+        foreach (var id in ids) bucket.Take(id);
         foreach (var cell in restamped) bucket.Merge(cell);
     }
 }

@@ -166,14 +166,16 @@ public sealed partial class Bucket
     internal static HashSet<ulong> NamedWriters(IEnumerable<Cell> cells)
     {
         var named = new HashSet<ulong>();
-        foreach (var cell in cells)
-        {
-            named.Add(cell.Dot.Writer);
-            if (cell.Key.Kind == CellKind.Status) named.Add(cell.Status.Detail.Result.Writer);
-            if (cell.Key.Kind == CellKind.Inputs) named.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));
-        }
-
+        foreach (var cell in cells) AddNamedWriters(cell, named);
         return named;
+    }
+
+    /// <summary>As above, of one such cell.</summary>
+    internal static void AddNamedWriters(Cell cell, HashSet<ulong> named)
+    {
+        named.Add(cell.Dot.Writer);
+        if (cell.Key.Kind == CellKind.Status) named.Add(cell.Status.Detail.Result.Writer);
+        if (cell.Key.Kind == CellKind.Inputs) named.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));
     }
 
     /// <summary>Forgets writers of whom nothing beyond a number was seen and no cell here names a write.</summary>

@@ -278,7 +278,13 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public IEnumerable<Bucket> OpenUnindexed() => _damaged.Except(Packs.Indexed).Select(Open);
 
     /// <summary>The log was opened: from now on packs are read by jobs.</summary>
-    public void EndReadingHistory() => Packs = new PackRecovery(Commons, null);
+    public void EndReadingHistory()
+    {
+        Packs = new PackRecovery(Commons, null);
+        if (InjectedBugs.Is(Mutant.ReplayedPacksAreNotCounted)) return;
+        // The packs that the replay has loaded and not changed leave in a moment. The next start needs them again, until a checkpoint.
+        History.FreedBytes += History.Loaded.Where(pack => Find(pack.Address.Bucket)?.IsLoaded(pack) == true).Sum(static pack => pack.HeldBytes);
+    }
 
     /// <summary>Takes in what a checkpoint says of the node.</summary>
     public void RecoverMeta(ReadOnlyMemory<byte> meta)

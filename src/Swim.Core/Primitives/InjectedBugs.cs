@@ -573,6 +573,15 @@ internal enum Mutant : byte
     /// <summary>History files are given up when their index is lost.</summary>
     LostIndexLosesHistory,
 
+    /// <summary>Adding up the packs of a bucket holds each of them whole.</summary>
+    RecountHoldsPacks,
+
+    /// <summary>The packs that a replay has loaded do not count towards the next checkpoint.</summary>
+    ReplayedPacksAreNotCounted,
+
+    /// <summary>Restamping holds all packs of a bucket at once.</summary>
+    RestampingHoldsBucket,
+
     /// <summary>An effect that succeeds after its undo has begun counts as undone.</summary>
     LateEffectCountsAsUndone,
 

@@ -19,8 +19,8 @@ internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
         if (store.History.All.Count == 0 || InjectedBugs.Is(Mutant.LostIndexLosesHistory)) return 0;
         var lost = new BucketSet();
         foreach (var bucket in store.OpenUnindexed().Where(static bucket => bucket.Number != Buckets.System)) lost.Add(bucket.Number);
-        var packs = store.History.All.Reverse().SelectMany(file => PacksIn(file, lost)).Select(disk.ReadPack).OfType<Pack>();
-        return packs.Sum(pack => TryTake(store.Find(pack.Address.Bucket)!, pack) ? (long)pack.Outline.Sums.Workflows : 0);
+        return store.History.All.Reverse().SelectMany(file => PacksIn(file, lost))
+            .Sum(address => disk.ReadOutline(address) is { } outline && TryTake(address, outline) ? (long)outline.Sums.Workflows : 0);
     }
 
     private List<PackAddress> PacksIn(HistoryFile file, BucketSet buckets)
@@ -42,25 +42,26 @@ internal sealed class IndexRebuild(CellStore store, HistoryDisk disk)
         return [.. found.OrderBy(static address => address.Ordinal)];
     }
 
-    private bool TryTake(Bucket bucket, Pack pack)
+    private bool TryTake(PackAddress address, PackOutline outline)
     {
-        var places = pack.Outline.Places;
+        var (bucket, places) = (store.Find(address.Bucket)!, outline.Places);
         if (places.Any(place => HasLater(bucket, place))) return false;
         // No other owner can supply the writes before them, and a pack must not lie beyond a gap in the context.
-        foreach (var cell in pack.Cells) bucket.Context.AddRange(cell.Dot.Writer, 1, cell.Dot.Seq);
+        foreach (var write in outline.Sums.HighestWrites) bucket.Context.AddRange(write.Writer, 1, write.Seq);
         if (places.All(place => bucket.WorkflowsAt(place).Count == 0))
         {
             if (bucket.Sealed is null) bucket.Adopt(new SealedPart(bucket.Number, store.Commons));
-            bucket.Seal(pack.Address, pack.Outline, bucket.Version);
+            bucket.Seal(address, outline, bucket.Version);
             return true;
         }
 
         // The log has changed the workflow, which would have thawed its pack.
+        if (disk.ReadPack(address) is not { } pack) return false;
         foreach (var cell in pack.Cells) bucket.Merge(cell);
         return true;
     }
 
     private bool HasLater(Bucket bucket, ulong place) => bucket.Forgotten.FirstAt(place) is not null
         || bucket.WorkflowsAt(place).Exists(static workflow => workflow.Submission is not null)
-        || (bucket.Sealed?.At(place) ?? []).Any(address => disk.ReadPack(address)?.Outline.Places.Contains(place) == true);
+        || (bucket.Sealed?.At(place) ?? []).Any(address => disk.ReadOutline(address)?.Places.Contains(place) == true);
 }

@@ -96,7 +96,7 @@ internal sealed record Counted(PackSums Sums, HashSet<PackAddress> Unreadable)
         var counted = new Counted(new PackSums(), []);
         foreach (var address in addresses.OrderBy(static address => (address.File.Number, address.Ordinal)))
         {
-            if (disk.ReadPack(address) is { } pack) counted.Sums.Add(pack.Outline.Sums);
+            if (disk.ReadOutline(address) is { } outline) counted.Sums.Add(outline.Sums);
             else counted.Unreadable.Add(address);
         }
 

@@ -17,7 +17,13 @@ public static class Unsealing
     /// Gives how many workflows were sealed. Throws <see cref="CorruptLogException"/> where anything is damaged, and then converts nothing,
     /// and <see cref="DiskException"/>.
     /// </summary>
-    public static long Run(IDisk disk, NodeId owner)
+    public static long Run(IDisk disk, NodeId owner) => Run(disk, owner, MemoryShares.Unbounded);
+
+    /// <summary>
+    /// The same for a process with so much memory. Throws <see cref="InsufficientMemoryException"/> where the workflows take more, and then
+    /// converts nothing.
+    /// </summary>
+    public static long Run(IDisk disk, NodeId owner, long memoryBytes)
     {
         var store = new CellStore(new HybridLogicalClock());
         store.ReadHistoryFrom(disk);
@@ -25,6 +31,8 @@ public static class Unsealing
         if (report.DamagedBuckets > 0) throw new CorruptLogException("checkpoint", 0, "some buckets are damaged");
         var workflows = store.Buckets.Sum(static bucket => (long)(bucket.Sealed?.Sums.Workflows ?? 0));
         if (store.History.All.Count == 0) return 0;
+        if (BytesOfAll(store, disk) is var bytes && bytes > memoryBytes)
+            throw new InsufficientMemoryException($"Its workflows take {MemoryShares.Text(bytes)}.");
         if (store.Buckets.Sum(store.Packs.ThawAll) is > 0 and var lost)
             throw new CorruptLogException("history", 0, FormattableString.Invariant($"{lost} ended workflows cannot be read"));
         WriteCheckpoint(store, log);
@@ -47,5 +55,13 @@ public static class Unsealing
         var step = CheckpointStep.Written;
         while (step == CheckpointStep.Written) step = log.Write(checkpointer.Next(log.Position));
         if (step == CheckpointStep.GivenUp) throw new DiskFullException("The disk has no room for a checkpoint with all of the history.");
+    }
+
+    // No pack is kept.
+    private static long BytesOfAll(CellStore store, IDisk disk)
+    {
+        var files = new HistoryDisk(disk, store.Commons.Shares.OfPackCache);
+        var packs = store.Buckets.SelectMany(static bucket => bucket.Sealed?.All.Where(address => !bucket.IsLoaded(address)) ?? []);
+        return store.Commons.Memory.Bytes + packs.Sum(address => files.ReadPack(address, null, roomBytes: 0)?.HeldBytes ?? 0);
     }
 }

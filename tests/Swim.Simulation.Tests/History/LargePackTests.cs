@@ -88,6 +88,24 @@ public sealed class LargePackTests
         Assert.False(HistoryFormat.IsWhole(opened, Number));
     }
 
+    [Fact]
+    public void A_recount_keeps_no_cell()
+    {
+        var cells = Cells(workflows: 3, each: 10_000, bytes: 20);
+        var (address, files) = (AddressOf(Write(Number, cells), 0), new HistoryDisk(_disk, 0));
+        var readingBytes = AllocatedBy(() => files.Scan(address, static (all, _) => all.Last()));
+        var digest = cells.Aggregate(UInt128.Zero, static (sum, cell) => unchecked(sum + cell.WideDigest));
+
+        Assert.InRange(AllocatedBy(Recount), 0, readingBytes * 1.1);
+        Assert.InRange(InjectedBugs.Run(Mutant.RecountHoldsPacks, () => AllocatedBy(Recount)), readingBytes * 1.5, long.MaxValue);
+
+        void Recount()
+        {
+            var sums = Counted.Of([address], files).Sums;
+            Assert.Equal((digest, 30_000, 3, new Dot(1, 30_000)), (sums.Digest, sums.Cells, sums.Workflows, sums.HighestWrites.Single()));
+        }
+    }
+
     private static long AllocatedBy(Action action)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();

@@ -45,6 +45,9 @@ internal sealed class SealingCluster
 
     public static int BucketOf(WorkflowId id) => Buckets.BucketOf(id.Place);
 
+    public static IEnumerable<string> KeysOf(Func<int, bool> isOfBucket) => Enumerable.Range(0, int.MaxValue)
+        .Select(static number => $"k{number}").Where(key => isOfBucket(Buckets.BucketOf(WorkflowId.PlaceOf("default", key))));
+
     public static SubmitCommand Submission(string key, string json = Succeeds)
     {
         var root = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json)).Root!;

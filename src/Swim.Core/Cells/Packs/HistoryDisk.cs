@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using MessagePack;
+using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
 namespace Swim.Core.Cells.Packs;
@@ -61,7 +62,19 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
     /// Null where it cannot be read. The pack is kept only if one of its cells is wanted, and if it takes no more memory than
     /// <paramref name="roomBytes"/>.
     /// </summary>
-    internal PackFound? ReadPack(PackAddress address, Func<Cell, bool>? isWanted, long roomBytes)
+    internal PackFound? ReadPack(PackAddress address, Func<Cell, bool>? isWanted, long roomBytes) =>
+        Scan(address, (cells, bytes) => PackFound.Of(address, cells, bytes, isWanted, roomBytes));
+
+    /// <summary>Null where the pack cannot be read. It is never in memory as a whole.</summary>
+    internal PackOutline? ReadOutline(PackAddress address) =>
+        InjectedBugs.Is(Mutant.RecountHoldsPacks) ? ReadPack(address)?.Outline : Scan(address, static (cells, _) => PackOutline.Of(cells));
+
+    /// <summary>
+    /// Null where the pack cannot be read. <paramref name="take"/> gets its size, and its cells as they come from the disk. It may go
+    /// through them once.
+    /// </summary>
+    internal T? Scan<T>(PackAddress address, Func<IEnumerable<Cell>, int, T> take)
+        where T : class
     {
         if (address.File.Table is not { } table || address.Ordinal >= table.Packs) return null;
         var found = Array.BinarySearch(table.FirstPacks, address.Ordinal);
@@ -78,7 +91,7 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
             return null;
         }
 
-        PackFound? FromBlock(byte[]? block)
+        T? FromBlock(byte[]? block)
         {
             if (block is null) return null;
             var reader = new MessagePackReader(block);
@@ -86,15 +99,13 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
             var bytes = reader.ReadBytes()!.Value;
             var inner = new MessagePackReader(bytes);
             var frame = DeltaFrameCodec.Read(ref inner);
-            return frame.Bucket == address.Bucket ? PackFound.Of(address, frame.Cells, (int)bytes.Length, isWanted, roomBytes) : null;
+            return frame.Bucket == address.Bucket ? take(frame.Cells, (int)bytes.Length) : null;
         }
 
-        PackFound? FromPieces(IDiskFile opened)
+        T? FromPieces(IDiskFile opened)
         {
             using var reader = HistoryFormat.OpenLarge(opened, table, index, address.File.Number);
-            return reader?.Seek(before) is var (head, bytes) && head.Bucket == address.Bucket
-                ? PackFound.Of(address, reader.Cells(head), bytes, isWanted, roomBytes)
-                : null;
+            return reader?.Seek(before) is var (head, bytes) && head.Bucket == address.Bucket ? take(reader.Cells(head), bytes) : null;
         }
     }
 

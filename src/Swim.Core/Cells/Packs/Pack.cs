@@ -12,16 +12,17 @@ internal readonly record struct PackAddress(int Bucket, HistoryFile File, int Or
 /// <summary>What the index needs of a pack: the places of its workflows and tombstones, ascending, and its sums.</summary>
 internal sealed record PackOutline(IReadOnlyList<ulong> Places, PackSums Sums)
 {
-    /// <summary>Of cells that ascend by key.</summary>
-    public static PackOutline Of(IReadOnlyList<Cell> cells)
+    /// <summary>Of cells that ascend by key. It goes through them once.</summary>
+    public static PackOutline Of(IEnumerable<Cell> cells)
     {
-        var places = new List<ulong>(1);
+        var (places, sums) = (new List<ulong>(1), new PackSums.Builder());
         foreach (var cell in cells)
         {
             if (places.Count == 0 || places[^1] != cell.Key.Workflow.Place) places.Add(cell.Key.Workflow.Place);
+            sums.Add(cell);
         }
 
-        return new PackOutline(places, PackSums.Of(cells));
+        return new PackOutline(places, sums.Build());
     }
 }
 

@@ -25,28 +25,9 @@ internal sealed class PackSums
     /// <summary>As <see cref="Bucket.NamedWriters()"/>.</summary>
     public IEnumerable<ulong> Writers => _writers.Select(static writer => writer.Id);
 
-    /// <summary>Of the cells of one pack, which ascend by key.</summary>
-    public static PackSums Of(IReadOnlyList<Cell> cells)
-    {
-        var sums = new PackSums();
-        foreach (var id in Bucket.NamedWriters(cells).Order()) sums._writers.Add(new NamedWriter(id, 1, 0));
-        for (var at = 0; at < cells.Count; at++)
-        {
-            var cell = cells[at];
-            sums.Count(new NamedWriter(cell.Dot.Writer, 0, cell.Dot.Seq));
-            if (cell.Key.Kind == CellKind.Tombstone)
-            {
-                sums.Tombstones++;
-                continue;
-            }
-
-            sums.Cells++;
-            sums.Digest = unchecked(sums.Digest + cell.WideDigest);
-            if (at == 0 || cells[at - 1].Key.Workflow != cell.Key.Workflow) sums.Workflows++;
-        }
-
-        return sums;
-    }
+    /// <summary>The highest write of each writer that has a cell in them.</summary>
+    public IEnumerable<Dot> HighestWrites =>
+        _writers.Where(static writer => writer.Highest > 0).Select(static writer => new Dot(writer.Id, writer.Highest));
 
     public static PackSums Read(ref MessagePackReader reader)
     {
@@ -115,4 +96,37 @@ internal sealed class PackSums
     }
 
     private readonly record struct NamedWriter(ulong Id, int Packs, ulong Highest);
+
+    /// <summary>Adds up the cells of one pack, which ascend by key.</summary>
+    public sealed class Builder
+    {
+        private readonly PackSums _sums = new();
+        private readonly HashSet<ulong> _named = [];
+        private readonly Dictionary<ulong, ulong> _highest = [];
+        private WorkflowId? _last;
+
+        public void Add(Cell cell)
+        {
+            Bucket.AddNamedWriters(cell, _named);
+            _highest[cell.Dot.Writer] = Math.Max(_highest.GetValueOrDefault(cell.Dot.Writer), cell.Dot.Seq);
+            var isFirst = _last != cell.Key.Workflow;
+            _last = cell.Key.Workflow;
+            if (cell.Key.Kind == CellKind.Tombstone)
+            {
+                _sums.Tombstones++;
+                return;
+            }
+
+            _sums.Cells++;
+            _sums.Digest = unchecked(_sums.Digest + cell.WideDigest);
+            if (isFirst) _sums.Workflows++;
+        }
+
+        /// <summary>To be called once, after the last cell.</summary>
+        public PackSums Build()
+        {
+            _sums._writers.AddRange(_named.Order().Select(id => new NamedWriter(id, 1, _highest.GetValueOrDefault(id))));
+            return _sums;
+        }
+    }
 }

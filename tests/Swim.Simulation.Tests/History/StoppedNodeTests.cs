@@ -1,0 +1,132 @@
+using Swim.Core.Backups;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+using Swim.Core.Replication.Repair;
+using Swim.Core.Sealing;
+using Swim.Core.Storage;
+using Swim.Core.Workflows;
+using Swim.Simulation.Nodes;
+using Xunit;
+using static Swim.Simulation.Tests.History.SealingCluster;
+
+namespace Swim.Simulation.Tests.History;
+
+/// <summary>Whoever reads the history of a stopped node, which has three packs of 100 kB in one bucket, goes by the memory.</summary>
+public sealed class StoppedNodeTests
+{
+    private const int Bucket = 7;
+    private const int PackBytes = 100_000;
+
+    private static readonly MemoryShares Shares = new(2 << 20);
+
+    private readonly SealingCluster _cluster = new();
+    private readonly WorkflowId[] _ids;
+
+    public StoppedNodeTests()
+    {
+        var keys = KeysOf(static bucket => bucket == Bucket).Take(3);
+        _ids = _cluster.Seal(keys, Succeeds.Replace("1", $"\"{new string('x', PackBytes / 2)}\"", StringComparison.Ordinal));
+        _cluster.Checkpoint();
+        Node.Crash(losesPower: false);
+    }
+
+    private SimNode Node => _cluster.Nodes[0];
+
+    [Fact]
+    public void A_pack_that_the_replay_has_loaded_counts_towards_the_next_checkpoint()
+    {
+        Assert.InRange(FreedAfterLoading(2) - FreedAfterLoading(1), PackBytes, PackBytes * 1.1);
+        Assert.Equal(0, InjectedBugs.Run(Mutant.ReplayedPacksAreNotCounted, () => FreedAfterLoading(2)));
+
+        long FreedAfterLoading(int packs)
+        {
+            var store = Replay();
+            store.Packs.LoadAt(store.Find(Bucket), _ids.Take(packs).Select(static id => id.Place));
+            store.EndReadingHistory();
+            return store.History.FreedBytes;
+        }
+    }
+
+    [Fact]
+    public void Unsealing_refuses_a_history_that_does_not_fit_and_changes_nothing()
+    {
+        var (files, buckets, heldBytes) = (_cluster.FilesOf(), StoredBuckets.Of(Node.Disk).Buckets, Replay().Commons.Memory.Bytes);
+
+        Assert.Throws<InsufficientMemoryException>(() => Unsealing.Run(Node.Disk, Node.Id, heldBytes + (3 * PackBytes)));
+
+        Assert.Equal(files, _cluster.FilesOf());
+        Assert.Equal(buckets, StoredBuckets.Of(Node.Disk).Buckets);
+        Assert.InRange(Unsealing.Run(Node.Disk, Node.Id, heldBytes + (4 * PackBytes)), _ids.Length, long.MaxValue);
+        Assert.Empty(_cluster.FilesOf());
+    }
+
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 0)]
+    public void Restamping_seals_each_pack_of_a_bucket_before_it_reads_the_next(bool hasBug, int files)
+    {
+        var restamping = new Restamping(Node.Disk, Node.Id, Shares.Bytes) { BatchBytes = PackBytes / 2 };
+
+        InjectedBugs.Run(hasBug ? Mutant.RestampingHoldsBucket : Mutant.None, () => restamping.Run(_cluster.Simulator.TrueMs - 3_600_000));
+
+        Assert.Equal(files, (Replay().Find(Bucket)!.Sealed?.All ?? []).Select(static address => address.File).Distinct().Count());
+    }
+
+    [Fact]
+    public void An_asker_gets_no_page_while_its_pack_has_no_room_and_gets_it_when_it_asks_again()
+    {
+        var (store, outbox, ends) = (Replay(), new Outbox(), new List<int>());
+        var call = new ReplicaCall(new ReplicaSettings(Node.Id, 1), new Prng(1));
+        var jobs = new HistoryJobs(call);
+        var loads = new PackLoads(call, store, jobs);
+        var pages = new SealedPages(call, store, loads, (_, _, end) =>
+        {
+            ends.Add(end);
+            return true;
+        });
+        var (bucket, done) = (store.Find(Bucket)!, 0);
+        while (store.History.Loaded.TryDequeue(out var pack)) store.Find(pack.Address.Bucket)!.Unload(pack);
+        call.Begin(new Now(0, 0), outbox);
+
+        store.Commons.Memory.Add(Shares.FullAt);
+        Ask();
+        Assert.Empty(ends);
+        // One job has measured the pack, and one has given up.
+        Assert.Equal(2, done);
+
+        store.Commons.Memory.Add(-Shares.FullAt);
+        Ask();
+        Assert.Equal([IndexEntry.PrefixOf(_ids.Order().ElementAt(1).Place)], ends);
+        Assert.NotNull(bucket.Find(_ids.Min()));
+
+        void Ask()
+        {
+            pages.OnAsk(new NodeId(9), new RepairAsk(1, Bucket, new DotContext(), null, []));
+            for (var second = 0; second < 10; second++)
+            {
+                while (outbox.Items.OfType<HistoryJob>().ElementAtOrDefault(done) is { } job)
+                {
+                    done++;
+                    jobs.OnDone(job.Run(new HistoryDisk(Node.Disk, 0)));
+                }
+
+                call.Begin(new Now(call.Now.After(TimeSpan.FromSeconds(1)), 0), outbox);
+                loads.Room.Tend();
+            }
+        }
+    }
+
+    private CellStore Replay()
+    {
+        var store = new CellStore(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, Shares.Bytes));
+        store.ReadHistoryFrom(Node.Disk);
+        Assert.Empty(LogInspection.Of(Node.Disk, store.Receiver).Faults);
+        return store;
+    }
+}
