@@ -17,6 +17,9 @@ public sealed partial class Bucket
     /// <summary>Null while nothing was ever sealed.</summary>
     internal SealedPart? Sealed { get; private set; }
 
+    /// <summary>Null unless its pages are coming while memory is short.</summary>
+    internal CopyProgress? Copying { get; set; }
+
     internal bool HasSealed => Sealed is { IsEmpty: false };
 
     /// <summary>With those that are sealed.</summary>

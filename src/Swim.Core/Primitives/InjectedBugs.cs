@@ -573,6 +573,12 @@ internal enum Mutant : byte
     /// <summary>History files are given up when their index is lost.</summary>
     LostIndexLosesHistory,
 
+    /// <summary>Nothing of a bucket is sealed before its last page has come.</summary>
+    PagesAreNotSealed,
+
+    /// <summary>A copy goes on although the memory is full.</summary>
+    CopyFillsMemory,
+
     /// <summary>Adding up the packs of a bucket holds each of them whole.</summary>
     RecountHoldsPacks,
 

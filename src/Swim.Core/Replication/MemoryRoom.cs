@@ -100,6 +100,9 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>True while tasks of the bucket have to wait, or to take turns.</summary>
     public bool IsFull(int bucket) => Find(bucket, static owner => owner.IsFull) is not null;
 
+    /// <summary>True where a member has said that it holds too much to copy more.</summary>
+    public bool IsAtCeiling(NodeId member) => _others.TryGetValue(member, out var other) && other.Report.HeldBytes >= other.Report.Shares.CeilingAt;
+
     /// <summary>What they wait for; null where they may start.</summary>
     public string? WhyWait(int bucket) => Find(bucket, static owner => owner.IsFull) is { } full ? Words(full) : null;
 

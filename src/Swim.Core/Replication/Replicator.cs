@@ -47,7 +47,7 @@ internal sealed class Replicator
         Refusals = new Refusals(call, store, InitialSync, HasCopiedFrom);
         Takeover = new Takeover(call);
         _lacked = new LackedBuckets(call, InitialSync);
-        var supplier = new Supplier(call, store);
+        var supplier = new Supplier(call, store) { IsFull = _memory.IsAtCeiling };
         Repairer = new Repairer(call, store, supplier, InitialSync, Acks, Refusals);
         Settling = new Settling(call, Readiness, InitialSync, _lacked, Repairer);
         Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
@@ -418,6 +418,13 @@ internal sealed class Replicator
 
     private void OnRepairCells(NodeId from, RepairCells cells)
     {
+        if (Repairer.Declines(cells))
+        {
+            // Its sender is to hear how full this node is.
+            _memory.OnPushed(from);
+            return;
+        }
+
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells))) return;
         Repairer.OnCells(from, cells);

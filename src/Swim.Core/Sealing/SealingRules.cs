@@ -1,10 +1,12 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
+using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
 using Swim.Core.Schedules;
 
 namespace Swim.Core.Sealing;
@@ -32,7 +34,7 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
         }
 
         bool MaySealTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= endedByMs && !isInUse(tombstone.Key.Workflow)
-            && tombstone.Dot.Seq <= bucket.Context.SeenUpTo(tombstone.Dot.Writer);
+            && IsSeen(tombstone.Dot, bucket);
     }
 
     /// <summary>True where the workflow's own cells let it go, and it has ended by that time.</summary>
@@ -51,14 +53,24 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
     private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>
         cells.Lineage is not { } lineage || (bucket.Find(lineage.Parent) is not null && bucket.Find(lineage.Root) is not null);
 
-    // So the highest sealed write of each writer tells whether another node has them all.
-    private static bool IsSeen(WorkflowCells cells, Bucket bucket)
+    // So the highest sealed write of each writer tells whether another node has them all. What the sender of pages has seen without a
+    // gap, every owner will see so.
+    private static bool IsSeen(WorkflowCells cells, Bucket bucket) => IsSeen(cells, bucket.Context)
+        || (bucket.Copying is { } copying && !copying.MayGrow(cells.Id) && IsSeen(cells, copying.Theirs) && HasChildren(cells, bucket));
+
+    private static bool IsSeen(WorkflowCells cells, DotContext context)
     {
         foreach (var write in cells.LastWrites)
         {
-            if (write.Seq > bucket.Context.SeenUpTo(write.Writer)) return false;
+            if (write.Seq > context.SeenUpTo(write.Writer)) return false;
         }
 
         return true;
     }
+
+    private static bool IsSeen(Dot write, Bucket bucket) =>
+        write.Seq <= bucket.Context.SeenUpTo(write.Writer) || write.Seq <= bucket.Copying?.Theirs.SeenUpTo(write.Writer);
+
+    // A child on a later page would have to wait for the pack, and one page may have children of many trees.
+    private static bool HasChildren(WorkflowCells cells, Bucket bucket) => cells.ChildIds().All(child => bucket.Find(child) is not null);
 }

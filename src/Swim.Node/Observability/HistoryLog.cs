@@ -45,4 +45,8 @@ internal sealed partial class HistoryLog(ILogger logger)
 
     [LoggerMessage(1061, LogLevel.Information, "The cluster is resumed")]
     public partial void ClusterResumed();
+
+    [LoggerMessage(1062, LogLevel.Warning, "Copying has stopped at bucket {Bucket}: workflows take {HeldMib} of {MemoryMib} MiB and cannot "
+        + "go to the disk. The other owners keep their copies, and this node does not settle. Give it more memory")]
+    public partial void CopyLacksMemory(int bucket, long heldMib, long memoryMib);
 }

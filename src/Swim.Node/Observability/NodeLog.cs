@@ -6,6 +6,7 @@ using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Handoff;
+using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
 using Swim.Node.Sealing;
 
@@ -71,6 +72,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case HistoryLost m: History.Lost(m.Packs, m.Bucket); break;
             case HistoryUnreadable m: History.Unreadable(m.File); break;
             case UnreadableExpired m: History.Expired(m.Workflows, m.Bucket); break;
+            case CopyLacksMemory m: History.CopyLacksMemory(m.Bucket, m.HeldBytes >> 20, m.Bytes >> 20); break;
             case ClusterPauseChanged { IsPaused: true }: History.ClusterPaused(); break;
             case ClusterPauseChanged: History.ClusterResumed(); break;
             case FloorLagging m: FloorLags((long)m.Lag.TotalSeconds); break;

@@ -10,6 +10,7 @@ internal sealed class BucketRepair(int bucket)
     public const int SnapshotsMax = 3;
 
     private int _snapshots;
+    private CellKey? _beforeLast;
 
     public int Bucket => bucket;
 
@@ -25,11 +26,20 @@ internal sealed class BucketRepair(int bucket)
     /// <summary>The other side asked for it at the same time, or was given it, and was sent all that it lacked.</summary>
     public bool HasToldAll { get; private set; }
 
-    /// <summary>Pages came, and the next is not asked for while too many other buckets stream.</summary>
+    /// <summary>Pages came, and the next is not asked for while too many other buckets stream, or while there is no room.</summary>
     public bool IsWaiting { get; set; }
+
+    /// <summary>True where the bucket had no history here when its first page came; null before that.</summary>
+    public bool? IsCopy { get; set; }
+
+    /// <summary>When the last page came.</summary>
+    public long PageTicks { get; set; }
 
     /// <summary>The last key of the pages that were merged; null before the first.</summary>
     public CellKey? After { get; private set; }
+
+    /// <summary>What is fetched ahead of those pages; null unless memory has run short.</summary>
+    public Detours? Detours { get; set; }
 
     /// <summary>What the other had seen when it gave the first of several pages; null while there was no more than one.</summary>
     public DotContext? StreamContext { get; private set; }
@@ -59,7 +69,7 @@ internal sealed class BucketRepair(int bucket)
         var key = page.Frame.Cells[^1].Key;
         if (After is { } after && key <= after) return false;
         StreamContext ??= theirs;
-        After = key;
+        (_beforeLast, After) = (After, key);
         return true;
     }
 
@@ -71,10 +81,17 @@ internal sealed class BucketRepair(int bucket)
     }
 
     /// <summary>Begins at the first page again.</summary>
-    public void Rewind() => (After, StreamContext) = (null, null);
+    public void Rewind() => (After, StreamContext, Detours) = (null, null, null);
+
+    /// <summary>Goes back by the page that has just come.</summary>
+    public void TurnBack() => After = _beforeLast;
 
     /// <summary>Takes over where an exchange with the same node broke off.</summary>
-    public void Resume(BucketRepair broken) => (After, StreamContext, IsWhole) = (broken.After, broken.StreamContext, broken.IsWhole);
+    public void Resume(BucketRepair broken)
+    {
+        (After, StreamContext, IsWhole) = (broken.After, broken.StreamContext, broken.IsWhole);
+        (_beforeLast, Detours, IsCopy) = (broken._beforeLast, broken.Detours, broken.IsCopy);
+    }
 
     /// <summary>Begins to decode; false when the other side began anew too often.</summary>
     public bool TryBegin(IEnumerable<ulong> mine, long snapshot)

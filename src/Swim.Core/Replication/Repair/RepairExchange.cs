@@ -44,6 +44,9 @@ internal sealed class RepairExchange(long number, ulong root)
 
     public SortedDictionary<int, BucketRepair> Pending { get; } = [];
 
+    /// <summary>How many of those await an answer.</summary>
+    public int AskedCount => Pending.Values.Count(static repair => !repair.IsWaiting);
+
     /// <summary>Buckets that somebody waits for. Those that are in the queue go first.</summary>
     public SortedSet<int> Hastened { get; } = [];
 

@@ -92,7 +92,7 @@ internal sealed class Repairer(
         {
             var isDown = call.Placement.IsDown(peer);
             if (!isDown) AskWaiting(peer, exchange);
-            if (!isDown && exchange is { Pending.Count: 0, Queue.Count: > 0 }) GoOnAfterSealing(peer, exchange);
+            if (!isDown && exchange is { AskedCount: 0, Queue.Count: > 0 }) GoOnAfterSealing(peer, exchange);
             if (!isDown && call.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
             if (isDown) _timeouts.OnDown(peer);
             else _timeouts.OnStalled(peer);
@@ -151,6 +151,9 @@ internal sealed class Repairer(
         Continue(from, exchange);
     }
 
+    /// <summary>True for cells that were not asked for and have no room. They count as lost on the way, and this node asks for them later.</summary>
+    public bool Declines(RepairCells cells) => cells is { Request: 0, Frame: { Cells.Count: > 0, Bucket: not Buckets.System } } && _pace.IsFull;
+
     /// <summary>
     /// The cells of an answer, with the context that may be learned once they are merged: none before the last page, and then what the
     /// other had seen at the first, since what changed meanwhile may lie behind. None where this node lacks what the other left out. None either when the answer is not awaited: it may be
@@ -162,7 +165,10 @@ internal sealed class Repairer(
         if (cells.Request != 0 && theirs is not null)
             theirs = Under(from, cells.Frame.Bucket, cells.Request) is { } repair ? repair.LearnedAtEnd(theirs) : null;
         if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) theirs = null;
-        return cells.Frame with { Context = theirs };
+        var frame = cells.Frame with { Context = theirs };
+        if (Under(from, frame.Bucket, cells.Request) is not { } awaited) return frame;
+        if (!cells.Last && !IsBehindAnother(from, awaited)) _pace.BeforeMerge(from, cells.Frame);
+        return awaited.Detours?.Narrow(frame) ?? frame;
     }
 
     /// <summary>Cells were merged by the caller, with the context that <see cref="Settle"/> left of them; goes on.</summary>
@@ -172,8 +178,9 @@ internal sealed class Repairer(
         if (cells is { Request: 0, Last: true } && NoteIfEqual(from, cells, theirs)) Skip(from, cells.Frame.Bucket);
         if (Under(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
         var exchange = Progress(from, repair);
-        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), isCopy: store.Find(repair.Bucket)?.HasSealed != true);
+        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), isCopy: repair.IsCopy ??= store.Find(repair.Bucket)?.HasSealed != true);
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
+        else if (repair.Detours is { After: not null }) OnDetour(from, repair, cells, theirs);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
         else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !IsUnexplained(cells, theirs)) Finish(from, exchange, repair, cells, theirs);
         else if (store.Find(repair.Bucket)!.HasSealed && !InjectedBugs.Is(Mutant.SealedLossIsNotSought)) AskWhole(from, repair);
@@ -198,10 +205,29 @@ internal sealed class Repairer(
 
     private void OnPage(NodeId from, BucketRepair repair, RepairCells page, DotContext theirs)
     {
-        if (!repair.TryTurn(page, theirs)) return;
-        repair.IsWaiting = StreamCount() > _pace.Streams;
-        if (!repair.IsWaiting) AskNext(from, repair);
+        if (repair.TryTurn(page, theirs)) AskOrWait(from, repair, theirs);
     }
+
+    private void OnDetour(NodeId from, BucketRepair repair, RepairCells page, DotContext theirs)
+    {
+        repair.Detours!.OnPage(page);
+        AskOrWait(from, repair, theirs);
+    }
+
+    private void AskOrWait(NodeId peer, BucketRepair repair, DotContext theirs)
+    {
+        var (exchange, isBehind) = (_open[peer], IsBehindAnother(peer, repair));
+        var isOnDetour = !isBehind && _pace.TryDetour(exchange, repair);
+        if (!isBehind && store.Find(repair.Bucket) is { } bucket && (bucket.Copying is not null || _pace.SealsPages))
+            bucket.Copying = new CopyProgress(peer, theirs, repair.After!.Value.Workflow, repair.Detours?.After?.Workflow);
+        repair.PageTicks = call.Now.Ticks;
+        repair.IsWaiting = !isOnDetour && (isBehind || StreamCount() > _pace.Streams || !_pace.MayTurn(exchange, repair));
+        if (!repair.IsWaiting) AskNext(peer, repair);
+    }
+
+    // Until the other's last page is here, this one would send again what is sealed, and each page would wait for its packs.
+    private bool IsBehindAnother(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.Copying is { From: var other } && other != peer
+        && _open.GetValueOrDefault(other)?.Pending.ContainsKey(repair.Bucket) == true;
 
     // Contexts that are equal must mean cells that are.
     private bool IsUnexplained(RepairCells cells, DotContext theirs)
@@ -236,6 +262,7 @@ internal sealed class Repairer(
             if (repair is { IsWhole: true, IsNudged: false } && bucket.Digest != cells.Digest) call.Send(peer, new RepairNudge(repair.Bucket, true));
         }
 
+        store.Find(repair.Bucket)?.Copying = null;
         exchange.Pending.Remove(repair.Bucket);
         initialSync.OnExchanged(peer, repair.Bucket);
         Continue(peer, exchange);
@@ -298,27 +325,46 @@ internal sealed class Repairer(
         repair.Request = ++_requests;
         var seen = repair.IsWhole ? null : store.Find(repair.Bucket)?.Context.Clone();
         var old = repair.After is null ? refusals.ToAskAbout(repair.Bucket) : [];
-        call.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), repair.After, repair.Wants) { Old = old });
+        var after = repair.Detours?.After ?? repair.After;
+        call.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), after, repair.Wants) { Old = old });
     }
 
     private void AskWaiting(NodeId peer, RepairExchange exchange)
     {
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
-            // The peer is silent only because other streams go first.
+            // The peer is silent only because other streams go first, or because there is no room.
             exchange.ProgressTicks = call.Now.Ticks;
             initialSync.Heard(peer);
-            if (StreamCount() >= _pace.Streams || !_pace.MayBegin(exchange)) return;
-            repair.IsWaiting = false;
-            exchange.AskedTicks = call.Now.Ticks;
-            AskNext(peer, repair);
+            if (IsBehindAnother(peer, repair)) continue;
+            if (call.Now.Since(repair.PageTicks) >= CopyPace.Patience && _pace.LacksMemory(repair)) OnStopped(peer, repair);
+            else if (_pace.TryDetourAgain(exchange, repair)) GoOn(peer, exchange, repair);
+            else if (StreamCount() < _pace.Streams && _pace.MayBegin(exchange) && _pace.MayTurn(exchange, repair)) GoOn(peer, exchange, repair);
         }
+    }
+
+    private void GoOn(NodeId peer, RepairExchange exchange, BucketRepair repair)
+    {
+        repair.IsWaiting = false;
+        exchange.AskedTicks = call.Now.Ticks;
+        AskNext(peer, repair);
+    }
+
+    // The same page takes no more memory. It tells what the other has seen by now, so that what has ended meanwhile can be sealed.
+    private void OnStopped(NodeId peer, BucketRepair repair)
+    {
+        _pace.Warn(repair.Bucket);
+        repair.IsWaiting = false;
+        repair.Detours?.GiveUp();
+        repair.TurnBack();
+        AskNext(peer, repair);
     }
 
     // The peer is silent only because this node asks nothing.
     private void GoOnAfterSealing(NodeId peer, RepairExchange exchange)
     {
         initialSync.Heard(peer);
+        if (call.Now.Since(exchange.AskedTicks) >= CopyPace.Patience && _pace.LacksMemory(exchange)) _pace.Warn(exchange.Queue.Keys[0]);
         Continue(peer, exchange);
     }
 

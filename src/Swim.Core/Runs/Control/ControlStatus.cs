@@ -51,6 +51,10 @@ internal static class ControlStatus
         /// <summary>The child that a task follows; null for none.</summary>
         public WorkflowId? ChildIdOf(int task) => (cells.FollowedBy(task, cells.StatusOf(task)) as FollowedChild)?.Id;
 
+        /// <summary>The children that its tasks follow, or have followed last.</summary>
+        public IEnumerable<WorkflowId> ChildIds() =>
+            (cells.Definition?.Tasks ?? []).Select(task => cells.ChildIdOf(task.Index)).OfType<WorkflowId>();
+
         /// <summary>The generation that counts for keys and rounds: that in which its child was started, where it has one.</summary>
         public int RoundOf(int task, TaskStatus status) => (cells.FollowedBy(task, status) as FollowedChild)?.Round ?? status.Generation;
 

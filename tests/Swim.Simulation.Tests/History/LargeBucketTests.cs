@@ -1,0 +1,166 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication.Packs;
+using Swim.Core.Replication.Repair;
+using Xunit;
+using static Swim.Simulation.Tests.History.SealingCluster;
+
+namespace Swim.Simulation.Tests.History;
+
+/// <summary>A node with little memory joins two that have more than that in a single bucket.</summary>
+public sealed class LargeBucketTests
+{
+    private const int Large = 7;
+    private const int Jobs = 200;
+    private const int Mib = 1 << 20;
+
+    private static readonly MemoryShares Small = new(16 * Mib);
+    private static readonly string[] AllKeys = [.. KeysOf(static bucket => bucket == Large).Take(Jobs)];
+    private static readonly string Echo = Succeeds.Replace("1", $"\"{new string('x', 50_000)}\"", StringComparison.Ordinal);
+    private static readonly string Waits = Echo.Replace("}]", """},{"id":"b","wait_for":{"delay":"100s"}}]""", StringComparison.Ordinal);
+
+    private SealingCluster _cluster = null!;
+    private long _memoryBytes;
+    private long _mostBytes;
+
+    private long Warnings => _cluster.Simulator.World.Notices.Of<CopyLacksMemory>();
+
+    private bool IsSettled => _cluster[2].WhyUnsettled is null;
+
+    [Theory]
+    [InlineData(0, 0, Jobs)]
+    [InlineData(1, 5, 100)]
+    [InlineData(1, 60, 12)]
+    [InlineData(3, 20, 12)]
+    public void A_history_that_is_larger_than_the_memory_is_sealed_while_its_pages_come(int loops, int elements, int jobs)
+    {
+        var ids = Join(loops == 0 ? Echo : Loops(loops, elements), AllKeys[..jobs]);
+
+        Assert.True(Watch(() => IsSettled, 25));
+        Assert.InRange(_mostBytes, Small.SealsAt, loops == 0 ? Small.RefusesAt : Small.CeilingAt);
+        Assert.Equal(0, Warnings);
+        HasAll(ids);
+    }
+
+    [Fact]
+    public void Without_that_the_copy_stops_and_without_the_stop_it_fills_the_memory()
+    {
+        Assert.False(InjectedBugs.Run(Mutant.PagesAreNotSealed, () => Settles(Echo)));
+        Assert.True(InjectedBugs.Run(Mutant.CopyFillsMemory, () => Settles(Waits)));
+        Assert.InRange(_mostBytes, Small.Bytes, long.MaxValue);
+
+        bool Settles(string json)
+        {
+            Join(json, AllKeys);
+            return Watch(() => IsSettled, 25);
+        }
+    }
+
+    [Theory]
+    [InlineData(0, Jobs)]
+    [InlineData(1, 12)]
+    public void A_restart_in_the_middle_of_the_copy_fits_and_loses_nothing(int loops, int jobs)
+    {
+        var ids = Join(loops == 0 ? Echo : Loops(loops, elements: 30), AllKeys[..jobs]);
+        Assert.True(Watch(() => _cluster[2].History.Workflows >= ids.Count * (1 + loops) / 2, 25));
+        Assert.True(_cluster[2].IsInInitialSync(Large));
+
+        Restart();
+
+        Assert.True(Watch(() => IsSettled, 120));
+        Assert.InRange(_mostBytes, Small.SealsAt, Small.CeilingAt + Mib);
+        HasAll(ids);
+    }
+
+    [Fact]
+    public void What_cannot_be_sealed_stops_the_copy_with_a_warning_until_it_has_ended()
+    {
+        var ids = Join(Waits, AllKeys);
+
+        foreach (var key in KeysOf(static bucket => bucket != Large).Take(2))
+        {
+            var warnings = Warnings;
+            Assert.True(Watch(() => Warnings > warnings, 40));
+            Assert.InRange(_mostBytes, Small.ShortAt, Small.RefusesAt);
+            Assert.Equal((1, "The node is still copying 1 buckets."), (_cluster[2].InitialSyncCount, _cluster[2].WhyUnsettled));
+            var job = Submission(key);
+            Assert.True(_cluster.Ask(job, node: 2) is Submitted { Acked: AckLevel.K });
+            Assert.True(_cluster.Ask(Get(job.Id) with { Wait = TimeSpan.FromSeconds(5) }, node: 2) is Shown { View.State: WorkflowState.Succeeded });
+            Restart();
+        }
+
+        Assert.True(Watch(() => IsSettled, 120));
+        Assert.InRange(_mostBytes, Small.ShortAt, Small.CeilingAt);
+        _cluster.Run(5);
+        HasAll(ids);
+    }
+
+    [Fact]
+    public void Many_small_buckets_that_cannot_be_sealed_stop_the_copy_too_until_the_node_has_more_memory()
+    {
+        Join(Waits.Replace("100s", "1h", StringComparison.Ordinal), [.. KeysOf(static _ => true).Take(Jobs)]);
+
+        for (var life = 0; life < 2; life++)
+        {
+            var warnings = Warnings;
+            Assert.True(Watch(() => Warnings > warnings, 40));
+            Assert.InRange(_mostBytes, Small.CeilingAt, Small.CeilingAt + Mib);
+            Assert.False(IsSettled);
+            if (life == 1) _memoryBytes *= 4;
+            Restart();
+        }
+
+        Assert.True(Watch(() => IsSettled, 20));
+        Assert.Equal(Jobs, _cluster[2].WorkflowCount);
+    }
+
+    // Each loop is a child, with results of 50 kB.
+    private static string Loops(int loops, int elements)
+    {
+        var tasks = Enumerable.Range(0, loops).Select(number => $$$"""
+            {"id":"t{{{number}}}","foreach":"${{ range({{{elements}}}) }}","tool":"builtin:echo",
+             "arguments":{"value":"$INDEX ${{ join(range(1560).map(i, $RUN.id)) }}"}}
+            """);
+        return $$"""{"tasks":[{{string.Join(',', tasks)}}]}""";
+    }
+
+    private List<WorkflowId> Join(string json, string[] keys)
+    {
+        (_memoryBytes, _mostBytes) = (256 * Mib, 0);
+        _cluster = new SealingCluster(3, joining: 1, world =>
+        {
+            world.Sealing = new SealingOptions { BeginBytes = Mib, Quiet = TimeSpan.FromSeconds(1) };
+            world.Settings = drawn => drawn with { MemoryBytes = _memoryBytes };
+            world.LogSizes = new();
+        });
+        var ids = keys.Select(key => Assert.IsType<Submitted>(_cluster.Ask(Submission(key, json))).Id).ToList();
+        _cluster.Run(4);
+        _memoryBytes = Small.Bytes;
+        _cluster.Join();
+        return ids;
+    }
+
+    private void Restart()
+    {
+        _cluster.Nodes[2].Crash(losesPower: false);
+        _cluster.Nodes[2].Start();
+    }
+
+    private bool Watch(Func<bool> holds, int seconds)
+    {
+        for (var step = 0; step < seconds * 200 && !holds(); step++)
+        {
+            _mostBytes = Math.Max(_mostBytes, _cluster[2].HeldBytes);
+            _cluster.Run(0.005);
+        }
+
+        return holds();
+    }
+
+    private void HasAll(List<WorkflowId> ids)
+    {
+        Assert.Equal(_cluster.OwnBucket(ids[0]).Signature(), _cluster.OwnBucket(ids[0], node: 2).Signature());
+        Assert.All(ids, id => Assert.Equal(WorkflowState.Succeeded, _cluster[2].Peek(id)?.State));
+    }
+}
