@@ -579,6 +579,9 @@ internal enum Mutant : byte
     /// <summary>A copy goes on although the memory is full.</summary>
     CopyFillsMemory,
 
+    /// <summary>A lost page goes unnoticed while another bucket of its exchange waits.</summary>
+    WaitingHidesStall,
+
     /// <summary>Adding up the packs of a bucket holds each of them whole.</summary>
     RecountHoldsPacks,
 

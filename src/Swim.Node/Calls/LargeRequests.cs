@@ -90,10 +90,16 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
             all.Grow(this, bytes);
         }
 
+        /// <summary>The call holds its request no longer.</summary>
+        public void Release()
+        {
+            if (Bytes > 0) all.End(this);
+        }
+
         public void Dispose()
         {
             Answer.Release();
-            if (Bytes > 0) all.End(this);
+            Release();
         }
     }
 }

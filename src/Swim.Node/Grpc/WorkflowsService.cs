@@ -28,6 +28,23 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     public override async Task<SubmitWorkflowResponse> SubmitWorkflow(SubmitWorkflowRequest request, ServerCallContext context)
     {
+        var (answer, id) = await SubmitAsync(request, context).ConfigureAwait(false);
+        if (request.WaitMs == 0) return answer;
+        // The wait may be long, and must keep no other large request out. A request that is counted belongs to this call alone.
+        if (HttpCall.HttpOf(context).Features.Get<LargeRequests.Request>() is { } counted)
+        {
+            request.Document = "";
+            request.InputJson = "";
+            request.Documents.Clear();
+            counted.Release();
+        }
+
+        answer.Ended = await EndOfAsync(NamespaceOf(request.Namespace, context), id, request.WaitMs, context).ConfigureAwait(false);
+        return answer;
+    }
+
+    private async Task<(SubmitWorkflowResponse Answer, WorkflowId Id)> SubmitAsync(SubmitWorkflowRequest request, ServerCallContext context)
+    {
         var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
         CheckWait(request.WaitMs);
@@ -42,14 +59,14 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Trace = read.UsesTrace || NodeSpans.AreWanted ? TraceOf(context) : "",
         };
         var reply = await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false);
-        return new SubmitWorkflowResponse
+        var answer = new SubmitWorkflowResponse
         {
             WorkflowId = reply.Id.ToString(),
             Acked = ProtoMapping.ToProto(reply.Acked),
             Existing = reply.Existing,
             Warnings = { reply.Existing ? [] : _compiler.Warnings(read, inputBytes) },
-            Ended = request.WaitMs > 0 ? await EndOfAsync(@namespace, reply.Id, request.WaitMs, context).ConfigureAwait(false) : null,
         };
+        return (answer, reply.Id);
     }
 
     public override Task<SubmitWorkflowsResponse> SubmitWorkflows(SubmitWorkflowsRequest request, ServerCallContext context) =>

@@ -53,6 +53,22 @@ public sealed class LargeRequestTests
     }
 
     [Fact]
+    public async Task A_submission_that_waits_for_its_end_keeps_no_other_out()
+    {
+        using var node = new LimitedNode();
+        await node.StartAsync();
+        using var channel = GrpcChannel.ForAddress($"http://{node.Address}");
+        var grpc = new V1.Workflows.WorkflowsClient(channel);
+        const string Waits = "tasks: [{ id: a, wait_for: { delay: 1h } }]";
+
+        using var waiting = grpc.SubmitWorkflowAsync(new SubmitWorkflowRequest { Document = Waits, InputJson = InputOf(3 * Mib / 2), WaitMs = 30_000 });
+        while (!waiting.ResponseAsync.IsCompleted && (await node.Client.ListAsync(new())).Workflows.Count == 0) await Task.Delay(100);
+        while (!waiting.ResponseAsync.IsCompleted && await ByGrpcAsync(channel, 100_000) != Accepted) await Task.Delay(100);
+
+        Assert.False(waiting.ResponseAsync.IsCompleted);
+    }
+
+    [Fact]
     public async Task Callers_that_read_more_than_the_heap_at_once_all_get_their_answers()
     {
         using var node = new LimitedNode();

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Repair;
 using Xunit;
@@ -115,6 +116,37 @@ public sealed class LargeBucketTests
         Assert.Equal(Jobs, _cluster[2].WorkflowCount);
     }
 
+    [Fact]
+    public void A_lost_page_is_asked_for_again_while_another_bucket_waits()
+    {
+        Assert.True(Settles());
+        Assert.False(InjectedBugs.Run(Mutant.WaitingHidesStall, Settles));
+
+        bool Settles()
+        {
+            Join(Waits, [.. AllKeys[..36], .. KeysOf(static bucket => bucket == Large + 1).Take(36)]);
+            var losers = new HashSet<int>();
+            _cluster.Simulator.World.OnWire = (node, message) =>
+                message is RepairCells { Last: false } && _cluster[2].HeldBytes >= Small.SealsAt && losers.Add(node)
+                    ? new ClockAsk(0)
+                    : message;
+            return Watch(() => IsSettled, 40);
+        }
+    }
+
+    [Fact]
+    public void Two_that_join_together_do_not_wait_for_each_other_also_after_a_restart_of_both()
+    {
+        var ids = Join(Loops(1, elements: 30), AllKeys[..12], joining: 2);
+        Assert.True(Watch(() => _cluster[2].History.Workflows >= ids.Count / 2, 40));
+
+        Restart(3);
+        Restart(2);
+
+        Assert.True(Watch(() => IsSettled && _cluster[3].WhyUnsettled is null, 120));
+        HasAll(ids);
+    }
+
     // Each loop is a child, with results of 50 kB.
     private static string Loops(int loops, int elements)
     {
@@ -125,11 +157,12 @@ public sealed class LargeBucketTests
         return $$"""{"tasks":[{{string.Join(',', tasks)}}]}""";
     }
 
-    private List<WorkflowId> Join(string json, string[] keys)
+    private List<WorkflowId> Join(string json, string[] keys, int joining = 1)
     {
         (_memoryBytes, _mostBytes) = (256 * Mib, 0);
-        _cluster = new SealingCluster(3, joining: 1, world =>
+        _cluster = new SealingCluster(2 + joining, joining, world =>
         {
+            world.Replicas = 2 + joining;
             world.Sealing = new SealingOptions { BeginBytes = Mib, Quiet = TimeSpan.FromSeconds(1) };
             world.Settings = drawn => drawn with { MemoryBytes = _memoryBytes };
             world.LogSizes = new();
@@ -137,14 +170,14 @@ public sealed class LargeBucketTests
         var ids = keys.Select(key => Assert.IsType<Submitted>(_cluster.Ask(Submission(key, json))).Id).ToList();
         _cluster.Run(4);
         _memoryBytes = Small.Bytes;
-        _cluster.Join();
+        foreach (var node in _cluster.Nodes.TakeLast(joining)) node.Start();
         return ids;
     }
 
-    private void Restart()
+    private void Restart(int node = 2)
     {
-        _cluster.Nodes[2].Crash(losesPower: false);
-        _cluster.Nodes[2].Start();
+        _cluster.Nodes[node].Crash(losesPower: false);
+        _cluster.Nodes[node].Start();
     }
 
     private bool Watch(Func<bool> holds, int seconds)

@@ -32,6 +32,12 @@ internal sealed class BucketRepair(int bucket)
     /// <summary>True where the bucket had no history here when its first page came; null before that.</summary>
     public bool? IsCopy { get; set; }
 
+    /// <summary>True where a page had cells that its sender's context has not seen.</summary>
+    public bool IsFromPartialCopy { get; set; }
+
+    /// <summary>What the last page had of workflows that are new here.</summary>
+    public int NewBytes { get; set; }
+
     /// <summary>When the last page came.</summary>
     public long PageTicks { get; set; }
 

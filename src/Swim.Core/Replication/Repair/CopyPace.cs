@@ -32,8 +32,11 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
     /// <summary>How many buckets of several pages may come at once.</summary>
     public int Streams => HeldBytes < Shares.SealsAt ? Repairer.StreamsMax : 1;
 
-    /// <summary>True where a bucket is to be sealed while its pages come.</summary>
-    public bool SealsPages => HeldBytes >= Shares.SealsAt && !InjectedBugs.Is(Mutant.PagesAreNotSealed);
+    /// <summary>
+    /// True where a bucket is to be sealed while its pages come. A sole owner does not do that: after damage it rebuilds its context from
+    /// its packs, and would claim the writes that it has yet to copy.
+    /// </summary>
+    public bool SealsPages => HeldBytes >= Shares.SealsAt && call.Settings.Replicas > 1 && !InjectedBugs.Is(Mutant.PagesAreNotSealed);
 
     /// <summary>True where nothing more may be copied, whoever sends it.</summary>
     public bool IsFull => HeldBytes >= Shares.CeilingAt && !InjectedBugs.Is(Mutant.CopyFillsMemory);
@@ -56,14 +59,14 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
 
     /// <summary>True where the pages of a bucket have to stop. What one bucket may take leaves room for new work.</summary>
     public bool LacksMemory(BucketRepair repair) => HeldBytes >= Shares.ShortAt && !InjectedBugs.Is(Mutant.CopyFillsMemory)
-        && (IsFull || CopiedBytesOf(repair.Bucket, except: null) >= Shares.ShortAt);
+        && ((IsFull && repair.NewBytes > 0) || CopiedBytesOf(repair.Bucket, except: null) >= Shares.ShortAt);
 
     /// <summary>True where the pages have to stop, and a detour is under way or begins that can make room again.</summary>
     public bool TryDetour(RepairExchange exchange, BucketRepair repair)
     {
         if (IsFull) repair.Detours?.GiveUp();
         if (repair.Detours?.After is not null) return true;
-        if (IsFull || !store.History.CanSeal || WaitsForDisk(exchange) || !LacksMemory(repair)) return false;
+        if (IsFull || !SealsPages || !store.History.CanSeal || WaitsForDisk(exchange) || !LacksMemory(repair)) return false;
         var bucket = store.Find(repair.Bucket)!;
         // With the tree that becomes whole, that is still below the ceiling.
         var othersBytesMax = Shares.ShortAt + (Shares.OfBatch / 2);
@@ -87,6 +90,16 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
         var sinceTicks = known.HeldUpSinceTicks ?? call.Now.Ticks;
         bucket.Copying = known with { From = from, Theirs = theirs, HeldUpSinceTicks = sinceTicks };
         if (call.Now.Since(sinceTicks) >= Patience) Warn(page.Bucket);
+    }
+
+    /// <summary>What a page has of workflows that are new here. Tombstones and the ends of known ones are what empties a full node.</summary>
+    public int NewBytesOf(DeltaFrame page)
+    {
+        var bucket = store.Find(page.Bucket);
+        return page.Cells.Where(static cell => cell.Key.Kind != CellKind.Tombstone)
+            .GroupBy(static cell => cell.Key.Workflow)
+            .Where(cells => bucket?.Find(cells.Key) is not { } known || IsNew(known, bucket))
+            .Sum(static cells => cells.Sum(DeltaFrame.BytesOf));
     }
 
     /// <summary>Tells the operator that copying has stopped, unless that was just done.</summary>

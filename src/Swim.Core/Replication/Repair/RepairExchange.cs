@@ -53,16 +53,16 @@ internal sealed class RepairExchange(long number, ulong root)
     /// <summary>How many buckets are asked for at once.</summary>
     public int Window { get; private set; } = Repairer.Window;
 
-    /// <summary>The size of the pages that have come for buckets without history here.</summary>
+    /// <summary>The size of the new workflows that have come for buckets without history here.</summary>
     public long CopiedBytes { get; private set; }
 
     /// <summary>When a bucket was last begun, or went on after waiting.</summary>
     public long AskedTicks { get; set; }
 
     /// <summary>A page came. Where pages are large, few are asked for: what else the two nodes say waits behind them.</summary>
-    public void OnPage(int bytes, bool isCopy)
+    public void OnPage(int bytes, int copiedBytes)
     {
-        if (isCopy) CopiedBytes += bytes;
+        CopiedBytes += copiedBytes;
         Window = Math.Clamp(WindowBytes / Math.Max(1, bytes), WindowMin, Repairer.Window);
     }
 

@@ -167,6 +167,8 @@ internal sealed class Repairer(
         if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) theirs = null;
         var frame = cells.Frame with { Context = theirs };
         if (Under(from, frame.Bucket, cells.Request) is not { } awaited) return frame;
+        awaited.NewBytes = _pace.NewBytesOf(cells.Frame);
+        awaited.IsFromPartialCopy |= !cells.Last && cells.Frame.Cells.Any(cell => cells.Frame.Context?.Contains(cell.Dot) == false);
         if (!cells.Last && !IsBehindAnother(from, awaited)) _pace.BeforeMerge(from, cells.Frame);
         return awaited.Detours?.Narrow(frame) ?? frame;
     }
@@ -178,7 +180,8 @@ internal sealed class Repairer(
         if (cells is { Request: 0, Last: true } && NoteIfEqual(from, cells, theirs)) Skip(from, cells.Frame.Bucket);
         if (Under(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
         var exchange = Progress(from, repair);
-        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), isCopy: repair.IsCopy ??= store.Find(repair.Bucket)?.HasSealed != true);
+        repair.IsCopy ??= store.Find(repair.Bucket)?.HasSealed != true;
+        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), copiedBytes: repair.IsCopy == true ? repair.NewBytes : 0);
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
         else if (repair.Detours is { After: not null }) OnDetour(from, repair, cells, theirs);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
@@ -226,8 +229,10 @@ internal sealed class Repairer(
     }
 
     // Until the other's last page is here, this one would send again what is sealed, and each page would wait for its packs.
+    // A sender that is still copying the bucket itself holds up none that has all of it.
     private bool IsBehindAnother(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.Copying is { From: var other } && other != peer
-        && _open.GetValueOrDefault(other)?.Pending.ContainsKey(repair.Bucket) == true;
+        && _open.GetValueOrDefault(other)?.Pending.GetValueOrDefault(repair.Bucket) is { } first
+        && (!first.IsFromPartialCopy || repair.IsFromPartialCopy);
 
     // Contexts that are equal must mean cells that are.
     private bool IsUnexplained(RepairCells cells, DotContext theirs)
@@ -262,7 +267,8 @@ internal sealed class Repairer(
             if (repair is { IsWhole: true, IsNudged: false } && bucket.Digest != cells.Digest) call.Send(peer, new RepairNudge(repair.Bucket, true));
         }
 
-        store.Find(repair.Bucket)?.Copying = null;
+        if (store.Find(repair.Bucket) is { Copying: { } copying } copied && (copying.From == peer || copied.Context.Covers(copying.Theirs)))
+            copied.Copying = null;
         exchange.Pending.Remove(repair.Bucket);
         initialSync.OnExchanged(peer, repair.Bucket);
         Continue(peer, exchange);
@@ -333,8 +339,8 @@ internal sealed class Repairer(
     {
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
-            // The peer is silent only because other streams go first, or because there is no room.
-            exchange.ProgressTicks = call.Now.Ticks;
+            // The peer is silent only because other streams go first, or because there is no room, unless it owes an answer.
+            if (exchange.AskedCount == 0 || InjectedBugs.Is(Mutant.WaitingHidesStall)) exchange.ProgressTicks = call.Now.Ticks;
             initialSync.Heard(peer);
             if (IsBehindAnother(peer, repair)) continue;
             if (call.Now.Since(repair.PageTicks) >= CopyPace.Patience && _pace.LacksMemory(repair)) OnStopped(peer, repair);
@@ -346,6 +352,7 @@ internal sealed class Repairer(
     private void GoOn(NodeId peer, RepairExchange exchange, BucketRepair repair)
     {
         repair.IsWaiting = false;
+        exchange.ProgressTicks = call.Now.Ticks;
         exchange.AskedTicks = call.Now.Ticks;
         AskNext(peer, repair);
     }
@@ -357,6 +364,7 @@ internal sealed class Repairer(
         repair.IsWaiting = false;
         repair.Detours?.GiveUp();
         repair.TurnBack();
+        _open[peer].ProgressTicks = call.Now.Ticks;
         AskNext(peer, repair);
     }
 
