@@ -45,7 +45,16 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
-    public void Without_that_the_copy_stops_and_without_the_stop_it_fills_the_memory()
+    public void The_senders_read_a_large_pack_only_when_its_pages_are_next()
+    {
+        Join(Loops(loops: 1, elements: 60), AllKeys[..6]);
+
+        Assert.True(Watch(() => _cluster[2].HeldBytes > 2 * Mib, 25));
+        Assert.All([_cluster[0], _cluster[1]], static sender => Assert.InRange(sender.History.PacksRead, 0, 1));
+    }
+
+    [Fact]
+    public void Without_sealing_the_copy_stops_and_without_the_stop_it_fills_the_memory()
     {
         Assert.False(InjectedBugs.Run(Mutant.PagesAreNotSealed, () => Settles(Echo)));
         Assert.True(InjectedBugs.Run(Mutant.CopyFillsMemory, () => Settles(Waits)));

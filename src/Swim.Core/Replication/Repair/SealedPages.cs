@@ -23,9 +23,15 @@ internal sealed class SealedPages(ReplicaCall call, CellStore store, PackLoads l
     public void OnAsk(NodeId from, RepairAsk ask)
     {
         var isNew = !_questions.ContainsKey((from, ask.Bucket));
-        _questions[(from, ask.Bucket)] = new Question(ask);
+        var question = new Question(ask);
+        if (isNew && GoesOnInLargeWorkflow(ask) && TryAnswer(from, question, new PacksRead([], [], []))) return;
+        _questions[(from, ask.Bucket)] = question;
         if (isNew) Read(from, ask.Bucket);
     }
+
+    // Each of its pages would otherwise load one more pack that is not needed yet, until they have filled the memory.
+    private bool GoesOnInLargeWorkflow(RepairAsk ask) =>
+        ask.After is { } after && store.Find(ask.Bucket)?.Find(after.Workflow)?.HeldBytes > DeltaFrame.CellsBytesMax;
 
     private void Read(NodeId from, int bucket)
     {
