@@ -582,6 +582,9 @@ internal enum Mutant : byte
     /// <summary>A lost page goes unnoticed while another bucket of its exchange waits.</summary>
     WaitingHidesStall,
 
+    /// <summary>A large pack is read although a replay would have no room for it.</summary>
+    PackIgnoresReplay,
+
     /// <summary>Adding up the packs of a bucket holds each of them whole.</summary>
     RecountHoldsPacks,
 

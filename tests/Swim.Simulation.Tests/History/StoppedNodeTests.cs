@@ -122,6 +122,29 @@ public sealed class StoppedNodeTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_large_pack_waits_for_the_checkpoint_without_which_a_replay_would_not_hold_it(bool hasBug)
+    {
+        var (store, outbox) = (Replay(), new Outbox());
+        var call = new ReplicaCall(new ReplicaSettings(Node.Id, 1), new Prng(1));
+        var room = new PackRoom(call, store, new HistoryJobs(call));
+        call.Begin(new Now(0, 0), outbox);
+        store.History.FreedBytes = Shares.FullAt;
+
+        var waits = InjectedBugs.Run(hasBug ? Mutant.PackIgnoresReplay : Mutant.None, () =>
+        {
+            room.Wait(new ReadPacks([store.Find(Bucket)!.Sealed!.All.First()], long.MaxValue), PackBytes, static _ => { });
+            return !outbox.Items.OfType<ReadPacks>().Any();
+        });
+        store.History.FreedBytes = 0;
+        room.Tend();
+
+        Assert.Equal(!hasBug, waits);
+        Assert.Equal(PackBytes, Assert.Single(outbox.Items.OfType<ReadPacks>()).RoomBytes);
+    }
+
     private CellStore Replay()
     {
         var store = new CellStore(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, Shares.Bytes));

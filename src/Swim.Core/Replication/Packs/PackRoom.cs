@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Packs;
 
@@ -16,6 +17,10 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
     private long _lastReadTicks;
 
     private MemoryShares Shares => store.Commons.Shares;
+
+    // A replay would hold what was sealed since the last checkpoint beside a pack that changes. From this much on, a checkpoint is due.
+    private long UnsavedBytes =>
+        store.History.FreedBytes >= Shares.OfCheckpoint && !InjectedBugs.Is(Mutant.PackIgnoresReplay) ? store.History.FreedBytes : 0;
 
     /// <summary>Runs one of so many jobs that share a buffer. Where its result <see cref="PacksRead.LacksRoom"/>, it may <see cref="Wait"/>.</summary>
     public void Try(ReadPacks job, int atOnce, Action<PacksRead?> then) => jobs.Start(job with { RoomBytes = Shares.OfBuffer / atOnce }, then);
@@ -47,7 +52,7 @@ internal sealed class PackRoom(ReplicaCall call, CellStore store, HistoryJobs jo
 
     // Even a full node reads a small pack, since deleting it needs that.
     private bool Fits(Waiter waiter) =>
-        store.Commons.Memory.Bytes + waiter.Bytes <= Shares.FullAt || store.History.ReadBytes + waiter.Bytes <= Shares.OfBuffer;
+        store.Commons.Memory.Bytes + UnsavedBytes + waiter.Bytes <= Shares.FullAt || store.History.ReadBytes + waiter.Bytes <= Shares.OfBuffer;
 
     private bool IsInVain(Waiter waiter) => call.Now.Since(Math.Max(waiter.SinceTicks, _lastReadTicks)) >= Patience;
 
