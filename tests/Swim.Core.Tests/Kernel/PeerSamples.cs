@@ -163,10 +163,13 @@ internal static class PeerSamples
     public static IEnumerable<PeerMessage> OfLevelFour()
     {
         var late = new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 10, 20)) { IsLate = true };
+        var withGap = new DotContext();
+        withGap.AddRange(5, 3, 9);
         return
         [
             new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
             new WorkflowsRefused(17, [Workflow]) { Origins = ulong.MaxValue },
+            new RepairAsk(1, 17, withGap, null, []),
             new MemoryReport(1L << 36, 1) { CanSeal = true },
             new MemoryReport(1L << 36, 1) { AwaitsCheckpoint = true },
             new Forward(1, new BackupCommand(17, 0) { SkipsUnreadable = true }),
