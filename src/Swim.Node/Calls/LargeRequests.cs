@@ -2,7 +2,6 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Swim.Core.Cells;
-using Swim.Node.Api;
 using Swim.Node.Hosting;
 
 namespace Swim.Node.Calls;
@@ -22,9 +21,9 @@ internal sealed class LargeRequests(MemoryShares shares, long heapBytes)
     private readonly Lock _gate = new();
     private long _bytes;
 
-    public async Task InvokeAsync(HttpContext http, RequestDelegate next)
+    public async Task InvokeAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
-        if (ApiMethods.RuleOf(http.GetEndpoint()).Audience != Audience.Users)
+        if (rule.Audience != Audience.Users)
         {
             await next(http).ConfigureAwait(false);
             return;

@@ -347,7 +347,8 @@ public sealed class NodeHost : IAsyncDisposable
         if (_security is not null) Guard(_security);
         _web.Use(HttpFailures.InvokeAsync);
         _web.Use(new HostGuard(_options).InvokeAsync);
-        _web.Use(new LargeRequests(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes).InvokeAsync);
+        var large = new LargeRequests(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        _web.Use((http, next) => large.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next));
         _web.MapGrpcService<WorkflowsService>();
         _web.MapGrpcService<ClusterService>();
         _web.MapGrpcService<PeerService>();
