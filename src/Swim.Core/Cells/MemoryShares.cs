@@ -50,6 +50,9 @@ public readonly record struct MemoryShares(long Bytes)
     /// <summary>The same for the results of the workflow that goes on while the others wait.</summary>
     internal long CeilingAt => Bytes / 4 * 3;
 
+    /// <summary>One that holds so much drops even the pages of repair that it has asked for, if they have new workflows.</summary>
+    internal long DropsPagesAt => Bytes / 16 * 13;
+
     /// <summary>What one workflow may hold with its children.</summary>
     public long OfWorkflow => Bytes / 4;
 

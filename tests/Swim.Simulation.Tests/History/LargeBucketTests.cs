@@ -126,6 +126,20 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    public void Restarts_of_a_node_whose_copy_has_stopped_do_not_fill_it()
+    {
+        Join(Waits.Replace("100s", "1h", StringComparison.Ordinal), [.. KeysOf(static _ => true).Take(Jobs)]);
+
+        for (var life = 0; life < 12; life++)
+        {
+            Watch(static () => false, 3);
+            Restart();
+        }
+
+        Assert.InRange(_mostBytes, Small.DropsPagesAt, Small.DropsPagesAt + (Mib / 2));
+    }
+
+    [Fact]
     public void A_lost_page_is_asked_for_again_while_another_bucket_waits()
     {
         Assert.True(Settles());

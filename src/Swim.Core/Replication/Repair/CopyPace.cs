@@ -92,6 +92,14 @@ internal sealed class CopyPace(ReplicaCall call, CellStore store)
         if (call.Now.Since(sinceTicks) >= Patience) Warn(page.Bucket);
     }
 
+    /// <summary>True, with a warning, where a page must not be merged. Each new exchange of a full node would otherwise bring one more.</summary>
+    public bool Refuses(DeltaFrame page)
+    {
+        if (HeldBytes < Shares.DropsPagesAt || InjectedBugs.Is(Mutant.CopyFillsMemory) || NewBytesOf(page) == 0) return false;
+        Warn(page.Bucket);
+        return true;
+    }
+
     /// <summary>What a page has of workflows that are new here. Tombstones and the ends of known ones are what empties a full node.</summary>
     public int NewBytesOf(DeltaFrame page)
     {
