@@ -8,8 +8,8 @@ namespace Swim.Node.Calls;
 
 /// <summary>
 /// Bounds the large requests that a node holds at once, from their first bytes to their answer. A request is refused and does not wait,
-/// since unread HTTP/2 streams would use up the window of their connection. Only bytes that have arrived count, so a slow sender keeps
-/// nobody out. Thread-safe.
+/// since unread HTTP/2 streams would use up the window of their connection. Only bytes that have arrived count, and not the length
+/// that a sender announces. Thread-safe.
 /// </summary>
 /// <param name="shares">While the other requests fill a buffer, a large one is refused.</param>
 /// <param name="heapBytes">What the whole process may use.</param>

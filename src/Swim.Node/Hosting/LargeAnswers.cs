@@ -1,4 +1,3 @@
-using System.Threading.RateLimiting;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 
@@ -8,39 +7,28 @@ namespace Swim.Node.Hosting;
 /// Bounds the large answers on their way to callers. Nobody knows the size of an answer before it is made. So one that finds no room is
 /// dropped, and its call waits for that much room and reads again. Thread-safe.
 /// </summary>
-#pragma warning disable CA1001 // The limiter holds nothing but memory.
 internal sealed class LargeAnswers(MemoryShares shares)
-#pragma warning restore CA1001
 {
-    private const int BytesPerPermit = 1_024;
-
     // About what a task has in an answer beside its output.
     private const int TaskBytes = 128;
 
-    private readonly ConcurrencyLimiter _permits = new(new ConcurrencyLimiterOptions
-    {
-        PermitLimit = PermitsOf(shares.OfBuffer),
-        QueueLimit = int.MaxValue,
-        QueueProcessingOrder = QueueProcessingOrder.OldestFirst,
-    });
+    private readonly ByteLimiter _room = new(shares.OfBuffer);
 
     /// <summary>Gives the reply where it is small or gets room, and else a <see cref="Withheld"/>.</summary>
     public Reply Admit(Reply reply, AnswerLease holder)
     {
         var bytes = BytesOf(reply);
         if (bytes < MemoryShares.LargeValueBytes) return reply;
-        var permits = PermitsOf(Math.Min(shares.WeightOf(bytes), shares.OfBuffer));
-        var lease = _permits.AttemptAcquire(permits);
-        if (!lease.IsAcquired) return new Withheld(permits);
+        var weight = shares.WeightOf(bytes);
+        var lease = _room.AttemptAcquire(weight);
+        if (!lease.IsAcquired) return new Withheld(weight);
         holder.Keep(lease);
         return reply;
     }
 
     /// <summary>Waits until there is room for the answer.</summary>
     public async Task WaitAsync(Withheld answer, AnswerLease holder, CancellationToken cancel) =>
-        holder.Keep(await _permits.AcquireAsync(answer.Permits, cancel).ConfigureAwait(false));
-
-    private static int PermitsOf(long bytes) => (int)Math.Clamp(bytes / BytesPerPermit, 1, int.MaxValue / 2);
+        holder.Keep(await _room.AcquireAsync(answer.Weight, cancel).ConfigureAwait(false));
 
     private static long BytesOf(Reply reply) => reply switch
     {
@@ -53,5 +41,5 @@ internal sealed class LargeAnswers(MemoryShares shares)
     private static long BytesOf(TaskView task) => TaskBytes + task.Output.Length + (task.Failure?.Message.Length ?? 0);
 
     /// <summary>Stands for an answer that was dropped.</summary>
-    internal sealed record Withheld(int Permits) : Reply;
+    internal sealed record Withheld(long Weight) : Reply;
 }

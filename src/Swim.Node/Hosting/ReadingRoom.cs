@@ -1,5 +1,4 @@
 using System.Text;
-using System.Threading.RateLimiting;
 using Swim.Core.Cells;
 using Swim.Core.Workflows.Documents;
 
@@ -9,20 +8,12 @@ namespace Swim.Node.Hosting;
 /// The memory for documents while they are checked, which is many times their size. Calls that do not fit together wait their turn. Of
 /// any thread.
 /// </summary>
-#pragma warning disable CA1001 // The limiter holds nothing but memory.
 internal sealed class ReadingRoom(MemoryShares shares)
-#pragma warning restore CA1001
 {
     // A document is there as a tree, as a definition, and as the definition that is read back from its stored form.
     private const int Copies = 2;
-    private const int BytesPerPermit = 1_024;
 
-    private readonly ConcurrencyLimiter _permits = new(new ConcurrencyLimiterOptions
-    {
-        PermitLimit = PermitsFor(shares.OfWork),
-        QueueLimit = int.MaxValue,
-        QueueProcessingOrder = QueueProcessingOrder.OldestFirst,
-    });
+    private readonly ByteLimiter _room = new(shares.OfWork);
 
     /// <summary>What these texts need together; JSON or YAML.</summary>
     public static long BytesFor(IEnumerable<string> texts) => Copies * texts.Sum(static text =>
@@ -41,7 +32,5 @@ internal sealed class ReadingRoom(MemoryShares shares)
 
     /// <summary>Waits for room, which is taken until the result is disposed of.</summary>
     public async ValueTask<IDisposable> EnterAsync(long bytes, CancellationToken cancel) =>
-        await _permits.AcquireAsync(PermitsFor(Math.Min(bytes, shares.OfWork)), cancel).ConfigureAwait(false);
-
-    private static int PermitsFor(long bytes) => (int)Math.Clamp(bytes / BytesPerPermit, 1, int.MaxValue / 2);
+        await _room.AcquireAsync(bytes, cancel).ConfigureAwait(false);
 }
