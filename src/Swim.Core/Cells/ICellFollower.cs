@@ -6,6 +6,6 @@ internal interface ICellFollower
     /// <summary>A cell under that key was put or taken out.</summary>
     void OnCell(in CellKey key);
 
-    /// <summary>The cells are held here no longer.</summary>
-    void OnTaken();
+    /// <summary>The cells are held here no longer, and that many bytes count as free.</summary>
+    void OnTaken(long freedBytes);
 }

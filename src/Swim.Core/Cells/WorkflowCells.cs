@@ -120,10 +120,11 @@ public sealed partial class WorkflowCells
     internal void OnTaken()
     {
         _commons.Loans.OnTaken(this);
-        Charge(-_heldBytes);
+        var freedBytes = _heldBytes;
+        Charge(-freedBytes);
         if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
         _isTaken = true;
-        Follower?.OnTaken();
+        Follower?.OnTaken(freedBytes);
     }
 
     /// <summary>A pass over all workflows is done with this one.</summary>

@@ -151,10 +151,10 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     }
 
     /// <inheritdoc/>
-    public void OnTaken()
+    public void OnTaken(long freedBytes)
     {
         IsGone = true;
-        _table?.Remove(this);
+        _table?.Remove(this, freedBytes);
     }
 
     private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);

@@ -18,12 +18,17 @@ internal sealed class RunTable
     // Deriving so few tasks again costs less than the collector's copying of their states.
     private const int FewTasksMax = 32;
 
+    // Runs that are gone leave the lists once they hold this much, and so much for each entry that the pass over the lists is paid for.
+    private const long GoneBytesMin = 256 << 10;
+    private const long GoneBytesPerEntry = 64;
+
     private readonly SortedSet<Placed> _placed = [];
     private readonly SortedSet<WorkflowId> _open = [];
     private List<DerivedRun> _moved = [];
     private List<DerivedRun> _ended = [];
     private List<DerivedRun> _resting = [];
     private long _restAt;
+    private long _goneBytes;
     private bool _hasLooked;
 
     /// <summary>How many workflows are held.</summary>
@@ -104,7 +109,7 @@ internal sealed class RunTable
     /// <summary>The run changed, or its states are made: it is looked at before anybody asks which are open.</summary>
     public void Note(DerivedRun run)
     {
-        if (run.IsMoved) return;
+        if (run.IsMoved || run.IsGone) return;
         run.IsMoved = true;
         _moved.Add(run);
     }
@@ -118,11 +123,22 @@ internal sealed class RunTable
     }
 
     /// <summary>The workflow is held no longer.</summary>
-    public void Remove(DerivedRun run)
+    public void Remove(DerivedRun run, long freedBytes)
     {
         Count--;
         _placed.Remove(PlaceOf(run));
         _open.Remove(run.Cells.Id);
+        _goneBytes += freedBytes;
+        if (_goneBytes >= GoneBytesMin + (GoneBytesPerEntry * (_moved.Count + _ended.Count + _resting.Count))) ReleaseGone();
+    }
+
+    // Their memory counts as free already, and may be given to a pack long before the next round would drop them.
+    private void ReleaseGone()
+    {
+        _moved.RemoveAll(static run => run.IsGone);
+        _ended.RemoveAll(static run => run.IsGone);
+        _resting.RemoveAll(static run => run.IsGone);
+        _goneBytes = 0;
     }
 
     private static Placed PlaceOf(DerivedRun run) => new(new ListPlace(run.Created, run.Cells.Id), run);

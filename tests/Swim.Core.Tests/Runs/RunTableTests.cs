@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -33,6 +34,20 @@ public sealed class RunTableTests
         Assert.NotNull(first.Definition);
         Assert.Same(first.Definition, second.Definition);
         Assert.NotSame(first.Definition, other.Definition);
+    }
+
+    [Theory]
+    [InlineData("changed")]
+    [InlineData("ended")]
+    [InlineData("about to rest")]
+    public void A_large_run_that_counts_as_freed_is_garbage_at_once(string stage)
+    {
+        var cells = TakeLargeRun(stage);
+
+        GC.Collect();
+
+        Assert.False(cells.IsAlive);
+        Assert.Equal(0, _table.Count);
     }
 
     [Fact]
@@ -97,6 +112,20 @@ public sealed class RunTableTests
         var value = new DefinitionValue("default", key, AckLevel.K, Blob.Of(submit.Definition), Blob.Of(default));
         _store.Write(_node, Timestamp(), new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
         return _store.Find(submit.Id)!;
+    }
+
+    // It is a method of its own, so that no local variable of the test keeps the cells.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference TakeLargeRun(string stage)
+    {
+        var cells = Submit(Document, "1");
+        cells.Charge(1 << 20);
+        Assert.NotNull(cells.Run);
+        Fail(cells);
+        if (stage != "changed") Assert.Empty(_table.Open);
+        if (stage == "about to rest") _table.Tend(new Now(1, 1));
+        cells.Home!.Take(cells.Id);
+        return new WeakReference(cells);
     }
 
     private void Fail(WorkflowCells cells)
