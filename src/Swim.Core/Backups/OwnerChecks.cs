@@ -65,14 +65,17 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
         var others = InjectedBugs.Is(Mutant.BackupSkipsStandIns)
             ? Array.FindAll(call.Placement.ActingOwners(check.Bucket), owner => owner != call.Self)
             : [.. call.Placement.LivePeers];
+        var isOver = call.Now.Ticks >= check.UntilTicks;
+        var hasAll = others.All(owner => HasAllOf(check, owner));
+        // Every turn comes here, and mostly finds an answer still missing.
+        if (!isOver && !hasAll && call.Now.Ticks < check.AskTicks) return;
         var missing = homes.Where(owner => !IsVouchedFor(check, owner))
             .Union(call.Placement.OtherHolders.Where(call.Placement.IsDown))
             .Union(others.Where(other => !HasAllOf(check, other)))
             .ToArray();
         var isEnough = homes.Contains(call.Self) && missing.Length <= 1 && !missing.Contains(call.Self)
             && missing.Intersect(homes).All(owner => IsDispensable(check, owner));
-        var isOver = call.Now.Ticks >= check.UntilTicks;
-        if (isOver || (isEnough && others.All(owner => HasAllOf(check, owner))))
+        if (isOver || (isEnough && hasAll))
         {
             _checks.Remove(check.Request);
             check.Then(isEnough ? null : Refusal(missing));

@@ -44,10 +44,12 @@ public sealed class Placement
     public ulong Epoch => EpochOf(Self);
 
     /// <summary>Every member that is up, but for this node, ascending.</summary>
-    public IEnumerable<NodeId> LivePeers => _members.Members.Values.Where(member => member.IsLive && member.Id != Self).Select(member => member.Id);
+    public IEnumerable<NodeId> LivePeers => field ??=
+        [.. _members.Members.Values.Where(member => member.IsLive && member.Id != Self).Select(member => member.Id)];
 
     /// <summary>Every other member that may hold something, down or not: those on the ring and those that leave.</summary>
-    public IEnumerable<NodeId> OtherHolders => _members.Members.Values.Where(member => member.State != MemberState.Left && member.Id != Self).Select(member => member.Id);
+    public IEnumerable<NodeId> OtherHolders => field ??=
+        [.. _members.Members.Values.Where(member => member.State != MemberState.Left && member.Id != Self).Select(member => member.Id)];
 
     /// <summary>
     /// How many owners make level K: min(2, members), down or not. A node that takes all others for dead does not promise with its one disk what two were

@@ -16,7 +16,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
     private static readonly TimeSpan Patience = Readiness.SlowMemberPatience;
 
     private readonly SortedDictionary<NodeId, Wait> _waits = [];
-    private readonly SortedDictionary<int, Progress> _buckets = [];
+    private readonly Dictionary<int, Progress> _buckets = [];
     private readonly List<int> _done = [];
 
     /// <summary>How many buckets there are.</summary>
@@ -57,7 +57,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         var now = call.Placement;
         var asked = new SortedSet<NodeId>();
         if (previous is not null && previous.Map == now.Map) return asked;
-        foreach (var bucket in _buckets.Keys.Where(bucket => !now.Map.IsHomeOwner(bucket, call.Self)).ToList()) Forget(bucket);
+        foreach (var bucket in _buckets.Keys.Where(bucket => !now.Map.IsHomeOwner(bucket, call.Self)).Order().ToList()) Forget(bucket);
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
             var isMine = now.Map.IsHomeOwner(bucket, call.Self);
@@ -134,6 +134,7 @@ internal sealed class InitialSync(ReplicaCall call, CellStore store)
         }
 
         _done.Clear();
+        if (_buckets.Count == 0) _buckets.TrimExcess();
         return done;
     }
 
