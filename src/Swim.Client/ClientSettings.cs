@@ -1,6 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
-using Swim.Core.Workflows;
+using Swim.Client.Syntax;
 
 namespace Swim.Client;
 

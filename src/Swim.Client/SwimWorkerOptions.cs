@@ -1,7 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Swim.Core.Workflows.Tools;
+using Swim.Client.Syntax;
 
 namespace Swim.Client;
 

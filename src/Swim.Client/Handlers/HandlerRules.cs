@@ -2,8 +2,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Tools;
+using Swim.Client.Syntax;
 
 namespace Swim.Client.Handlers;
 

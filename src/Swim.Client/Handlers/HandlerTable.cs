@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Swim.Client.Syntax;
 using Swim.Client.Values;
-using Swim.Core.Workflows.Tools;
 
 namespace Swim.Client.Handlers;
 

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
+using Swim.Client.Syntax;
 using Swim.Client.Values;
-using Swim.Core.Workflows.Tools;
 using Swim.V1;
 
 namespace Swim.Client.Jobs;

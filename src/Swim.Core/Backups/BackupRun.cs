@@ -39,7 +39,7 @@ public sealed class BackupRun
     }
 
     /// <summary>Begins a file that may lack the ended workflows that no running owner can read.</summary>
-    public BackupRun(BackupHead head, bool skipsUnreadable)
+    internal BackupRun(BackupHead head, bool skipsUnreadable)
     {
         _skipsUnreadable = skipsUnreadable;
         // No owner writes while its clock is further behind.
@@ -63,7 +63,7 @@ public sealed class BackupRun
     public long Workflows { get; private set; }
 
     /// <summary>How many unreadable workflows the finished buckets lack, children included.</summary>
-    public long LeftOut { get; private set; }
+    internal long LeftOut { get; private set; }
 
     /// <summary>Takes the next command. Each gets one call of <see cref="OnReply"/>, in any order.</summary>
     public bool TryTakeAsk([NotNullWhen(true)] out Command? command)

@@ -7,7 +7,7 @@ namespace Swim.Core.Backups;
 public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
 {
     /// <summary>When it ended, by the clock of the node that made it.</summary>
-    public long EndedMs { get; init; } = LatestMs;
+    internal long EndedMs { get; init; } = LatestMs;
 
     /// <summary>Reads all of <paramref name="file"/>, and tells <paramref name="onProgress"/> how many bytes were read.</summary>
     /// <exception cref="BackupException">It is damaged, cut short, or not a backup that this version can restore.</exception>

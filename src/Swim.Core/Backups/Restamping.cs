@@ -12,7 +12,7 @@ namespace Swim.Core.Backups;
 /// <summary>What restamping has done.</summary>
 /// <param name="Cells">How many cells got a new timestamp.</param>
 /// <param name="AheadMs">How far the latest timestamp was in the future; 0 where none was, and nothing was changed.</param>
-public sealed record Restamped(long Cells, long AheadMs);
+internal sealed record Restamped(long Cells, long AheadMs);
 
 /// <summary>
 /// Gives new timestamps to what a stopped node has stamped in the future. One checkpoint makes the change, so after a crash on the way it
@@ -21,7 +21,7 @@ public sealed record Restamped(long Cells, long AheadMs);
 /// <param name="disk">The directory.</param>
 /// <param name="owner">Its node.</param>
 /// <param name="memoryBytes">What that node may use.</param>
-public sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
+internal sealed class Restamping(IDisk disk, NodeId owner, long memoryBytes)
 {
     private const long IndexBytes = 16 << 20;
 

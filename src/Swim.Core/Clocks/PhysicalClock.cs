@@ -28,14 +28,14 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
     public void Follow(long wallMs, long bootMs) => _offsetMs += SteppedMs(wallMs, bootMs);
 
     /// <summary>How far the wall clock was set back behind them. Once a part of a step is taken back, the rest counts however small.</summary>
-    public long SetBackMs(long wallMs, long bootMs)
+    internal long SetBackMs(long wallMs, long bootMs)
     {
         var behindMs = Read(bootMs) - wallMs;
         return behindMs > (_isSlewing ? 0 : StepMs) ? behindMs : 0;
     }
 
     /// <summary>Takes over up to <paramref name="mostMs"/> of a step back.</summary>
-    public void TakeBack(long wallMs, long bootMs, long mostMs)
+    internal void TakeBack(long wallMs, long bootMs, long mostMs)
     {
         var behindMs = SetBackMs(wallMs, bootMs);
         _offsetMs -= Math.Min(behindMs, mostMs);
@@ -43,6 +43,6 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
     }
 
     /// <summary>The time of an input, with the step that was not followed.</summary>
-    public Now NowAt(long ticks, long wallMs, long bootMs) =>
+    internal Now NowAt(long ticks, long wallMs, long bootMs) =>
         new(ticks, Read(bootMs)) { SteppedMs = SteppedMs(wallMs, bootMs), SetBackMs = SetBackMs(wallMs, bootMs) };
 }

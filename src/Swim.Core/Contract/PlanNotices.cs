@@ -37,7 +37,7 @@ public sealed record TaskMoved(WorkflowId Workflow, string Task, int Attempt, Ta
 public sealed record AttemptLost(WorkflowId Workflow, string Task, int Attempt, NodeId Executor) : Notice
 {
     /// <summary>True where an orderly stop has interrupted it, which is not counted as a loss.</summary>
-    public bool WasStopped { get; init; }
+    internal bool WasStopped { get; init; }
 }
 
 /// <summary>An attempt gave its slot to a task of a higher priority: its task waits again.</summary>
@@ -94,7 +94,7 @@ public sealed record WorkflowRefused(WorkflowId Workflow, NodeId From) : Notice;
 public sealed record WorkflowSetAside(WorkflowId Workflow) : Notice;
 
 /// <summary>Clusters that had each stored work have become one, and merge all of it.</summary>
-public sealed record ClustersJoined : Notice;
+internal sealed record ClustersJoined : Notice;
 
 /// <summary>This node cannot forget: some member was not heard of for more than twice the grace. Said once, and again after it had caught up.</summary>
 /// <param name="Lag">How far the horizon is behind.</param>

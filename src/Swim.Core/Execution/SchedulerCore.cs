@@ -118,7 +118,7 @@ public sealed class SchedulerCore
     /// <summary>
     /// The node was told to stop. The signal may have reached its programs too, so one that runs now and exits with an error was interrupted.
     /// </summary>
-    public void OnStopSignal() => _mayBeSignalled.UnionWith(_running.Keys);
+    internal void OnStopSignal() => _mayBeSignalled.UnionWith(_running.Keys);
 
     /// <summary>A planner said something.</summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)

@@ -64,7 +64,7 @@ public sealed class ReplicaCore : ReplicaView
     /// Finds the sealed workflows of damaged buckets in the history files again, and gives their number. Only for a node without another
     /// owner, after its log was opened.
     /// </summary>
-    public long RebuildIndex(IDisk disk) => new IndexRebuild(Store, new HistoryDisk(disk, Store.Commons.Shares.OfPackCache)).Run();
+    internal long RebuildIndex(IDisk disk) => new IndexRebuild(Store, new HistoryDisk(disk, Store.Commons.Shares.OfPackCache)).Run();
 
     /// <summary>Begins.</summary>
     public void Start(Now now, Outbox outbox) => _inputs.Start(now, outbox);

@@ -31,7 +31,7 @@ public abstract class ReplicaView
         Store.Find(Buckets.System)?.Cells.Count(static cell => cell.Key.Kind is CellKind.ClusterOrigin or CellKind.ClustersJoined) ?? 0;
 
     /// <summary>True where it holds old work, and knows of no origin of its cluster.</summary>
-    public bool LacksOrigin(long nowUnixMs) => Replicator.Origins.LacksOrigin(nowUnixMs);
+    internal bool LacksOrigin(long nowUnixMs) => Replicator.Origins.LacksOrigin(nowUnixMs);
 
     /// <summary>How much memory its workflows take, in bytes, as it counts them.</summary>
     public long HeldBytes => Parts.Writes.Memory.HeldBytes;
@@ -61,10 +61,10 @@ public abstract class ReplicaView
     public long ClockOffByMs => Replicator.Clock.OffByMs;
 
     /// <summary>How far this node's latest stamp is ahead of the time, in milliseconds, where that is more than 10 s; else 0.</summary>
-    public long StampsAheadMs => Replicator.Clock.StampsAheadMs;
+    internal long StampsAheadMs => Replicator.Clock.StampsAheadMs;
 
     /// <summary>True while it originates nothing, since its stamps are so far ahead that the other members refuse them.</summary>
-    public bool AreStampsRefused => Replicator.Clock.AreStampsRefused;
+    internal bool AreStampsRefused => Replicator.Clock.AreStampsRefused;
 
     /// <summary>How many members refused in the last minute what this node wrote, since its stamps were too far ahead.</summary>
     public int RefusedByCount => Replicator.Clock.RefusedBy;

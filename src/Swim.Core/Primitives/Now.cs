@@ -11,7 +11,7 @@ public readonly record struct Now(long Ticks, long WallMs)
     public long SteppedMs { get; init; }
 
     /// <summary>How far the machine's wall clock was set back behind <see cref="WallMs"/>; 0 where it was not.</summary>
-    public long SetBackMs { get; init; }
+    internal long SetBackMs { get; init; }
 
     /// <summary>Ticks of 100 ns in a millisecond.</summary>
     public const long TicksPerMs = TimeSpan.TicksPerMillisecond;

@@ -48,4 +48,4 @@ internal sealed partial class ClockMonitor
 /// This node's latest stamp is <paramref name="ByMs"/> ahead of the time; 0: it no longer is. Where the stamps
 /// <paramref name="AreRefused"/> by other members, it originates nothing.
 /// </summary>
-public sealed record StampsAreAhead(long ByMs, bool AreRefused) : Notice;
+internal sealed record StampsAreAhead(long ByMs, bool AreRefused) : Notice;

@@ -79,7 +79,7 @@ internal sealed partial class ClockMonitor
 public sealed record FollowClockStep : Output;
 
 /// <summary>The wall clock's step back is right: the host's <see cref="PhysicalClock"/> is to follow up to so much of it.</summary>
-public sealed record TakeClockBack(long MostMs) : Output;
+internal sealed record TakeClockBack(long MostMs) : Output;
 
 /// <summary>The wall clock was set back by so much, and this node's time runs slower until they agree.</summary>
-public sealed record ClockWasSetBack(long ByMs) : Notice;
+internal sealed record ClockWasSetBack(long ByMs) : Notice;

@@ -201,7 +201,7 @@ public sealed record ClockAsk(long AskedTicks) : PeerMessage;
 public sealed record ClockTell(long AskedTicks, long WallMs, bool IsRight) : PeerMessage
 {
     /// <summary>The step of that node's wall clock that it has not followed, back where negative; 0 for none.</summary>
-    public long StepMs { get; init; }
+    internal long StepMs { get; init; }
 }
 
 /// <summary>

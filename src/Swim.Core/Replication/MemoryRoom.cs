@@ -18,10 +18,10 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
     public bool IsMakingRoom { get; init; }
 
     /// <summary>True where workflows that end will leave the sender's memory.</summary>
-    public bool CanSeal { get; init; }
+    internal bool CanSeal { get; init; }
 
     /// <summary>True while the sender could not start again with more than it holds, until a checkpoint names what it has sealed.</summary>
-    public bool AwaitsCheckpoint { get; init; }
+    internal bool AwaitsCheckpoint { get; init; }
 
     internal MemoryShares Shares => new(Bytes);
 

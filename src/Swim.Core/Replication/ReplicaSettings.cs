@@ -51,10 +51,10 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     public IReadOnlyList<WorkflowId> Offenders { get; init; } = [];
 
     /// <summary>The members that this node remembers from before its start. Default none.</summary>
-    public IReadOnlyList<NodeId> KnownMembers { get; init; } = [];
+    internal IReadOnlyList<NodeId> KnownMembers { get; init; } = [];
 
     /// <summary>True where an earlier start found old work without an origin. <see cref="KnownMembers"/> are then those of that start.</summary>
-    public bool OwesOrigin { get; init; }
+    internal bool OwesOrigin { get; init; }
 
     /// <summary>The language level that this node understands. Only tests and the simulator have another than this program's.</summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;

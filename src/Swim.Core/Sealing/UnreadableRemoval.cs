@@ -11,7 +11,7 @@ namespace Swim.Core.Sealing;
 /// Takes the packs that cannot be read out of the index of a stopped node, which must be their only owner. Their writes still count as
 /// seen, as those of a deleted workflow do. After a crash on the way the directory is as it was, or done with some files left over.
 /// </summary>
-public static class UnreadableRemoval
+internal static class UnreadableRemoval
 {
     private const long IndexBytes = 16 << 20;
 

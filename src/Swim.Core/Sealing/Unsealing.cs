@@ -23,7 +23,7 @@ public static class Unsealing
     /// The same for a process with so much memory. Throws <see cref="InsufficientMemoryException"/> where the workflows take more, and then
     /// converts nothing.
     /// </summary>
-    public static long Run(IDisk disk, NodeId owner, long memoryBytes)
+    internal static long Run(IDisk disk, NodeId owner, long memoryBytes)
     {
         var store = new CellStore(new HybridLogicalClock());
         store.ReadHistoryFrom(disk);

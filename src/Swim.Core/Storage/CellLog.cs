@@ -191,7 +191,7 @@ public sealed class CellLog : IDisposable
     public void HastenCheckpoint() => _dueBytes = -1;
 
     /// <summary>Records how far the log is durable. After an orderly stop, damage to the last flush is then told from a torn tail.</summary>
-    public void RecordEnd() => Guarded(() => new LogEnd(_options.Owner, _segment.First, _segment.Length, DurablePosition).Write(_disk));
+    internal void RecordEnd() => Guarded(() => new LogEnd(_options.Owner, _segment.First, _segment.Length, DurablePosition).Write(_disk));
 
     /// <summary>Closes the files. Does not flush: what was not flushed was promised to nobody.</summary>
     public void Dispose()

@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>Finds out whose log a directory holds, without changing it.</summary>
-public static class LogOwner
+internal static class LogOwner
 {
     /// <summary>True if the directory has a log file or a checkpoint.</summary>
     public static bool HasLog(IDisk disk) =>

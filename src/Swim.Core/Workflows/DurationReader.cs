@@ -1,7 +1,11 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
+#if SWIM_CLIENT
+namespace Swim.Client.Syntax;
+#else
 namespace Swim.Core.Workflows;
+#endif
 
 /// <summary>
 /// The one reader for lengths of time, wherever people write one: <c>30s</c>, <c>1h 30 min</c>, <c>1.5 days</c>, <c>PT5M</c>, <c>00:05:00</c>. Each unit at most once,

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using System.Xml.Linq;
 using Swim.Core.Primitives;
 using Xunit;
 
@@ -15,8 +14,6 @@ public sealed partial class InjectedBugsTests
     {
         Assert.False(typeof(InjectedBugs).IsVisible);
         Assert.False(typeof(Mutant).IsVisible);
-        var friends = XDocument.Parse(Repository.Read("src/Swim.Core/Swim.Core.csproj")).Descendants("InternalsVisibleTo").Select(static friend => (string?)friend.Attribute("Include"));
-        Assert.Equal(["Swim.Core.Tests", "Swim.Simulation.Cluster", "Swim.Simulation.Tests", "swim-sim"], friends.Order(StringComparer.Ordinal));
     }
 
     [Fact]

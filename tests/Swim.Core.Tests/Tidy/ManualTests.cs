@@ -38,7 +38,7 @@ public sealed partial class ManualTests
     [Fact]
     public void Every_call_of_the_client_is_listed()
     {
-        var calls = Captures(ClientCall(), ["tests/Swim.Client.Tests/PublicApi/Swim.Client.txt"]);
+        var calls = Captures(ClientCall(), Repository.Files("src/Swim.Client", "PublicAPI.Shipped.txt", "PublicAPI.Unshipped.txt"));
         Assert.Contains("RetryAsync", calls);
         Assert.Equal([], NotNamedIn(calls, "docs/guide/client.md"));
     }
@@ -58,6 +58,6 @@ public sealed partial class ManualTests
     [GeneratedRegex("""(?:RefusalReason\.\w+,|StatusCode\.\w+,|Refuse\()\s*"([A-Z_]+)",""")]
     private static partial Regex RefusalCode();
 
-    [GeneratedRegex(@"^Swim\.Client\.SwimClient: .* (\w+Async)[<(]", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^Swim\.Client\.SwimClient\.(\w+Async)[<(]", RegexOptions.Multiline)]
     private static partial Regex ClientCall();
 }

@@ -17,7 +17,7 @@ public readonly record struct MemoryShares(long Bytes)
     public const string NotEnough = "NOT_ENOUGH_MEMORY";
 
     /// <summary>From this size on, arguments, results, requests and answers are counted while they are on their way.</summary>
-    public const int LargeValueBytes = 64 * 1024;
+    internal const int LargeValueBytes = 64 * 1024;
 
     // A value of more than this part of the memory counts for more than its size.
     private const int PartOfPlainWeight = 512;
@@ -100,7 +100,7 @@ public readonly record struct MemoryShares(long Bytes)
     /// What a large value takes of <see cref="OfBuffer"/> on its way. That is its size, but more on a small node, which has no room
     /// for the copies of as many values.
     /// </summary>
-    public long WeightOf(long valueBytes) =>
+    internal long WeightOf(long valueBytes) =>
         Math.Max(valueBytes, valueBytes * Math.Min(valueBytes, WorkflowLimits.ResultBytesMax) * PartOfPlainWeight / Bytes);
 
     /// <summary>A size for people, rounded up.</summary>

@@ -78,11 +78,11 @@ public sealed record HistoryFileDamaged(string File) : Notice;
 public sealed record HistoryLost(int Bucket, int Packs) : Notice
 {
     /// <summary>True where no other owner is known to have them.</summary>
-    public bool MayBeOnlyCopy { get; init; }
+    internal bool MayBeOnlyCopy { get; init; }
 }
 
 /// <summary>Some workflows of this history file cannot be read, and this node is their only owner. Told once after each start.</summary>
-public sealed record HistoryUnreadable(string File) : Notice;
+internal sealed record HistoryUnreadable(string File) : Notice;
 
 /// <summary>So many unreadable workflows of a bucket were dropped, since their retention is over.</summary>
-public sealed record UnreadableExpired(int Bucket, int Workflows) : Notice;
+internal sealed record UnreadableExpired(int Bucket, int Workflows) : Notice;

@@ -46,7 +46,7 @@ public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
     public string Worker { get; init; } = "";
 
     /// <summary>The milliseconds from the claim of a lost attempt until its loss was noticed; null where that was not recorded.</summary>
-    public long? RunMs { get; init; }
+    internal long? RunMs { get; init; }
 }
 
 /// <summary>The value of a tombstone: when the workflow was submitted and how it had ended.</summary>

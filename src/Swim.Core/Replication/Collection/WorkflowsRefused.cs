@@ -10,5 +10,5 @@ public sealed record WorkflowsRefused(int Bucket, IReadOnlyList<WorkflowId> Work
     public const int CountMax = 4_096;
 
     /// <summary>A digest of the origins that the sender knows; zero from a node of an earlier release.</summary>
-    public ulong Origins { get; init; }
+    internal ulong Origins { get; init; }
 }

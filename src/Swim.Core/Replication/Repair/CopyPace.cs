@@ -6,7 +6,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>Copying has stopped at this bucket, since what has come fills the memory and cannot be sealed.</summary>
-public sealed record CopyLacksMemory(int Bucket, long HeldBytes, long Bytes) : Notice;
+internal sealed record CopyLacksMemory(int Bucket, long HeldBytes, long Bytes) : Notice;
 
 /// <summary>Says how much repair may ask for, so that copying fills neither the memory nor the disk. Design: docs/internals/history.md.</summary>
 internal sealed class CopyPace(ReplicaCall call, CellStore store)

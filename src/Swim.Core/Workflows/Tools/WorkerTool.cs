@@ -1,4 +1,8 @@
+#if SWIM_CLIENT
+namespace Swim.Client.Syntax;
+#else
 namespace Swim.Core.Workflows.Tools;
+#endif
 
 /// <summary>Names of tools that users' own code runs: <c>pool:task</c>. Swim.Client compiles this file too.</summary>
 internal static class WorkerTool
