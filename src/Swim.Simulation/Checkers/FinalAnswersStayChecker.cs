@@ -33,7 +33,7 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
         foreach (var shown in answers.Where(view => view.State.IsTerminal() && acked.Contains(view.Id)).GroupBy(static view => view.Id))
         {
             var owner = work.Cluster.Owners.Of(shown.Key).FirstOrDefault(static node => node.IsUp)?.Replica;
-            if (owner?.Peek(shown.Key) is not { } stands || !stands.State.IsTerminal()) continue;
+            if (owner?.Peek(shown.Key) is not { } stands) continue;
             var cells = owner.Find(shown.Key)!;
             var change = shown.Select(view => Compare(view, stands, cells, mayMerge)).FirstOrDefault(static wrong => wrong is not null);
             if (change is not null) return change;

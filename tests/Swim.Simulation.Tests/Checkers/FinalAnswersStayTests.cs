@@ -34,6 +34,20 @@ public sealed class FinalAnswersStayTests
     }
 
     [Fact]
+    public void A_workflow_that_was_shown_as_ended_and_is_open_again_is_seen()
+    {
+        var cluster = new Simulator(seed: 1, nodes: 1);
+        var work = new Workload(cluster, new WorkloadPlan(Submissions: 10, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5)));
+        cluster.StartNode(0, TimeSpan.Zero);
+        var open = work.Acked.Select(one => cluster.Nodes[0].Replica!.Peek(one.Id)!).Where(static view => !view.State.IsTerminal());
+        Assert.True(cluster.RunUntil(open.Any, TimeSpan.FromSeconds(30)));
+
+        var change = new FinalAnswersStayChecker(work).FindChange([open.First() with { State = WorkflowState.Succeeded }]);
+
+        Assert.Contains("was shown to a client as Succeeded", change);
+    }
+
+    [Fact]
     public void Frozen_nodes_do_change_answers_where_attempts_end_differently() => Assert.Contains(Enumerable.Range(1, 20), static seed =>
     {
         var work = Run("flips-silent", (ulong)seed);
