@@ -92,7 +92,7 @@ internal sealed class Caller : IDisposable
         Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call, TimeSpan wait, CancellationToken cancel, TimeSpan? timeout = null)
         where T : class
     {
-        var budget = new CallBudget((timeout ?? _options.CallTimeout) + wait);
+        var budget = new CallBudget((timeout ?? _options.CallTimeout) + wait, _options.Clock);
         var mayHaveArrived = false;
         for (var round = 1; ; round++)
         {
@@ -102,7 +102,7 @@ internal sealed class Caller : IDisposable
             var pause = _backoff.After(round, failure.RetryAfter);
             if (round >= _options.RoundsMax || pause >= budget.Left) throw failure;
             ClientLog.Pausing(Log, round, pause, failure.Code);
-            await Task.Delay(pause, cancel).ConfigureAwait(false);
+            await Task.Delay(pause, _options.Clock, cancel).ConfigureAwait(false);
         }
     }
 
@@ -133,7 +133,8 @@ internal sealed class Caller : IDisposable
     {
         var server = _pool.Current;
         cancel.ThrowIfCancellationRequested();
-        var stream = new ServerStream<T>(call(_pool.InvokerOf(server), new CallOptions(cancellationToken: cancel)), failure => StreamFailed(failure, server, cancel));
+        var begun = call(_pool.InvokerOf(server), new CallOptions(cancellationToken: cancel));
+        var stream = new ServerStream<T>(begun, failure => StreamFailed(failure, server, cancel), _options.Clock);
         try
         {
             await stream.AcceptedAsync(_pool.Count == 1 ? _options.CallTimeout : _options.ServerTimeout, cancel).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Swim.V1;
@@ -24,7 +23,7 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         Patience? patience = null;
         while (true)
         {
-            var asked = Stopwatch.GetTimestamp();
+            var asked = options.Clock.GetTimestamp();
             try
             {
                 return await send().ConfigureAwait(false);
@@ -44,13 +43,14 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         var patience = new Patience(options);
         while (true)
         {
-            var asked = Stopwatch.GetTimestamp();
+            var asked = options.Clock.GetTimestamp();
             try
             {
                 var workflow = await caller.GetAsync(workflowId, @namespace, PollWait, patience.CallTimeout, cancel).ConfigureAwait(false);
                 if (workflow.State.HasEnded()) return workflow;
                 patience.Answered();
-                if (Stopwatch.GetElapsedTime(asked) < PauseAfterEarlyAnswer) await Task.Delay(PauseAfterEarlyAnswer, cancel).ConfigureAwait(false);
+                if (options.Clock.GetElapsedTime(asked) < PauseAfterEarlyAnswer)
+                    await Task.Delay(PauseAfterEarlyAnswer, options.Clock, cancel).ConfigureAwait(false);
             }
             catch (SwimException failure) when (patience.Endures(failure, asked))
             {
@@ -74,7 +74,7 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
     // Null, after a pause, when the stream could not be opened and that may pass.
     private async Task<ServerStream<WatchWorkflowResponse>?> OpenAsync(WorkflowFollow follow, Patience patience, CancellationToken cancel)
     {
-        var began = Stopwatch.GetTimestamp();
+        var began = options.Clock.GetTimestamp();
         try
         {
             follow.Begin();
@@ -110,10 +110,10 @@ internal sealed class Follower(Caller caller, SwimClientOptions options)
         }
     }
 
-    private static bool Endures(Patience patience, ServerStream<WatchWorkflowResponse> stream, SwimException failure)
+    private bool Endures(Patience patience, ServerStream<WatchWorkflowResponse> stream, SwimException failure)
     {
         if (stream.HasStood) patience.Answered();
-        return patience.Endures(failure, Stopwatch.GetTimestamp());
+        return patience.Endures(failure, options.Clock.GetTimestamp());
     }
 
     private Task PauseAsync(string workflowId, SwimException failure, Patience patience, CancellationToken cancel)

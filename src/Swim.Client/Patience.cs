@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Swim.Client;
 
 /// <summary>
@@ -22,7 +20,7 @@ internal sealed class Patience(SwimClientOptions options)
         }
     }
 
-    private TimeSpan Left => _failures == 0 ? options.FollowPatience : options.FollowPatience - Stopwatch.GetElapsedTime(_failingSince);
+    private TimeSpan Left => _failures == 0 ? options.FollowPatience : options.FollowPatience - options.Clock.GetElapsedTime(_failingSince);
 
     /// <summary>A server answered.</summary>
     public void Answered() => _failures = 0;
@@ -42,6 +40,6 @@ internal sealed class Patience(SwimClientOptions options)
     {
         var pause = _backoff.After(_failures, failure.RetryAfter);
         var most = Left > TimeSpan.Zero ? Left : TimeSpan.Zero;
-        return Task.Delay(pause < most ? pause : most, cancel);
+        return Task.Delay(pause < most ? pause : most, options.Clock, cancel);
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Grpc.Core;
 
 namespace Swim.Client;
@@ -6,14 +5,16 @@ namespace Swim.Client;
 /// <summary>A stream of one server, read by one reader. Its failures come as <see cref="SwimException"/>.</summary>
 /// <param name="call">Under way; ended by disposing.</param>
 /// <param name="describe">What a failure is to the caller; throws where the failure is the caller's own wish.</param>
-internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<RpcException, SwimException> describe) : IDisposable
+/// <param name="clock">Measures how long the stream has stood.</param>
+internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<RpcException, SwimException> describe, TimeProvider clock)
+    : IDisposable
 {
     // A server that refuses does so sooner.
     private static readonly TimeSpan Standing = TimeSpan.FromSeconds(1);
     private long _accepted;
 
     /// <summary>True when the server accepted the stream and kept it for a while, though it may have had nothing to tell.</summary>
-    public bool HasStood => _accepted != 0 && Stopwatch.GetElapsedTime(_accepted) >= Standing;
+    public bool HasStood => _accepted != 0 && clock.GetElapsedTime(_accepted) >= Standing;
 
     /// <summary>The last that was read.</summary>
     public T Current => call.ResponseStream.Current;
@@ -25,7 +26,7 @@ internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<Rpc
         try
         {
             await call.ResponseHeadersAsync.WaitAsync(timeout, cancel).ConfigureAwait(false);
-            _accepted = Stopwatch.GetTimestamp();
+            _accepted = clock.GetTimestamp();
         }
         catch (RpcException failure)
         {

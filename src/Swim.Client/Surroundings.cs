@@ -17,6 +17,8 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
     /// <summary>The clock by which the cluster counts delays.</summary>
     public TimeProvider Time => Nodes?.Time ?? TimeProvider.System;
 
+    public SubmitLimits SubmitLimits => Nodes?.SubmitLimits ?? SubmitLimits.Default;
+
     public static Surroundings Of(IServiceProvider services) =>
         new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>());
 
@@ -38,6 +40,8 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
 internal interface ILocalNodes
 {
     TimeProvider Time { get; }
+
+    SubmitLimits SubmitLimits { get; }
 
     /// <summary>What to say in place of the usual advice where no server answers; null for nothing.</summary>
     string? WhyNoneAnswers { get; }

@@ -13,9 +13,6 @@ namespace Swim.Client;
 /// </summary>
 public sealed partial class SwimClient : IDisposable
 {
-    // Short, since the wait is a part of each try's time, and a node that stands still should be left soon.
-    private const int FirstWaitMs = 1_000;
-
     private readonly Caller _caller;
     private readonly Follower _follower;
 
@@ -151,8 +148,7 @@ public sealed partial class SwimClient : IDisposable
     public async Task<Workflow> RunAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
     {
         var submission = new Submission(request).Sealed(Surroundings);
-        // On the clock of a test a wait lasts until there is news.
-        if (Surroundings.Time == TimeProvider.System) submission.Request.WaitMs = FirstWaitMs;
+        submission.Request.WaitMs = Surroundings.SubmitLimits.WaitMs;
         var submitted = await _follower.SubmitAsync(() => SendAsync(submission, cancel), cancel).ConfigureAwait(false);
         return submitted.Ended ?? await WaitAsync(submitted.WorkflowId, submission.Request.Namespace, cancel).ConfigureAwait(false);
     }

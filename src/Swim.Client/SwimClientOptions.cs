@@ -42,6 +42,9 @@ public sealed record SwimClientOptions
     /// <summary>If set, a server that has no TLS is called in clear text, without the token, and this is told.</summary>
     internal Action<ServerAddress>? OnClearText { get; init; }
 
+    /// <summary>Measures the timeouts of calls and followers, and the pauses between their tries.</summary>
+    internal TimeProvider Clock { get; init; } = TimeProvider.System;
+
     /// <summary>The default of <see cref="Servers"/>.</summary>
     internal static IReadOnlyList<ServerAddress> ThisMachine { get; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
 

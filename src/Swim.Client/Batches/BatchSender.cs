@@ -12,7 +12,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 {
     private const int EntriesMax = 1_000;
     private const int BytesMax = 4 << 20;
-    private const int AloneAtOnceMax = 16;
+    private const int FailuresInARowMax = 16;
 
     // A node answers when its slowest entry is through, and gives up on one after this time.
     private static readonly TimeSpan SlowestEntry = TimeSpan.FromSeconds(5);
@@ -66,10 +66,9 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     private async Task<BatchResult[]> SendPartAsync(List<Submission> part)
     {
         var results = part.Count == 1 ? new BatchResult?[1] : await SendTogetherAsync(part).ConfigureAwait(false);
-        // On the clock of a test, a seed has to repeat the order.
         var limit = new ParallelOptions
         {
-            MaxDegreeOfParallelism = client.Surroundings.Time == TimeProvider.System ? AloneAtOnceMax : 1,
+            MaxDegreeOfParallelism = client.Surroundings.SubmitLimits.Concurrency,
             CancellationToken = cancel,
         };
         var open = Enumerable.Range(0, part.Count).Where(at => IsOpen(part[at], results[at])).ToList();
@@ -140,7 +139,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         }
         catch (SwimException failure)
         {
-            if (failure.Retryable && Interlocked.Increment(ref _failuresInARow) >= AloneAtOnceMax) _givenUp = failure;
+            if (failure.Retryable && Interlocked.Increment(ref _failuresInARow) >= FailuresInARowMax) _givenUp = failure;
             return new BatchResult(failure);
         }
     }

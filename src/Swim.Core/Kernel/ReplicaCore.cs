@@ -21,13 +21,18 @@ public sealed class ReplicaCore : ReplicaView
 
     /// <summary>A core that holds nothing yet.</summary>
     public ReplicaCore(ReplicaSettings settings, Prng prng)
-        : base(new ReplicaParts(settings, prng))
+        : this(settings, prng, withPacks: static bucket => bucket)
+    {
+    }
+
+    /// <summary>A core whose view also shows sealed cells: <paramref name="withPacks"/> returns a copy of a bucket that has them.</summary>
+    internal ReplicaCore(ReplicaSettings settings, Prng prng, Func<Bucket, Bucket> withPacks)
+        : base(new ReplicaParts(settings, prng), withPacks)
     {
         Keeper = new RingKeeper(settings.Self, settings.ClusterId, settings.Replicas, settings.Ring);
-        _inputs = new ReplicaInputs(Parts);
+        _inputs = Parts.Inputs;
         _fullDisk = new FullDiskInputs(Parts, _inputs);
         _checkpointer = new Checkpointer(Store);
-        Replicator.Arrivals.Deliver = _inputs.Take;
     }
 
     /// <summary>Makes the placements that <see cref="OnPlacement"/> is told of.</summary>

@@ -1,8 +1,10 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
+using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Runs;
 using Swim.Core.Schedules;
 using Swim.Core.Sealing;
@@ -10,14 +12,14 @@ using Swim.Core.Sealing;
 namespace Swim.Core.Kernel;
 
 /// <summary>Makes the parts of the state core, and tells those who plan and serve what replication has found.</summary>
-internal sealed class ReplicaParts : IReplicationListener
+internal sealed class ReplicaParts : IReplicationListener, IPackUser
 {
     public ReplicaParts(ReplicaSettings settings, Prng prng)
     {
         Call = new ReplicaCall(settings, prng);
         Store = new CellStore(new HybridLogicalClock(), new Commons(settings.Level, settings.MemoryBytes, settings.Sealing?.Index));
         Writes = new RunWriter(Call, Store);
-        Replicator = new Replicator(Call, Store, Writes, this);
+        Replicator = new Replicator(Call, Store, Writes, listener: this, packUser: this);
         Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
         Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks);
         Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner.Claims, Runs));
@@ -26,7 +28,7 @@ internal sealed class ReplicaParts : IReplicationListener
         Replaced = new ReplacedMembers(Call, Store, Writes);
         Commands = new CommandParts(this);
         History = new HistoryKeeper(Call, Store, Replicator, Writes.Memory, new SealingRules(Call, Runs, Replicator.Acks, Due));
-        Replicator.Loads.FindInUse = FindInUse;
+        Inputs = new ReplicaInputs(this);
         Store.Commons.Offenders.UnionWith(settings.Offenders);
         Store.Opened = OnOpened;
         Store.Merging = Displaced.Foresee;
@@ -58,6 +60,16 @@ internal sealed class ReplicaParts : IReplicationListener
 
     public HistoryKeeper History { get; }
 
+    public ReplicaInputs Inputs { get; }
+
+    public Predicate<WorkflowId> FindInUse()
+    {
+        var watched = Planner.Claims.Workflows.Concat(Displaced.Workflows).ToHashSet();
+        return id => watched.Contains(id) || Commands.Awaits(id);
+    }
+
+    public void Deliver(NodeId from, PeerMessage message) => Inputs.Take(from, message);
+
     public void OnAcked(int bucket)
     {
         Planner.Majority.OnAcked(bucket);
@@ -84,12 +96,6 @@ internal sealed class ReplicaParts : IReplicationListener
     {
         Displaced.LookAgain();
         Commands.Schedules.LookAgain();
-    }
-
-    private Predicate<WorkflowId> FindInUse()
-    {
-        var watched = Planner.Claims.Workflows.Concat(Displaced.Workflows).ToHashSet();
-        return id => watched.Contains(id) || Commands.Awaits(id);
     }
 
     private bool MayWrite(WorkflowId workflow) => Duties.Commits(workflow) && !Replicator.Cap.IsBarred(Buckets.BucketOf(workflow.Place));

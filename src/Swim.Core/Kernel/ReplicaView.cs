@@ -15,7 +15,13 @@ namespace Swim.Core.Kernel;
 /// <summary>What can be seen of the state core from outside; nothing here changes it.</summary>
 public abstract class ReplicaView
 {
-    private protected ReplicaView(ReplicaParts parts) => Parts = parts;
+    private readonly Func<Bucket, Bucket> _withPacks;
+
+    private protected ReplicaView(ReplicaParts parts, Func<Bucket, Bucket> withPacks)
+    {
+        Parts = parts;
+        _withPacks = withPacks;
+    }
 
     /// <summary>True while the disk is full.</summary>
     public bool StandsStill => Parts.Call.IsDiskFull;
@@ -197,12 +203,12 @@ public abstract class ReplicaView
     public bool HasTombstone(WorkflowId workflow) => BucketOf(workflow)?.Forgotten.Find(workflow) is not null;
 
     /// <summary>The buckets that hold something, ascending. To look at, by this node's own loop only.</summary>
-    public IEnumerable<Bucket> Held => Store.Buckets.Select(bucket => bucket.HasSealed ? WithPacks(bucket) : bucket);
+    public IEnumerable<Bucket> Held => Store.Buckets.Select(bucket => bucket.HasSealed ? _withPacks(bucket) : bucket);
 
-    /// <summary>For checkers: gives a copy of a bucket with its sealed cells. Without it, those are seen nowhere here.</summary>
-    internal Func<Bucket, Bucket> WithPacks { get; set; } = static bucket => bucket;
+    /// <summary>Returns the bucket with only the cells that are in memory, or null if it holds nothing.</summary>
+    internal Bucket? FindInMemory(int bucket) => Store.Find(bucket);
 
     private Bucket? BucketOf(WorkflowId workflow) => Store.Find(Buckets.BucketOf(workflow.Place)) is { } bucket
-        ? bucket.MustLoad(workflow.Place) ? WithPacks(bucket) : bucket
+        ? bucket.MustLoad(workflow.Place) ? _withPacks(bucket) : bucket
         : null;
 }

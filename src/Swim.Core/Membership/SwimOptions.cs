@@ -197,8 +197,8 @@ public sealed record SwimOptions
         TellsCoordinates = false,
     };
 
-    /// <summary>True in simulations of more members than a real node may have.</summary>
-    internal bool IsSimulated { get; init; }
+    /// <summary>The most that any count may be. A host whose members have short records can raise it.</summary>
+    internal int CountLimit { get; init; } = CountMax;
 
     /// <summary>All that is wrong with them; nothing when they may be used.</summary>
     public IEnumerable<string> Validate()
@@ -210,8 +210,7 @@ public sealed record SwimOptions
 
         foreach (var (name, count, least) in Counts())
         {
-            var most = IsSimulated ? SimulatedMembersMax : CountMax;
-            if (count < least || count > most) yield return $"{name} ({count}) must be {least} to {most}.";
+            if (count < least || count > CountLimit) yield return $"{name} ({count}) must be {least} to {CountLimit}.";
         }
 
         if (ProtocolPeriod < 2 * ProbeTimeout)
@@ -265,9 +264,6 @@ public sealed record SwimOptions
 
     // So many records at their longest still fit into one push-pull body; no other count comes near it.
     private const int CountMax = 5_000;
-
-    // Beyond that only simulations go, whose records are short.
-    private const int SimulatedMembersMax = 20_000;
 
     private IEnumerable<(string Name, TimeSpan Duration)> Durations() =>
     [

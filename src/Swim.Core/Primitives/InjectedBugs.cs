@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Swim.Core.Primitives;
 
 /// <summary>The bugs that can be planted, each at one line of the code, to see whether the checkers of the simulator see it.</summary>
@@ -637,32 +639,37 @@ internal enum Mutant : byte
 /// </summary>
 internal static class InjectedBugs
 {
+    // Only the projects of the simulator and its tests set this switch. Elsewhere the JIT takes it as a constant, and drops the bugs.
+    private static readonly bool IsEnabled = AppContext.TryGetSwitch("Swim.InjectedBugs", out var isEnabled) && isEnabled;
+
     [ThreadStatic]
     private static Mutant _mutant;
 
     /// <summary>
     /// One for each rule of turns. Most need two rare inputs in one turn, which a seed hardly draws, so <c>TurnTests</c> shows them.
     /// </summary>
-    public static IReadOnlyList<Mutant> OfTurns { get; } =
+    public static IReadOnlyList<Mutant> OfTurns =>
     [
         Mutant.OutputsBeforeEndOfTurn, Mutant.CheckpointWithinTurn, Mutant.FullDiskWithinTurn, Mutant.OwnAnswerLeavesFullDisk,
         Mutant.ForgettingWithinTurn, Mutant.RollbackWaitsForTurn, Mutant.TurnWithoutBudget, Mutant.RecordOfAnyWidth,
     ];
 
     /// <summary>One for each rule of history files. <c>HistoryRuleTests</c> sets up the moment that each needs.</summary>
-    public static IReadOnlyList<Mutant> OfHistory { get; } =
+    public static IReadOnlyList<Mutant> OfHistory =>
         [.. Enum.GetValues<Mutant>().Where(static bug => bug is >= Mutant.SealedKeyIsFree and <= Mutant.NobodyPlansForNewOwner)];
 
     /// <summary>The faults of long operation: reused keys, wrong clocks, full nodes, damage and deployments. Each has a test that plants it.</summary>
-    public static IReadOnlyList<Mutant> OfLongOperation { get; } =
+    public static IReadOnlyList<Mutant> OfLongOperation =>
         [.. Enum.GetValues<Mutant>().Where(static bug => bug > Mutant.NobodyPlansForNewOwner)];
 
     /// <summary>True when that bug is planted.</summary>
-    public static bool Is(Mutant mutant) => _mutant == mutant;
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static bool Is(Mutant mutant) => IsEnabled && _mutant == mutant;
 
     /// <summary>Runs something with a bug planted; afterwards there is none.</summary>
     public static T Run<T>(Mutant mutant, Func<T> run)
     {
+        Invariant.Holds(IsEnabled || mutant == Mutant.None, "a bug is injected only with the switch Swim.InjectedBugs");
         Invariant.Holds(_mutant == Mutant.None, "one bug is injected at a time");
         try
         {

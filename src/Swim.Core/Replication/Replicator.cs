@@ -28,15 +28,15 @@ internal sealed class Replicator
     private readonly LackedBuckets _lacked;
     private readonly SeenPeers _peers = new();
 
-    public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener)
+    public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener, IPackUser packUser)
     {
         (_call, _store, _memory, _listener) = (call, store, writes.Memory, listener);
         Views = new RingViews(call);
         Acks = new ReplicationAcks(call, store);
         Clock = new ClockMonitor(call) { Stamps = store.Clock };
         Jobs = new HistoryJobs(call);
-        Loads = new PackLoads(call, store, Jobs);
-        Arrivals = new SealedArrivals(call, store, Loads);
+        Loads = new PackLoads(call, store, Jobs, packUser);
+        Arrivals = new SealedArrivals(call, store, Loads, packUser);
         Intake = new FrameIntake(call, store, Clock, Arrivals);
         Readiness = new Readiness(call) { Clock = Clock };
         Retirement = new WriterRetirement(call, store, Acks);

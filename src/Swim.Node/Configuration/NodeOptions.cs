@@ -174,7 +174,7 @@ public sealed record NodeOptions
     /// <summary>With TLS on: the calls that one token may make a second here, and twice as many in a burst. Default 5,000.</summary>
     public int CallsPerSecond { get; init; } = 5_000;
 
-    /// <summary>For certificates and tokens.</summary>
+    /// <summary>Gives the date for certificates and tokens, the ticks of the state loop, and the timers of a node that has left.</summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>True where a platform replaces one node after the other, and waits for each.</summary>

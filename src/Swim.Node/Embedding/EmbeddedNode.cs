@@ -43,13 +43,18 @@ internal sealed class EmbeddedNode(
 
     public TimeProvider Time => TimeProvider.System;
 
+    public SubmitLimits SubmitLimits => SubmitLimits.Default;
+
     // The call does not start the node: a migration that runs beside the application would find its directory locked.
     public string? WhyNoneAnswers => _starting is not null ? null
         : "This application has not started yet, and its node starts with it. Make the call later, for instance in a hosted service. "
         + "To save a schedule at the start, use AddSchedule.";
 
     private NodeOptions Options =>
-        field ??= EmbeddedSettings.Read(options.Value, configuration) with { OwnTools = handlers.Names.ToFrozenSet() };
+        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate()) with
+        {
+            OwnTools = handlers.Names.ToFrozenSet(),
+        };
 
     private Func<string> OwnToken => field ??= () => Parts.Result.Security!.OwnToken;
 

@@ -12,9 +12,9 @@ namespace Swim.Node.Embedding;
 internal static class EmbeddedSettings
 {
     /// <summary>
-    /// Throws <see cref="OptionsValidationException"/> with all that is wrong. A simulated node opens no files and ports.
+    /// Throws <see cref="OptionsValidationException"/> with all that is wrong, including what <paramref name="validate"/> finds.
     /// </summary>
-    public static NodeOptions Read(SwimNodeOptions code, IConfiguration configuration, bool isSimulated = false)
+    public static NodeOptions Read(SwimNodeOptions code, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate)
     {
         var (options, faults) = (new NodeOptions(), UnknownKeys(configuration).ToList());
         foreach (var setting in NodeSettings.All)
@@ -26,7 +26,7 @@ internal static class EmbeddedSettings
         }
 
         options = code.Node?.Invoke(options) ?? options;
-        faults.AddRange(isSimulated ? options.Forgetting.Validate() : options.Validate());
+        faults.AddRange(validate(options));
         return faults.Count == 0
             ? options
             : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults.Select(InPlaceOfFlags));

@@ -35,7 +35,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         foreach (var entry in request.Entries)
         {
             begun.Add(AnswerAsync(entry, entry.Traceparent.Length > 0 ? (entry.Traceparent, entry.Tracestate) : trace));
-            if (node.IsSimulated) await begun[^1].ConfigureAwait(false);
+            if (begun.Count >= node.BatchConcurrency) await begun[^node.BatchConcurrency].ConfigureAwait(false);
         }
 
         var answers = await Task.WhenAll(begun).ConfigureAwait(false);

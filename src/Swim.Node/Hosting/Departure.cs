@@ -8,7 +8,8 @@ namespace Swim.Node.Hosting;
 /// Takes this node out of its cluster: has it own nothing, waits until others know that, have what it held, and nothing runs here, says farewell, and
 /// ends the node. Outlives the call that began it. Safe to use from several threads.
 /// </summary>
-internal sealed class Departure(StateLoop state, MembershipLoop membership, EphemeralLog log, Func<Task> end, CancellationToken stopping)
+internal sealed class Departure(
+    StateLoop state, MembershipLoop membership, EphemeralLog log, TimeProvider clock, Func<Task> end, CancellationToken stopping)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
 
@@ -99,8 +100,8 @@ internal sealed class Departure(StateLoop state, MembershipLoop membership, Ephe
         try
         {
             while (!await TryLeaveAsync().ConfigureAwait(false)) await Task.Delay(LookPeriod, stopping).ConfigureAwait(false);
-            if (HasLeft) await Task.WhenAny(_told.Task, Task.Delay(AskTime, stopping)).ConfigureAwait(false);
-            await Task.Delay(AnswerTime, stopping).ConfigureAwait(false);
+            if (HasLeft) await Task.WhenAny(_told.Task, Task.Delay(AskTime, clock, stopping)).ConfigureAwait(false);
+            await Task.Delay(AnswerTime, clock, stopping).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {

@@ -59,6 +59,9 @@ internal sealed class InputLoop : IDisposable
     /// <summary>Called after a turn: some inputs that waited already, taken one after another.</summary>
     public Action<Now>? OnTurnEnded { get; init; }
 
+    /// <summary>Gives the ticks of inputs and timers.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     public void Start() => _thread.Start();
 
     /// <summary>Queues an input; false when the queue is full or the loop has stopped, and then nothing happens.</summary>
@@ -99,7 +102,7 @@ internal sealed class InputLoop : IDisposable
         {
             while (true)
             {
-                var began = HostClock.Now.Ticks;
+                var began = HostClock.Read(Clock).Ticks;
                 RunTimersDueAt(began);
                 if (!RunInputs(began)) break;
             }
@@ -127,7 +130,7 @@ internal sealed class InputLoop : IDisposable
         while (_timers.TryPeek(out _, out var at) && at.Due <= ticks && !_isAbandoned)
         {
             Step();
-            _onTimer(HostClock.Now, _timers.Dequeue());
+            _onTimer(HostClock.Read(Clock), _timers.Dequeue());
             Step();
         }
     }
@@ -135,26 +138,26 @@ internal sealed class InputLoop : IDisposable
     // Inputs get as much time as the timers took: one that takes longer than its period must not keep them out. False when the loop ends.
     private bool RunInputs(long timersBegan)
     {
-        var now = HostClock.Now.Ticks;
+        var now = HostClock.Read(Clock).Ticks;
         var until = now + Math.Min(now - timersBegan, InputsMsMax * Now.TicksPerMs);
         do
         {
             if (!TryTake(out var input)) return false;
             if (input is not null) RunTurn(input);
         }
-        while (HostClock.Now.Ticks < until && Waiting > 0);
+        while (HostClock.Read(Clock).Ticks < until && Waiting > 0);
         return true;
     }
 
     private void RunTurn(Action<Now> first)
     {
-        var now = HostClock.Now;
+        var now = HostClock.Read(Clock);
         var until = now.Ticks + (TurnMsMax * Now.TicksPerMs);
         var left = OnTurnEnded is null ? 1 : TurnInputsMax;
         for (var input = first; input is not null; input = --left > 0 && now.Ticks < until ? TakeWaiting() : null)
         {
             Run(input, now);
-            now = HostClock.Now;
+            now = HostClock.Read(Clock);
         }
 
         if (OnTurnEnded is { } end && !_isAbandoned) Run(end, now);
@@ -186,7 +189,7 @@ internal sealed class InputLoop : IDisposable
     private int UntilNextTimer()
     {
         if (!_timers.TryPeek(out _, out var at)) return Timeout.Infinite;
-        var ticks = Math.Max(0, at.Due - HostClock.Now.Ticks);
+        var ticks = Math.Max(0, at.Due - HostClock.Read(Clock).Ticks);
         return (int)Math.Min(int.MaxValue, (ticks + Now.TicksPerMs - 1) / Now.TicksPerMs);
     }
 }

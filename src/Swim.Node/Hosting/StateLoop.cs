@@ -85,7 +85,11 @@ internal sealed class StateLoop : IDisposable
         _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
         _admission = new Admission(_framesBytesMax);
         _largeAnswers = new LargeAnswers(options.Memory);
-        _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal) { OnTurnEnded = EndTurn };
+        _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal)
+        {
+            OnTurnEnded = EndTurn,
+            Clock = options.Clock,
+        };
         _tools = new ToolRunner(
             options.AllowShell, new HttpAccess(options.HttpAllow),
             (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
@@ -250,7 +254,7 @@ internal sealed class StateLoop : IDisposable
     public void Start(DiskWriter disk, PeerStreams peers)
     {
         (_disk, _peers, _revoked) = (disk, peers, _replica.RevokedTokens);
-        _timerTicks = HostClock.Now.Ticks;
+        _timerTicks = HostClock.Read(_loop.Clock).Ticks;
         Post(_kernel.Start);
         _loop.Start();
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
@@ -11,14 +10,14 @@ internal static class HostClock
     private static readonly PhysicalClock Physical = new(WallMs, BootMs);
 
     /// <summary>Monotonic ticks of 100 ns, and the milliseconds of <see cref="PhysicalClock"/>.</summary>
-    public static Now Now
+    public static Now Now => Read(TimeProvider.System);
+
+    /// <summary>Returns <see cref="Now"/> with the ticks of that clock.</summary>
+    public static Now Read(TimeProvider clock)
     {
-        get
-        {
-            var ticks = (long)(Stopwatch.GetTimestamp() * ((double)TimeSpan.TicksPerSecond / Stopwatch.Frequency));
-            var (wall, boot) = (WallMs, BootMs);
-            lock (Gate) return Physical.NowAt(ticks, wall, boot);
-        }
+        var ticks = (long)(clock.GetTimestamp() * ((double)TimeSpan.TicksPerSecond / clock.TimestampFrequency));
+        var (wall, boot) = (WallMs, BootMs);
+        lock (Gate) return Physical.NowAt(ticks, wall, boot);
     }
 
     /// <summary>Takes over a step of the wall clock forward.</summary>

@@ -50,8 +50,8 @@ internal interface IApiNode
     /// <summary>Members and workers as they are now.</summary>
     ClusterSight Sight { get; }
 
-    /// <summary>True on a virtual clock, where a seed has to repeat the order of calls.</summary>
-    bool IsSimulated { get; }
+    /// <summary>How many entries of one batch are served at once.</summary>
+    int BatchConcurrency { get; }
 
     /// <summary>Null without TLS.</summary>
     Gate? Gate { get; }

@@ -76,7 +76,7 @@ internal sealed record NodeParts(
 
     public ClusterSight Sight => new(Membership.Members, State.Pools);
 
-    public bool IsSimulated => false;
+    public int BatchConcurrency => int.MaxValue;
 
     public bool HasJoined => Membership.IsReady;
 

@@ -285,7 +285,7 @@ public sealed class NodeHost : IAsyncDisposable
             McpPools = _pools.McpPools,
             Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), OnKeysChanged),
             Security = _security,
-            Departure = new Departure(_state, _membership, _log.Ephemeral, StopAsync, _stopping.Token),
+            Departure = new Departure(_state, _membership, _log.Ephemeral, _options.Clock, StopAsync, _stopping.Token),
         };
         _security?.Start(_state, _membership, _channels, GrpcPort, OnFatal);
         // Last: a call that waits for this would else be an input before the start.

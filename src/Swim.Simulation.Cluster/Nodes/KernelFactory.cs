@@ -9,8 +9,11 @@ namespace Swim.Simulation.Nodes;
 internal static class KernelFactory
 {
     /// <summary>The state core.</summary>
-    public static ReplicaCore Replica(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known, Prng prng) =>
-        new(world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] }), prng);
+    public static ReplicaCore Replica(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known, Prng prng, PackCopies copies)
+    {
+        var settings = world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] });
+        return world.Sealing is null ? new ReplicaCore(settings, prng) : new ReplicaCore(settings, prng, copies.WithPacks);
+    }
 
     private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
     {

@@ -45,7 +45,7 @@ internal sealed class StateHost
         var (disk, copies, acceptsDamage) = storage;
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
         _prng = new Prng(StableHash.Of(world.Seed, setup.Id.Value, seed: number + 1_000));
-        Replica = KernelFactory.Replica(setup, world, MembershipHost.KnownOn(disk), new Prng(_prng.NextUInt64()));
+        Replica = KernelFactory.Replica(setup, world, MembershipHost.KnownOn(disk), new Prng(_prng.NextUInt64()), copies);
         Scheduler = KernelFactory.Scheduler(setup);
         _kernel = new StateKernel(setup.Id, Replica, Scheduler) { HasLongTurns = world.HasLongTurns };
         _tasks = new TaskRunner(setup, life, clock, world, new Prng(_prng.NextUInt64()), OnTaskEnd);
@@ -53,7 +53,6 @@ internal sealed class StateHost
         {
             OnDone = OnHistoryDone,
         };
-        if (world.Sealing is not null) Replica.WithPacks = copies.WithPacks;
         // A medium of its own: it does not outlive the process, and checkers still read it when the power has failed.
         Replica.SwapIndexTo(new IndexSwap(new SimDisk()));
         Replica.ReadHistoryFrom(disk);

@@ -27,7 +27,7 @@ internal sealed class Fleet
     /// <summary>A fleet with so many places, none of them running.</summary>
     public Fleet(int places, ulong seed, SwimOptions options)
     {
-        (_seed, _options) = (seed, options with { MembersMax = Math.Max(options.MembersMax, places + 1), IsSimulated = true });
+        (_seed, _options) = (seed, options with { MembersMax = Math.Max(options.MembersMax, places + 1), CountLimit = 20_000 });
         _nodes = [.. Enumerable.Range(0, places).Select(static place => new FleetNode(place))];
         Prng = new Prng(StableHash.Of(seed, 1));
         Links = new FleetLinks(places, new Prng(StableHash.Of(seed, 2)));

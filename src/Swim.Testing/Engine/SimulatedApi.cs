@@ -43,7 +43,8 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 
     public ClusterSight Sight => new(Seen.Members, Seen.Pools);
 
-    public bool IsSimulated => true;
+    // A seed has to repeat the order of calls.
+    public int BatchConcurrency => 1;
 
     public Gate? Gate => null;
 

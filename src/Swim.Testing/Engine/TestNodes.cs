@@ -52,6 +52,9 @@ internal sealed class TestNodes : IOwnNode, IHostedService, IDisposable
 
     public TimeProvider Time => _time;
 
+    // On the virtual clock a wait lasts until there is news, and a seed has to repeat the order of calls.
+    public SubmitLimits SubmitLimits { get; } = new(WaitMs: 0, Concurrency: 1);
+
     public string? WhyNoneAnswers => null;
 
     public Task<IApiNode> Api => field ??= Task.FromResult<IApiNode>(new SimulatedApi(this, null));
@@ -110,7 +113,9 @@ internal sealed class TestNodes : IOwnNode, IHostedService, IDisposable
         var code = _services.GetRequiredService<IOptions<SwimNodeOptions>>().Value;
         var configuration = _services.GetService<IConfiguration>() ?? new ConfigurationBuilder().Build();
         var tools = _services.GetRequiredService<HandlerTable>().Names.ToFrozenSet();
-        return EmbeddedSettings.Read(code, configuration, isSimulated: true) with { OwnTools = tools, AllowShell = true };
+        // These nodes open no files and ports, so most settings cannot be wrong.
+        var node = EmbeddedSettings.Read(code, configuration, static node => node.Forgetting.Validate());
+        return node with { OwnTools = tools, AllowShell = true };
     }
 
     private DeclarationBook ReadDeclarations()

@@ -8,6 +8,10 @@ namespace Swim.Core.Tests.Replication;
 internal static class Intakes
 {
     /// <summary>For a store that seals nothing.</summary>
-    public static FrameIntake Of(ReplicaCall call, CellStore store, ClockMonitor clock) =>
-        new(call, store, clock, new SealedArrivals(call, store, new PackLoads(call, store, new HistoryJobs(call))));
+    public static FrameIntake Of(ReplicaCall call, CellStore store, ClockMonitor clock)
+    {
+        var user = new NoPackUser();
+        var loads = new PackLoads(call, store, new HistoryJobs(call), user);
+        return new FrameIntake(call, store, clock, new SealedArrivals(call, store, loads, user));
+    }
 }

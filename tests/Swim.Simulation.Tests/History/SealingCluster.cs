@@ -112,14 +112,7 @@ internal sealed class SealingCluster
     public bool Has(Cell cell, int node = 0) => this[node].Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey) is not null;
 
     /// <summary>The node's own bucket, and not the copy with its packs that checkers get.</summary>
-    public Bucket OwnBucket(WorkflowId id, int node = 0)
-    {
-        var withPacks = this[node].WithPacks;
-        this[node].WithPacks = static bucket => bucket;
-        var own = this[node].Held.Single(bucket => bucket.Number == BucketOf(id));
-        this[node].WithPacks = withPacks;
-        return own;
-    }
+    public Bucket OwnBucket(WorkflowId id, int node = 0) => this[node].FindInMemory(BucketOf(id))!;
 
     public List<string> FilesOf(int node = 0) =>
         [.. Nodes[node].Disk.List().Where(static name => name.StartsWith("history-", StringComparison.Ordinal))];

@@ -10,6 +10,7 @@ using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Sealing;
 using Swim.Core.Storage;
+using Swim.Core.Tests.Replication;
 using Swim.Core.Workflows;
 using Swim.Simulation.Nodes;
 using Xunit;
@@ -84,7 +85,7 @@ public sealed class StoppedNodeTests
         var (store, outbox, ends) = (Replay(), new Outbox(), new List<int>());
         var call = new ReplicaCall(new ReplicaSettings(Node.Id, 1), new Prng(1));
         var jobs = new HistoryJobs(call);
-        var loads = new PackLoads(call, store, jobs);
+        var loads = new PackLoads(call, store, jobs, new NoPackUser());
         var pages = new SealedPages(call, store, loads, (_, _, end) =>
         {
             ends.Add(end);

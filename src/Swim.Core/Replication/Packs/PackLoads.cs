@@ -8,7 +8,7 @@ namespace Swim.Core.Replication.Packs;
 /// Brings packs into memory for whoever needs them, and takes them out again. An input about a sealed workflow waits here, and is then
 /// handled as if the workflow had never left. Design: docs/internals/history.md.
 /// </summary>
-internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs jobs)
+internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs jobs, IPackUser user)
 {
     // What was read waits in memory for its turn.
     private const int RunningMax = 4;
@@ -25,13 +25,13 @@ internal sealed class PackLoads(ReplicaCall call, CellStore store, HistoryJobs j
 
     public PackRoom Room { get; } = new(call, store, jobs);
 
-    /// <summary>Gives a test for the workflows that other parts of the core refer to now. Those stay in memory.</summary>
-    public Func<Predicate<WorkflowId>> FindInUse { get; set; } = static () => static _ => false;
-
     /// <summary>How many packs were brought into memory since the start.</summary>
     public long LoadedCount { get; private set; }
 
     public SealingOptions Options => field ??= call.Settings.Sealing ?? new SealingOptions();
+
+    /// <inheritdoc cref="IPackUser.FindInUse"/>
+    public Predicate<WorkflowId> FindInUse() => user.FindInUse();
 
     /// <summary>True where a pack has to be read before anybody can say what is at a place.</summary>
     public bool MustLoad(ulong place) => store.Find(Buckets.BucketOf(place))?.MustLoad(place) == true;

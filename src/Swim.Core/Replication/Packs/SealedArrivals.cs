@@ -6,11 +6,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Packs;
 
 /// <summary>Holds back frames with cells for sealed workflows until those are in memory. Nothing of such a frame is acknowledged.</summary>
-internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoads loads)
+internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoads loads, IPackUser user)
 {
-    /// <summary>Takes a message that has waited, as if it came now.</summary>
-    public Action<NodeId, PeerMessage> Deliver { get; set; } = static (_, _) => { };
-
     /// <summary>
     /// The cells that can be merged now, or null: then <paramref name="again"/> comes back later, unless too much waits. Where the context
     /// <paramref name="isTrusted"/>, a sealed cell that it has seen is left out unread.
@@ -41,6 +38,6 @@ internal sealed class SealedArrivals(ReplicaCall call, CellStore store, PackLoad
 
     private bool TryWait(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loads.TryLoad(places, bytes, isRead =>
     {
-        if (isRead && !call.IsDiskFull) Deliver(from, message);
+        if (isRead && !call.IsDiskFull) user.Deliver(from, message);
     });
 }
