@@ -21,7 +21,7 @@ public sealed class ApplicationTests(Chromium chromium)
 
     private readonly TaskCompletionSource _mayFail = new();
 
-    [Fact]
+    [BrowserFact]
     public async Task A_handler_shows_its_progress_and_log_while_it_runs_and_then_its_stack_trace()
     {
         await using var app = await StartAsync();
@@ -44,7 +44,7 @@ public sealed class ApplicationTests(Chromium chromium)
         Assert.Equal("its own controller", await http.GetStringAsync("/own"));
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_task_that_waits_for_its_next_attempt_is_served_by_the_handlers_of_the_application()
     {
         _mayFail.SetResult();
@@ -61,7 +61,7 @@ public sealed class ApplicationTests(Chromium chromium)
         await tab.SeesAsync("#pool-shop", "Served");
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task Markup_in_a_name_label_argument_error_or_log_stays_text()
     {
         _mayFail.SetResult();
@@ -86,7 +86,7 @@ public sealed class ApplicationTests(Chromium chromium)
         }
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task Another_site_can_neither_send_a_form_nor_frame_the_page()
     {
         await using var app = await StartAsync();

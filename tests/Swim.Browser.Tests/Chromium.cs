@@ -1,6 +1,6 @@
 namespace Swim.Browser.Tests;
 
-/// <summary>One browser for all tests: the program in SWIM_CHROMIUM, or else <c>chromium</c> on the PATH.</summary>
+/// <summary>One browser for all tests: the program in SWIM_CHROMIUM, or else one on the PATH. The headless shell is the quicker one.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
     /// <summary>Nothing takes so long unless it hangs.</summary>
@@ -9,12 +9,19 @@ public sealed class Chromium : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
+    /// <summary>The reason to skip the tests, or null if there is a browser.</summary>
+    public static string? WhyMissing => Program is null
+        ? "Chromium is missing. Name one in SWIM_CHROMIUM, or run: apt-get install chromium-headless-shell fonts-dejavu-core"
+        : null;
+
+    private static string? Program => Environment.GetEnvironmentVariable("SWIM_CHROMIUM") is { Length: > 0 } named
+        ? named
+        : SearchPath.Find("chromium-headless-shell") ?? SearchPath.Find("chromium");
+
     public async Task InitializeAsync()
     {
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);
-        var program = Environment.GetEnvironmentVariable("SWIM_CHROMIUM")
-            ?? folders.Select(static folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists)
-            ?? throw new InvalidOperationException("These tests need Chromium: install it, or name it in SWIM_CHROMIUM.");
+        // Fixtures are made even if all their tests are skipped.
+        if (Program is not { } program) return;
         SetDefaultExpectTimeout(PatienceMs);
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = program, Timeout = 2 * PatienceMs });
@@ -39,3 +46,15 @@ public sealed class Chromium : IAsyncLifetime
 
 [CollectionDefinition(nameof(Chromium))]
 public sealed class SharingChromium : ICollectionFixture<Chromium>;
+
+/// <summary>A fact that is skipped where there is no browser.</summary>
+public sealed class BrowserFactAttribute : FactAttribute
+{
+    public override string? Skip => Chromium.WhyMissing;
+}
+
+/// <summary>A theory that is skipped where there is no browser.</summary>
+public sealed class BrowserTheoryAttribute : TheoryAttribute
+{
+    public override string? Skip => Chromium.WhyMissing;
+}

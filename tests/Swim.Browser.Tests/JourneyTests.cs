@@ -15,7 +15,7 @@ public sealed class JourneyTests(Chromium chromium)
             arguments: { argv: [sh, -c, 'test -e $0 || { echo carrier is down >&2; exit 3; }', $INPUT] }
         """;
 
-    [Fact]
+    [BrowserFact]
     public async Task A_run_is_submitted_approved_and_retried_and_the_page_follows_it()
     {
         using var nodes = new NodeProcesses();
@@ -52,7 +52,7 @@ public sealed class JourneyTests(Chromium chromium)
         await tab.SeesAsync("#runs", "There are no runs");
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_killed_node_is_seen_and_what_both_sides_ran_is_shown_after_the_merge()
     {
         using var nodes = new NodeProcesses();
@@ -87,7 +87,7 @@ public sealed class JourneyTests(Chromium chromium)
         await second.SeesAsync("#merges", "ship ran on n0, won over n1");
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task With_TLS_a_login_leads_to_the_page_that_was_asked_for_with_the_buttons_of_its_token()
     {
         using var nodes = new NodeProcesses();

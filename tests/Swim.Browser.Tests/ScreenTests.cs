@@ -8,7 +8,7 @@ namespace Swim.Browser.Tests;
 [Collection(nameof(Chromium))]
 public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixture<Showroom>
 {
-    [Theory]
+    [BrowserTheory]
     [InlineData(1280, ColorScheme.Light)]
     [InlineData(400, ColorScheme.Dark)]
     public async Task Every_screen_is_usable(int width, ColorScheme scheme)
@@ -31,7 +31,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     /// <summary>With SWIM_SCREENSHOT=1 it also makes the picture of the README.</summary>
-    [Fact]
+    [BrowserFact]
     public async Task The_first_screen_counts_what_needs_a_person_and_a_click_filters()
     {
         await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 811 } });
@@ -51,7 +51,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         await tab.SeesAsync("#restraints", "Closed");
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task The_filter_is_in_the_address()
     {
         (string Query, string[] Names)[] filters =
@@ -72,7 +72,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         }
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_wrong_address_is_told_its_cause()
     {
         (string Query, int Status, string Cause)[] addresses =
@@ -93,7 +93,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         }
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_loop_is_one_box_and_its_child_lists_the_failed_elements_first()
     {
         await using var tab = await chromium.OpenAsync(room.Address);
@@ -108,7 +108,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         await tab.SeesAsync("#facts", room.Runs["thumbnails"]);
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task An_action_for_a_filter_touches_what_its_dialog_has_listed_and_nothing_that_came_later()
     {
         const string Asking = "{ name: ask, tasks: [{ id: a, wait_for: { event: go } }] }";
@@ -135,7 +135,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         Assert.Equal("[7]", (await later.EndAsync()).Tasks[0].OutputJson);
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_run_is_rolled_back_and_an_undo_that_fails_is_waived()
     {
         const string Paid = "tasks: [{ id: pay, tool: 'builtin:echo', arguments: { value: 1 }, "
@@ -149,7 +149,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         await tab.SeesAsync("#undos", "Waived");
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_schedule_is_triggered_and_paused_and_its_ticks_are_in_the_chosen_zone()
     {
         const string Document = "{ name: tidy, tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }] }";
@@ -165,7 +165,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         await tab.SeesAsync("#schedules", "Paused");
     }
 
-    [Fact]
+    [BrowserFact]
     public async Task A_change_keeps_the_focus_and_what_was_typed_and_Escape_leaves_a_dialog()
     {
         await using var tab = await chromium.OpenAsync(room.Address);

@@ -45,7 +45,8 @@ public sealed class Tab : IAsyncDisposable
     /// <summary>Axe finds nothing serious, and nothing sticks out sideways.</summary>
     public async Task AssertUsableAsync()
     {
-        var result = await Page.RunAxe(new AxeRunOptions { ResultTypes = [ResultType.Violations] });
+        // The root element is the whole document. For a page, axe would open a second one each time to merge the results of frames.
+        var result = await this["html"].RunAxe(new AxeRunOptions { ResultTypes = [ResultType.Violations] });
         var found = result.Violations.Where(static one => one.Impact is "serious" or "critical");
         Assert.Empty(found.Select(one => $"{Page.Url}: {one.Id}: {one.Nodes[0].Html}"));
         Assert.True(await Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), $"{Page.Url} is too wide.");

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Swim.Client.Tests.Fakes;
 using Swim.V1;
 using Xunit;
@@ -54,6 +55,7 @@ public sealed class FollowingTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task A_server_that_accepts_no_stream_is_left_for_the_next()
     {
         await using var silent = await FakeNode.StartAsync();
@@ -92,15 +94,14 @@ public sealed class FollowingTests
                 case 2:
                     // Accepted, and nothing to tell for longer than the patience lasts.
                     await context.WriteResponseHeadersAsync([]);
-                    await Task.Delay(TimeSpan.FromSeconds(3), context.CancellationToken);
-                    context.GetHttpContext().Abort();
-                    break;
+                    throw new RpcException(new Status(StatusCode.Unavailable, "The node stops."));
                 default:
                     await events.WriteAsync(Last);
                     break;
             }
         };
-        using var client = new SwimClient(node.Options() with { FollowPatience = TimeSpan.FromSeconds(1) });
+        var clock = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromHours(1) };
+        using var client = new SwimClient(node.Options() with { FollowPatience = TimeSpan.FromMinutes(1), Clock = clock });
         Assert.Equal("7", (await ReadAsync(client, wasRead))[^1].OutputJson);
     }
 

@@ -7,6 +7,7 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client.Tests;
 
+[Trait("Speed", "Slow")]
 public sealed partial class WorkflowHandleTests
 {
     [Fact]

@@ -67,16 +67,20 @@ public sealed class LeaveTests
     [Fact]
     public async Task A_caller_that_is_slow_to_ask_again_still_hears_that_the_node_has_left()
     {
-        await using var cluster = await TestCluster.StartAsync(2);
+        var timers = new ManualTimers();
+        await using var cluster = await TestCluster.StartAsync(2, (_, options) => options with { Clock = timers });
         using var leaver = cluster.Client(1);
         await leaver.LeaveAsync(new LeaveRequest());
-        using var other = cluster.Client(0);
-        await TestCluster.UntilAsync(
-            "it has left", async () => (await other.MembersAsync()).Members.Any(static member => member.State == MemberState.Left));
+        Assert.Equal(TimeSpan.FromSeconds(5), await timers.FirstDelay.WaitAsync(TimeSpan.FromMinutes(1)));
 
-        await Task.Delay(500);
+        timers.Advance(TimeSpan.FromSeconds(4));
 
         Assert.True((await leaver.LeaveAsync(new LeaveRequest())).Left);
+        await TestCluster.UntilAsync("it has ended", () =>
+        {
+            timers.Advance(TimeSpan.FromMilliseconds(100));
+            return Task.FromResult(cluster[1].Completion.IsCompleted);
+        });
     }
 
     [Fact]

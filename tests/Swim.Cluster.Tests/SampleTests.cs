@@ -49,7 +49,7 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
         { "customers.csv", Customers, "", "customers.csv: no line with the columns customer, name, country" },
     };
 
-    [Theory]
+    [PythonTheory]
     [MemberData(nameof(Forms))]
     public async Task Orders_gives_the_same_sums_for_a_file_with(string form, Func<string, string> change)
     {
@@ -64,7 +64,7 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
         }
     }
 
-    [Theory]
+    [PythonTheory]
     [MemberData(nameof(Faults))]
     public async Task Orders_names_what_it_cannot_read(string file, string text, string by, string says)
     {
@@ -72,7 +72,7 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
         Assert.Contains(says, Assert.Single(run.Tasks, static task => task.State == TaskState.Failed).Error.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [PythonFact]
     public async Task Orders_refuses_a_file_in_a_code_page_since_nobody_can_know_which()
     {
         var run = await node.RunOrdersAsync(Utf8(Orders), Encoding.Latin1.GetBytes(Customers));
@@ -165,4 +165,16 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
             await _cluster.DisposeAsync();
         }
     }
+}
+
+internal sealed class PythonFactAttribute : FactAttribute
+{
+    public static string? WhyMissing => SearchPath.Find("python3") is null ? "Python is missing. Run: apt-get install python3" : null;
+
+    public override string? Skip => WhyMissing;
+}
+
+internal sealed class PythonTheoryAttribute : TheoryAttribute
+{
+    public override string? Skip => PythonFactAttribute.WhyMissing;
 }

@@ -37,6 +37,8 @@ internal sealed class TestCluster : IAsyncDisposable
             HttpPort = 0,
             UdpPort = 0,
             Name = $"n{node}",
+            // A node fills each new file of its log with zeros.
+            LogSegmentBytes = 1 << 20,
             Seeds = seed is null ? [] : [new HostPort("127.0.0.1", seed.GrpcPort)],
             LogLevel = LogLevel.Warning,
         }));

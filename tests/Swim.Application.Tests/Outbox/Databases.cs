@@ -62,7 +62,7 @@ public sealed class Databases : IDisposable
 /// <summary>Runs a theory with PostgreSQL too, where that is installed.</summary>
 public sealed class PostgreSqlDataAttribute : DataAttribute
 {
-    public override string? Skip => Databases.Programs is null ? "PostgreSQL is not installed: apt-get install postgresql" : null;
+    public override string? Skip => Databases.Programs is null ? "PostgreSQL is missing. Run: apt-get install postgresql" : null;
 
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) => [[Databases.PostgreSql]];
 }

@@ -6,6 +6,7 @@ namespace Swim.Application.Tests.Outbox;
 
 /// <summary>Real databases, a real node, and applications as processes.</summary>
 [Collection(nameof(Databases))]
+[Trait("Speed", "Slow")]
 public sealed class OutboxCrashTests(Databases databases)
 {
     private const int Killed = 128 + 9;

@@ -9,6 +9,7 @@ namespace Swim.Application.Tests.Outbox;
 
 /// <summary>Real databases, and a cluster on a virtual clock.</summary>
 [Collection(nameof(Databases))]
+[Trait("Speed", "Slow")]
 public sealed class OutboxTests(Databases databases)
 {
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData]

@@ -7,6 +7,7 @@ using Swim.Cluster.Tests.OwnCode;
 namespace Swim.Application.Tests.RealNodes;
 
 /// <summary>The call <c>SubmitWorkflows</c>, and a submission that waits for its end, on a real node.</summary>
+[Trait("Speed", "Slow")]
 public sealed class BatchCallTests
 {
     private const string Echo = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"$INPUT"}}],"output":"$OUTPUT[a]"}""";

@@ -14,6 +14,7 @@ public sealed class Alone;
 /// none of the work that comes with time. Each limit has some slack. Raise one only with the figures of <c>scripts/bench.sh peers</c>.
 /// </summary>
 [Collection(nameof(CostTests))]
+[Trait("Speed", "Slow")]
 public sealed class CostTests(ITestOutputHelper output)
 {
     private const string Job = """{"tasks":[{"id":"a","tool":"cost:noop"}]}""";

@@ -13,6 +13,7 @@ using Swim.Node.Embedding;
 namespace Swim.Application.Tests.RealNodes;
 
 /// <summary>The daily work in an application that is a real node.</summary>
+[Trait("Speed", "Slow")]
 public sealed class OwnClientTests
 {
     [Fact]
@@ -158,8 +159,9 @@ public sealed class OwnClientTests
     // The state loop stands still for longer than the attempt may take, and the handler goes on a moment after it.
     private static async Task<V1.Task> StandStillAsync(bool isDebugged, TaskCompletionSource holding)
     {
+        var clock = new SkippingClock();
         await using var app = await TestApp.NodeAsync(swim => swim.AddTask("a:slow", HoldAsync, timeout: "10s").Services
-            .AddSwimNode(options => options.Node = node => node with { IsDebugged = () => isDebugged }));
+            .AddSwimNode(options => options.Node = node => node with { IsDebugged = () => isDebugged, Clock = clock }));
         return await app.RunAsync("a:slow");
 
         async Task HoldAsync(TaskContext task)
@@ -168,10 +170,19 @@ public sealed class OwnClientTests
             await parts.State.LookAtRingAsync((ring, _) =>
             {
                 holding.TrySetResult();
-                Thread.Sleep(TimeSpan.FromSeconds(11));
+                clock.Skip(TimeSpan.FromSeconds(11));
                 return ring;
             });
             await Task.Delay(isDebugged ? TimeSpan.FromSeconds(1) : TestApp.Patience, task.CancellationToken);
         }
+    }
+
+    private sealed class SkippingClock : TimeProvider
+    {
+        private long _skipped;
+
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)(time.TotalSeconds * TimestampFrequency));
+
+        public override long GetTimestamp() => base.GetTimestamp() + Interlocked.Read(ref _skipped);
     }
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Swim.Application.Tests.Schedules;
 
 /// <summary>One version of an application, on a virtual clock.</summary>
+[Trait("Speed", "Slow")]
 public sealed class DeclaredScheduleTests
 {
     private static readonly V1.ScheduleRequest Digest = new() { Name = "digest" };

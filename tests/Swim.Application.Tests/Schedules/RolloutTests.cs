@@ -6,6 +6,7 @@ using Swim.Cluster.Tests.OwnCode;
 namespace Swim.Application.Tests.Schedules;
 
 /// <summary>Several versions of an application at once, on real nodes.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RolloutTests
 {
     private const string Old = "0 2 1 1 *", New = "0 3 1 1 *";

@@ -6,6 +6,7 @@ using Swim.Node;
 
 namespace Swim.Application.Tests.Testing;
 
+[Trait("Speed", "Slow")]
 public sealed class TestClusterTests
 {
     private const string Charge = "tasks: [{ id: t, tool: 'shop:charge' }]";

@@ -4,7 +4,7 @@ using Swim.Simulation.Nodes;
 namespace Swim.Benchmarks.Centre;
 
 /// <summary>
-/// Small workflows on simulated clusters with and without a centre. The targets are the figures of the specification.
+/// Small workflows on simulated clusters with and without a centre. The targets are in docs/operations/performance.md.
 /// </summary>
 internal static class CentreBenchmark
 {

@@ -12,6 +12,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests.Cli;
 
 /// <summary><c>swim backup</c>, <c>restore</c> and <c>cluster resume</c> with real nodes and files.</summary>
+[Trait("Speed", "Slow")]
 public sealed class BackupCommandTests(BackupCommandTests.Shop shop) : IClassFixture<BackupCommandTests.Shop>, IDisposable
 {
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("swim-restore-");

@@ -10,6 +10,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests.Cli;
 
 /// <summary>The ways out for a real node that has the only copy of its history.</summary>
+[Trait("Speed", "Slow")]
 public sealed class DamagedHistoryTests : IDisposable
 {
     private const int Jobs = 8;

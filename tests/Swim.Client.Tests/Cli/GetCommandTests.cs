@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Client.Tests.Cli;
 
 /// <summary><c>swim get --key</c> and <c>--input</c> against a real node.</summary>
+[Trait("Speed", "Slow")]
 public sealed class GetCommandTests : IAsyncLifetime
 {
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: $INPUT.size } }]";

@@ -43,6 +43,7 @@ public sealed class LeaveCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public async Task When_the_time_is_up_it_says_what_is_left_and_for_whom()
     {
         _leavesAfter = int.MaxValue;

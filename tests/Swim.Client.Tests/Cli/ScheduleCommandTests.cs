@@ -4,6 +4,7 @@ using Xunit;
 namespace Swim.Client.Tests.Cli;
 
 /// <summary><c>swim schedule</c> against a real node.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ScheduleCommandTests : IAsyncLifetime
 {
     private const string Waiting = "tasks: [{ id: a, wait_for: { event: never } }]";

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Swim.Client.Tests.Cli;
 
+[Trait("Speed", "Slow")]
 public sealed class TraceExportTests : IDisposable
 {
     private const string Document = "name: traced\ntasks: [{ id: pay, tool: 'builtin:fail', arguments: { message: m, code: NO_LUCK } }]";

@@ -7,6 +7,7 @@ using static Swim.Client.Tests.Flows.Maths;
 
 namespace Swim.Client.Tests.Flows;
 
+[Trait("Speed", "Slow")]
 public sealed class FlowTests
 {
     private static readonly Number One = new(1);

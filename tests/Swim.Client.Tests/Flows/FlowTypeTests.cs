@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Swim.Client.Tests.Flows;
 
+[Trait("Speed", "Slow")]
 public sealed class FlowTypeTests
 {
     private static readonly MetadataReference[] References =

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Client.Tests.Flows;
 
 /// <summary>A handler returns a document. The submitted one has no control flow unless a test says so.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ReturnedChildTests
 {
     private const string Waits = "tasks: [{ id: w, wait_for: { event: go } }]\noutput: $OUTPUT[w]";

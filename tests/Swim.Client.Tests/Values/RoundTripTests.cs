@@ -14,6 +14,7 @@ using Xunit;
 namespace Swim.Client.Tests.Values;
 
 /// <summary>Each value goes from a client through two handlers and their checkpoints back to the client, and through a flow.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RoundTripTests
 {
     private static readonly int[] Three = [1, 2, 3];

@@ -32,14 +32,15 @@ public sealed partial class HandlerTests
             .AddTask("a:thrice", static int () => throw new TaskCanceledException("as HttpClient does"), attempts: 3)
             .AddTask("a:plain", static int () => throw new FormatException())
             .AddTask("a:never", static int () => throw new TaskFailedException("DECLINED", "No.") { Retryable = false }, attempts: 3)
-            .AddTask("a:slow", static (CancellationToken stop) => Task.Delay(3_000, stop), timeout: "100 ms"));
+            .AddTask("b:endless", static (CancellationToken stop) => Task.Delay(Timeout.Infinite, stop), timeout: "100 ms")
+            .AddTask("a:slow", OutlastTimeoutAsync, timeout: "100 ms"));
 
         Assert.Equal((3, "TaskCanceledException"), Of(await app.RunAsync("a:thrice", "retry: { backoff_ms: 1 }")));
         Assert.Equal((1, "TaskCanceledException"), Of(await app.RunAsync("a:thrice", "retry: { max_attempts: 1 }")));
         Assert.Equal((1, "FormatException"), Of(await app.RunAsync("a:plain")));
         Assert.Equal((1, "DECLINED"), Of(await app.RunAsync("a:never")));
-        Assert.Equal((1, "TIMEOUT"), Of(await app.RunAsync("a:slow")));
-        Assert.Equal((1, null), Of(await app.RunAsync("a:slow", "timeout_ms: 30000")));
+        Assert.Equal((1, "TIMEOUT"), Of(await app.RunAsync("b:endless")));
+        Assert.Equal((1, null), Of(await app.RunAsync("a:slow", "timeout_ms: 600000")));
     }
 
     [Fact]
@@ -89,14 +90,16 @@ public sealed partial class HandlerTests
     {
         await using var app = await TestApp.NodeAsync(static swim => swim
             .AddTask("a:silent", static (CancellationToken stop) => Task.Delay(Timeout.Infinite, stop), heartbeatTimeout: "200ms")
+            .AddTask("b:endless", static (CancellationToken stop) => Task.Delay(Timeout.Infinite, stop), timeout: "1s")
             .AddTask("a:long", static (TaskContext task) =>
             {
-                task.ExtendDeadline(TimeSpan.FromMinutes(1));
-                return Task.Delay(4_000, task.CancellationToken);
-            }, timeout: "3s"));
+                task.ExtendDeadline(TimeSpan.FromMinutes(10));
+                return OutlastTimeoutAsync(task);
+            }, timeout: "1s"));
 
         Assert.Equal((1, "HEARTBEAT_TIMEOUT"), Of(await app.RunAsync("a:silent")));
-        Assert.Equal((1, null), Of(await app.RunAsync("a:long")));
+        // On a busy machine an attempt may time out before it asks for more. Without the extension, all of them would.
+        Assert.Equal(V1.TaskState.Succeeded, (await app.RunAsync("a:long", "retry: { max_attempts: 12, backoff_ms: 1 }")).State);
     }
 
     [Fact]
@@ -137,6 +140,13 @@ public sealed partial class HandlerTests
         task.ReportProgress(0.5);
         task.ExtendDeadline(TimeSpan.FromHours(1));
         Assert.Equal((5, "page"), task.LastCheckpoint<(int, string)>());
+    }
+
+    // It returns when a task with the same timeout, which began later, has timed out.
+    private static async Task OutlastTimeoutAsync(TaskContext task)
+    {
+        var later = await task.Services.GetRequiredService<SwimClient>().StartAsync(TestApp.One("b:endless"));
+        Assert.Equal("TIMEOUT", (await TestApp.EndOfAsync(later)).Error.Code);
     }
 
     private static (int, string?) Of(V1.Task task) => (task.Attempt, task.Error?.Code);

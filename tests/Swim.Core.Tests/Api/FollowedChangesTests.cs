@@ -7,6 +7,7 @@ using Xunit;
 namespace Swim.Core.Tests.Api;
 
 /// <summary>Following a workflow through another node than its planner.</summary>
+[Trait("Speed", "Slow")]
 public sealed class FollowedChangesTests
 {
     [Theory]

@@ -1,10 +1,12 @@
 using FsCheck.Xunit;
 using Swim.Core.Cells;
 using Swim.Core.Tests.Crdt;
+using Xunit;
 
 namespace Swim.Core.Tests.Cells;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
+[Trait("Speed", "Slow")]
 public sealed class GSetProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
 {
     [Property]

@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Cells;
 
+[Trait("Speed", "Slow")]
 public sealed class LargeWorkflowTests
 {
     private const string Large = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"$INPUT"}},{"id":"b","tool":"builtin:concat","arguments":{"values":["$OUTPUT[a]","!"]}}],"output":"$OUTPUT[b]"}""";

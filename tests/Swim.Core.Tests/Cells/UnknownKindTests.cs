@@ -8,6 +8,7 @@ using Xunit;
 namespace Swim.Core.Tests.Cells;
 
 /// <summary>Cells of a kind that a later version made: kept, merged and passed on as they are.</summary>
+[Trait("Speed", "Slow")]
 public sealed class UnknownKindTests
 {
     // One of each family of merges that has unassigned kinds; none of the payloads is MessagePack.

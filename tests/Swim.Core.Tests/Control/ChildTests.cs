@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Control;
 
+[Trait("Speed", "Slow")]
 public sealed class ChildTests
 {
     [Theory]

@@ -25,6 +25,7 @@ public sealed class StartRuleTests
     [InlineData("when:`${{ $OUTPUT[ok2] > 2 }}`", "CONDITION")]
     [InlineData("when:`$OUTPUT[ok] / 0 > 1`", "EXPRESSION_FAILED")]
     [InlineData("when:$OUTPUT[ok]", "EXPRESSION_FAILED")]
+    [Trait("Speed", "Slow")]
     public void A_task_starts_by_its_rule_and_condition(string fields, string end) =>
         Assert.EndsWith(end, FlowCluster.StatesOf(Run($"{{tasks:[{Ends}, {{id:t, echo(1), {fields}}}]}}")), StringComparison.Ordinal);
 

@@ -4,6 +4,7 @@ using Xunit;
 namespace Swim.Core.Tests.Kernel;
 
 /// <summary>Containers without a volume come back as new members: those before them make room, and nobody else does.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ReplacedMembersTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Core.Tests.Kernel;
 
 /// <summary>The bucket that every member holds and only its home owners write, with the removed members as its first content.</summary>
+[Trait("Speed", "Slow")]
 public class SystemBucketTests
 {
     private static readonly NodeId _gone = new(7);

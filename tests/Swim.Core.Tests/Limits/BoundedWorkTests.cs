@@ -14,6 +14,7 @@ namespace Swim.Core.Tests.Limits;
 /// No document makes one call of the core, or one reading, do unbounded work. Work is counted in allocated bytes, which do not depend on
 /// the machine. The limit of time is only for loops that allocate nothing. <c>SWIM_COSTLY_SEED</c> draws other sizes.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class BoundedWorkTests(ITestOutputHelper output)
 {
     private const long AllocatedMax = 3L << 29;

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Limits;
 
+[Trait("Speed", "Slow")]
 public sealed class LargeValueTests
 {
     [Theory]

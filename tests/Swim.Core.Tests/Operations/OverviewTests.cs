@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Operations;
 
+[Trait("Speed", "Slow")]
 public sealed class OverviewTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Swim.Core.Tests.Operations;
 
+[Trait("Speed", "Slow")]
 public sealed class RetryTests
 {
     private const string Page = "echo(`${{ $RUN.round == 2 ? 'ask' : $RUN.round }}`)";

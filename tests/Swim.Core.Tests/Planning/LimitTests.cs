@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Core.Tests.Planning;
 
 /// <summary>Concurrency keys, rates and max_concurrency, on three nodes with slots to spare.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LimitTests
 {
     private const string Db = "'concurrency':'db'";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Core.Tests.Planning;
 
 /// <summary>Who gets the next slot, also where different nodes plan the tasks.</summary>
+[Trait("Speed", "Slow")]
 public sealed class PriorityTests
 {
     private const string Yields = "'priority':'low','preemptible':true";

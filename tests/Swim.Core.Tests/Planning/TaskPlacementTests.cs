@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Core.Tests.Planning;
 
 /// <summary>Where tasks run, on eight nodes of two slots: two to a zone, four to a region. Nodes 3 and 7 have a GPU.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TaskPlacementTests
 {
     private readonly ScheduledCluster _cluster = new(8, 2, static (node, meta) => meta with

@@ -8,6 +8,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication;
 
 /// <summary>Whole kernels whose wall clocks are set forward and back, while they run and between two starts.</summary>
+[Trait("Speed", "Slow")]
 public sealed class CorrectedClockTests
 {
     private const string Job = "{tasks:[{id:a, echo(1)}]}";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication;
 
 /// <summary>When a rollout may go on after a node has started.</summary>
+[Trait("Speed", "Slow")]
 public sealed class SettlingTests
 {
     private const string Document = """{"name":"w","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":2}}]}""";

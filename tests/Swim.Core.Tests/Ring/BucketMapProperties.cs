@@ -1,11 +1,13 @@
 using FsCheck.Xunit;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
+using Xunit;
 
 namespace Swim.Core.Tests.Ring;
 
 /// <summary>The laws of the placement over random members: their number, zones, weights and R.</summary>
 [Properties(MaxTest = 50, QuietOnSuccess = true)]
+[Trait("Speed", "Slow")]
 public sealed class BucketMapProperties
 {
     private const ulong Cluster = 0xC1;

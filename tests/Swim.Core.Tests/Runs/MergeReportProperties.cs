@@ -20,6 +20,7 @@ public sealed class MergeReportProperties
     [InlineData("accept")]
     [InlineData("rerun")]
     [InlineData("fail")]
+    [Trait("Speed", "Slow")]
     public void Whatever_order_the_cells_of_both_sides_come_in_report_and_states_are_the_same(string policy)
     {
         var split = new FlippedSplit(policy);

@@ -10,6 +10,7 @@ using Xunit;
 namespace Swim.Core.Tests.Sagas;
 
 /// <summary>A loop that fits into the memory has undos that, all together, do not.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LargeRollbackTests
 {
     private const int Elements = 200;

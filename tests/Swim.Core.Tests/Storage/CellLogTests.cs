@@ -88,7 +88,7 @@ public sealed class CellLogTests
             log.Flush();
             Assert.Throws<InvariantException>(() => log.Append(new byte[CellLog.RecordBytesMax + 1]));
         }
-        Assert.Equal(records, Recover(disk, out _));
+        Assert.Equal(records, Recover(disk, out _), static (written, read) => written.AsSpan().SequenceEqual(read));
     }
 
     [Fact]

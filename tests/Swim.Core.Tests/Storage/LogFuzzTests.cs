@@ -10,6 +10,7 @@ namespace Swim.Core.Tests.Storage;
 /// Whatever lies on the disk: opening the log gives the first so many records as they were written and nothing else, or says which file
 /// is damaged and changes none.
 /// </summary>
+[Trait("Speed", "Slow")]
 public sealed class LogFuzzTests
 {
     private const int Last = 40;

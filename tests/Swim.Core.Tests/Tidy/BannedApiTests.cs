@@ -31,6 +31,7 @@ public sealed class BannedApiTests
     [InlineData("System.Console.WriteLine();")]
     [InlineData("_ = System.HashCode.Combine(1, 2);")]
     [InlineData("_ = \"x\".GetHashCode();")]
+    [Trait("Speed", "Slow")]
     public async Task A_banned_call_is_an_error(string statement) => Assert.Contains(await FindingsAsync(statement), static finding => finding.Id == "RS0030");
 
     [Fact]
@@ -54,9 +55,11 @@ public sealed class BannedApiTests
         return await compilation.WithAnalyzers(Analyzers, options).GetAnalyzerDiagnosticsAsync();
     }
 
-    private static CSharpCompilation Compile(string source) => CSharpCompilation.Create(
+    private static CSharpCompilation Compile(string source) => Empty.AddSyntaxTrees(CSharpSyntaxTree.ParseText(source));
+
+    private static CSharpCompilation Empty { get; } = CSharpCompilation.Create(
         "Sample",
-        [CSharpSyntaxTree.ParseText(source)],
+        [],
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator).Select(static file => MetadataReference.CreateFromFile(file)),
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
 

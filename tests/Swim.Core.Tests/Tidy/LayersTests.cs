@@ -3,6 +3,7 @@ using Xunit;
 namespace Swim.Core.Tests.Tidy;
 
 /// <summary>The folders of the core have an order, and the code of each uses only those before it.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LayersTests
 {
     private static readonly string[] Order =

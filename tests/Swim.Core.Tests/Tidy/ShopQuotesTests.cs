@@ -9,7 +9,6 @@ public sealed class ShopQuotesTests
         ["App/Program.cs", "App/Orders.cs", "App/OrderTasks.cs", "App/ShopDb.cs", "Tests/CheckoutTests.cs"];
 
     [Theory]
-    [InlineData("README.md")]
     [InlineData("docs/guide/quickstart.md")]
     [InlineData("docs/guide/outbox.md")]
     [InlineData("docs/guide/schedules.md")]

@@ -4,6 +4,7 @@ using Xunit;
 namespace Swim.Core.Tests.Tidy;
 
 /// <summary>Words that have no place in the project: folders without a job, work left undone, and paths of one machine.</summary>
+[Trait("Speed", "Slow")]
 public sealed partial class WordsTests
 {
     private static readonly string[] TextFiles = [".cs", ".md", ".sh", ".proto", ".csproj", ".props", ".yaml", ".yml", ".json", ".py", ".txt"];

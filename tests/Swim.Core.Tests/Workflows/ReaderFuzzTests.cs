@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Core.Tests.Workflows;
 
 /// <summary>Whatever bytes come, the answer is a definition or errors with a place, never an exception.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ReaderFuzzTests
 {
     private const string Seed = """

@@ -14,6 +14,7 @@ using TaskStatus = Swim.Core.Crdt.TaskStatus;
 namespace Swim.Core.Tests.Workflows;
 
 /// <summary>The states that follow the cells one by one, beside those worked out from all of them.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RunStateTests
 {
     private static readonly WorkflowId Workflow = new(1, 2);

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Swim.Node.Tests.Disk;
 
+[Trait("Speed", "Slow")]
 public sealed class CheckpointWritingTests : IDisposable
 {
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);

@@ -57,22 +57,20 @@ public sealed class SyncFailureTests
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class StraceFactAttribute : FactAttribute
 {
-    private static readonly bool _works = CanTrace();
+    private static readonly string? WhyUnusable = TryTrace();
 
-    public StraceFactAttribute()
-    {
-        if (!_works) Skip = "strace is missing or may not trace here; it injects the failing sync.";
-    }
+    public override string? Skip => WhyUnusable;
 
-    private static bool CanTrace()
+    private static string? TryTrace()
     {
         try
         {
-            return SyncFailureTests.RunAsync("strace", ["-o", "/dev/null", "-e", "inject=fdatasync:error=EIO", "true"]).GetAwaiter().GetResult().ExitCode == 0;
+            var trace = SyncFailureTests.RunAsync("strace", ["-o", "/dev/null", "-e", "inject=fdatasync:error=EIO", "true"]);
+            return trace.GetAwaiter().GetResult().ExitCode == 0 ? null : "strace may not trace on this machine.";
         }
         catch (System.ComponentModel.Win32Exception)
         {
-            return false;
+            return "strace is missing. Run: apt-get install strace";
         }
     }
 }

@@ -58,6 +58,7 @@ public sealed class YamlFuzzTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Slow")]
     public void Mutated_documents_are_answered(int seed)
     {
         var random = new Prng((ulong)seed);

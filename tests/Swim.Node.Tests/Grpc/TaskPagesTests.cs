@@ -7,6 +7,7 @@ using Xunit;
 namespace Swim.Node.Tests.Grpc;
 
 /// <summary>A workflow of any size comes in messages that stock clients take, and is whole again once they are put together.</summary>
+[Trait("Speed", "Slow")]
 public sealed class TaskPagesTests
 {
     private const int StockBytesMax = 4 << 20;

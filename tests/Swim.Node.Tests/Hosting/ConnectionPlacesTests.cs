@@ -9,6 +9,7 @@ using Xunit;
 namespace Swim.Node.Tests.Hosting;
 
 /// <summary>Connections that say nothing keep nobody out.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ConnectionPlacesTests(LiveNode node) : IClassFixture<LiveNode>
 {
     // What each client of HTTP/2 begins with, and its empty settings.

@@ -9,6 +9,7 @@ namespace Swim.Node.Tests.Hosting;
 /// A real process with a heap of 128 MiB. These hold the prices by which a node counts its memory to what the heap needs.
 /// </summary>
 [Trait("Needs", "Linux")]
+[Trait("Speed", "Slow")]
 public sealed class HeapLimitTests : IDisposable
 {
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";

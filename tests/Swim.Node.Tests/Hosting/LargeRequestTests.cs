@@ -15,6 +15,7 @@ namespace Swim.Node.Tests.Hosting;
 
 /// <summary>Large requests and answers are counted on their way, so that no number of callers fills the heap.</summary>
 [Trait("Needs", "Linux")]
+[Trait("Speed", "Slow")]
 public sealed class LargeRequestTests
 {
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";

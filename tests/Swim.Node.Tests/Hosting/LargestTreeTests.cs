@@ -8,6 +8,7 @@ namespace Swim.Node.Tests.Hosting;
 
 /// <summary>What three real nodes have accepted fits through every path under the heap that accepted it.</summary>
 [Trait("Needs", "Linux")]
+[Trait("Speed", "Slow")]
 public sealed class LargestTreeTests : IDisposable
 {
     // The loop is a child of its workflow.

@@ -11,6 +11,7 @@ using Xunit;
 namespace Swim.Node.Tests.Hosting;
 
 /// <summary>A node starts with old work and no origin.</summary>
+[Trait("Speed", "Slow")]
 public sealed class OriginMembersTests : IDisposable
 {
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("swim-origin-");

@@ -13,6 +13,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Tests.Hosting;
 
 /// <summary>Real nodes whose source of ticks hangs or throws for one schedule, as a fault of the program would.</summary>
+[Trait("Speed", "Slow")]
 public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
 {
     private const string Bad = "@every 2s";

@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Node.Tests.Http;
 
 /// <summary>Following a workflow as server-sent events.</summary>
+[Trait("Speed", "Slow")]
 public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
 {
     [Fact]

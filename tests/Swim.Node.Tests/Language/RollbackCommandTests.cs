@@ -8,6 +8,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Tests.Language;
 
 [Collection(nameof(TwoNodes))]
+[Trait("Speed", "Slow")]
 public sealed class RollbackCommandTests(TwoNodes nodes)
 {
     private const string Echo = "tool: 'builtin:echo', arguments: { value: 1 }";

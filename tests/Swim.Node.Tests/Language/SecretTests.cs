@@ -12,6 +12,7 @@ namespace Swim.Node.Tests.Language;
 
 [Collection(nameof(TwoNodes))]
 [Trait("Needs", "Linux")]
+[Trait("Speed", "Slow")]
 public sealed class SecretTests
 {
     // No encoding of the secret for JSON or a URL changes this part.

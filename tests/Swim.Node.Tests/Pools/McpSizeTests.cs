@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Node.Tests.Pools;
 
 /// <summary>The limit holds for each message, however long the stream is.</summary>
+[Trait("Speed", "Slow")]
 public sealed class McpSizeTests
 {
     private const int Max = McpTooLargeException.BytesMax;

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Node.Tests.Pools;
 
 /// <summary>Our check of arguments may pass what is wrong, but must never refuse what JsonSchema.Net accepts.</summary>
+[Trait("Speed", "Slow")]
 public sealed class SchemaVerdictTests
 {
     private const int Schemas = 500, ValuesOfEach = 20;

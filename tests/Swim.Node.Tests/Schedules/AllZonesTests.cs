@@ -9,6 +9,7 @@ namespace Swim.Node.Tests.Schedules;
 /// long past that all current versions of tzdata agree about them. Times are seconds since 1970.
 /// </summary>
 [Trait("Needs", "Linux")]
+[Trait("Speed", "Slow")]
 public sealed class AllZonesTests
 {
     private const long Minute = 60, Hour = 3_600;
@@ -29,7 +30,7 @@ public sealed class AllZonesTests
 
     public static TheoryData<string> Expressions => [.. Crons.Keys];
 
-    [Theory]
+    [TzdataTheory]
     [MemberData(nameof(Expressions))]
     public void Around_each_change_the_ticks_are_those_of_a_wall_clock(string cron)
     {
@@ -38,7 +39,7 @@ public sealed class AllZonesTests
         Assert.Empty(changes.Select(one => FaultOf(CronTimes.Of(cron, one.Zone.Zone)!, cron, one.Zone, one.At)).OfType<string>());
     }
 
-    [Fact]
+    [TzdataFact]
     public void Each_name_is_known_in_any_letter_case_and_has_the_offsets_of_tzdata()
     {
         Assert.InRange(Zones.Value.Count, 400, 1_000);
@@ -55,7 +56,7 @@ public sealed class AllZonesTests
         }
     }
 
-    [Theory]
+    [TzdataTheory]
     [InlineData("Europe/Dublin")]
     [InlineData("America/New_York")]
     [InlineData("Australia/Lord_Howe")]
@@ -100,4 +101,14 @@ public sealed class AllZonesTests
             if (isTick) yield return now;
         }
     }
+}
+
+internal sealed class TzdataFactAttribute : FactAttribute
+{
+    public override string? Skip => ZoneChanges.WhyMissing;
+}
+
+internal sealed class TzdataTheoryAttribute : TheoryAttribute
+{
+    public override string? Skip => ZoneChanges.WhyMissing;
 }

@@ -9,6 +9,9 @@ internal sealed record ZoneChanges(string Zone, List<(long From, int Offset)> Of
 {
     private const string Folder = "/usr/share/zoneinfo";
 
+    /// <summary>The reason to skip the tests that compare with tzdata, or null if this machine has it.</summary>
+    public static string? WhyMissing => File.Exists($"{Folder}/tzdata.zi") ? null : "tzdata is missing. Run: apt-get install tzdata";
+
     /// <summary>The moments at which clocks change.</summary>
     public IEnumerable<long> Changes => Offsets.Skip(1).Select(static one => one.From);
 

@@ -10,6 +10,7 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 
 namespace Swim.Node.Tests.Security;
 
+[Trait("Speed", "Slow")]
 public sealed class LimitTests
 {
     [Fact]

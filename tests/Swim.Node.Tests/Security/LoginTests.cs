@@ -8,6 +8,7 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 
 namespace Swim.Node.Tests.Security;
 
+[Trait("Speed", "Slow")]
 public sealed class LoginTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Node.Tests.Security;
 
 /// <summary>What the web page hides, its server refuses too.</summary>
+[Trait("Speed", "Slow")]
 public sealed class PageRightsTests
 {
     private const string Waiting = "tasks: [{ id: a, wait_for: { event: approval } }]";

@@ -11,6 +11,7 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 
 namespace Swim.Node.Tests.Security;
 
+[Trait("Speed", "Slow")]
 public sealed partial class RoleTests
 {
     private static readonly List<string> Denials = ["PERMISSION_DENIED", "TOKEN_REQUIRED", "TOKEN_INVALID"];

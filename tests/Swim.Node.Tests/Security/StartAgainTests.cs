@@ -9,6 +9,7 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 namespace Swim.Node.Tests.Security;
 
 /// <summary>Who starts the work of somebody else needs the grants that it runs with.</summary>
+[Trait("Speed", "Slow")]
 public sealed class StartAgainTests
 {
     [Fact]

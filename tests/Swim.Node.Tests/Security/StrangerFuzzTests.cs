@@ -13,6 +13,7 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 namespace Swim.Node.Tests.Security;
 
 /// <summary>Damaged copies of all that a node reads before a caller has proved anything. scripts/fuzz.sh runs many more.</summary>
+[Trait("Speed", "Slow")]
 public sealed class StrangerFuzzTests
 {
     private static readonly int Rounds = Setting("SWIM_FUZZ_PACKETS", 200_000) / 10, Seed = Setting("SWIM_FUZZ_SEED", 1);

@@ -6,6 +6,7 @@ namespace Swim.Node.Tests.Tidy;
 
 /// <summary>The folders of the node have an order, and the code of each uses only those before it.</summary>
 [Trait("Needs", "Linux")]
+[Trait("Speed", "Slow")]
 public sealed partial class LayersTests
 {
     private static readonly string[] Order =

@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Node.Tests.Transport;
 
 /// <summary>A name with several addresses is reached while one of them answers.</summary>
+[Trait("Speed", "Slow")]
 public sealed class EachAddressTests
 {
     [Fact]

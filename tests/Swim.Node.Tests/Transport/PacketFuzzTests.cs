@@ -26,6 +26,7 @@ public sealed class PacketFuzzTests(ITestOutputHelper output)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Slow")]
     public void Whatever_comes_nothing_throws_refusals_cost_no_more_than_the_packet_and_each_is_counted(bool isSealed)
     {
         var prng = new Prng(Seed);

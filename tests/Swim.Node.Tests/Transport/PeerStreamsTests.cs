@@ -19,6 +19,7 @@ public sealed class PeerStreamsTests
     [Theory]
     [InlineData(MemberState.Alive, true)]
     [InlineData(MemberState.Dead, false)]
+    [Trait("Speed", "Slow")]
     public async Task Another_node_refuses_the_stream_and_a_live_member_gets_a_new_connection(MemberState state, bool isReplaced)
     {
         using var folder = new TemporaryDirectory();

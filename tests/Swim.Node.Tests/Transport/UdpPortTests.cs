@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
@@ -7,14 +9,14 @@ using Xunit;
 namespace Swim.Node.Tests.Transport;
 
 /// <summary>A node that listens on every address of both families is reached over both, by UDP too.</summary>
+[Trait("Speed", "Slow")]
 public sealed class UdpPortTests
 {
-    [Theory]
+    [IPv6Theory]
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     public async Task A_member_of_either_family_reaches_a_node_that_binds_to_all(string address)
     {
-        if (!Socket.OSSupportsIPv6) return;
         var directory = Directory.CreateTempSubdirectory("swim-udp-");
         await using (var both = await StartAsync(directory, "both", "::", address))
         await using (await StartAsync(directory, "other", address, null, new HostPort(address, both.GrpcPort)))
@@ -39,4 +41,13 @@ public sealed class UdpPortTests
         UdpPort = 0,
         LogLevel = LogLevel.Warning,
     });
+}
+
+/// <summary>A theory that is skipped without the address ::1. Containers often have IPv6 sockets, but not that.</summary>
+internal sealed class IPv6TheoryAttribute : TheoryAttribute
+{
+    public override string? Skip => Socket.OSSupportsIPv6 && HasLoopback ? null : "This machine has no IPv6.";
+
+    private static bool HasLoopback => NetworkInterface.GetAllNetworkInterfaces()
+        .SelectMany(static one => one.GetIPProperties().UnicastAddresses).Any(static one => one.Address.Equals(IPAddress.IPv6Loopback));
 }

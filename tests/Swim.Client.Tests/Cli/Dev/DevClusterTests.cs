@@ -9,6 +9,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests.Cli.Dev;
 
 /// <summary><c>swim dev</c> as people use it: a process, its first lines, its addresses, a signal.</summary>
+[Trait("Speed", "Slow")]
 public sealed class DevClusterTests : IDisposable
 {
     private const string Document = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":"kept"}}],"output":"$OUTPUT[a]"}""";

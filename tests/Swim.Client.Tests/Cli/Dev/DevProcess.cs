@@ -54,7 +54,7 @@ internal sealed class DevProcess : IAsyncDisposable
     /// <summary>Sends a signal, and answers exit code and standard error once the process has ended.</summary>
     public async Task<(int ExitCode, string Error)> EndAsync(string signal)
     {
-        using (var kill = Process.Start("kill", ["-" + signal, $"{_process.Id}"])) await kill.WaitForExitAsync();
+        using (var kill = Process.Start("sh", ["-c", $"kill -{signal} {_process.Id}"])) await kill.WaitForExitAsync();
         using var limit = new CancellationTokenSource(Patience);
         await _process.WaitForExitAsync(limit.Token);
         return (_process.ExitCode, await _error);

@@ -8,6 +8,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests.Cli.Dev;
 
 /// <summary><c>swim node</c> is told to stop while programs run.</summary>
+[Trait("Speed", "Slow")]
 public sealed class NodeStopTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -26,7 +27,7 @@ public sealed class NodeStopTests : IDisposable
             signalled = await BeginAsync(client, "b", "trap 'exit 3' TERM; until [ -e again ]; do sleep 0.05; done");
             var ended = node.EndAsync("TERM");
             await UntilAsync(async () => (await client.MembersAsync()).Members[0].Draining);
-            using (var kill = Process.Start("kill", ["-TERM", (await File.ReadAllTextAsync(PathOf("b"))).Trim()])) await kill.WaitForExitAsync();
+            using (var kill = Process.Start("sh", ["-c", $"kill -TERM {await File.ReadAllTextAsync(PathOf("b"))}"])) await kill.WaitForExitAsync();
             await File.WriteAllTextAsync(PathOf("go"), "");
             Assert.Equal(ExitCode.Ok, (await ended).ExitCode);
         }

@@ -8,6 +8,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Tests.Cli.Live;
 
 /// <summary><c>run</c> and <c>watch</c> before somebody's eyes.</summary>
+[Trait("Speed", "Slow")]
 public sealed class LiveRunTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

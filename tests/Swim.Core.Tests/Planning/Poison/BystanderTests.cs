@@ -6,6 +6,7 @@ using Xunit;
 namespace Swim.Core.Tests.Planning.Poison;
 
 /// <summary>Healthy jobs that share their process with one that ends it.</summary>
+[Trait("Speed", "Slow")]
 public sealed class BystanderTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Swim.Core.Tests.Planning.Queue;
 
 /// <summary>Ready tasks find the free slots of a cluster, wherever they are.</summary>
+[Trait("Speed", "Slow")]
 public sealed class FreeSlotTests
 {
     private const int TaskMs = 5_000;

@@ -13,6 +13,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Collection;
 
 /// <summary>A cluster with old work meets another before it has written its origin.</summary>
+[Trait("Speed", "Slow")]
 public sealed class EarlyJoinTests
 {
     private const int Jobs = 8;

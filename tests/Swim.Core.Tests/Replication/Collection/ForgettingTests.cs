@@ -9,6 +9,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Collection;
 
 /// <summary>Workflows are forgotten at the end of their retention, and only where nobody can bring them back.</summary>
+[Trait("Speed", "Slow")]
 public sealed class ForgettingTests
 {
     private const string Short = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";

@@ -12,6 +12,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Collection;
 
 /// <summary>A key is used again as soon as one owner has dropped its tombstone, while the others still have it.</summary>
+[Trait("Speed", "Slow")]
 public sealed class FreedKeyTests
 {
     private const string Job = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""";

@@ -9,6 +9,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Collection;
 
 /// <summary>Two clusters that have both raised their low-water marks become one.</summary>
+[Trait("Speed", "Slow")]
 public sealed class JoinedClustersTests
 {
     private const int Jobs = 12;

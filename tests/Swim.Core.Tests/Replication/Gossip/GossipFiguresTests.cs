@@ -4,6 +4,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Gossip;
 
 /// <summary>How far, how fast and at what price a rumour spreads; the same bounds as <c>bench.sh gossip</c>, over fewer seeds.</summary>
+[Trait("Speed", "Slow")]
 public class GossipFiguresTests
 {
     private static readonly TimeSpan _round = TimeSpan.FromMilliseconds(3);

@@ -12,6 +12,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Handoff;
 
 /// <summary>Buckets change hands between kernels on virtual time.</summary>
+[Trait("Speed", "Slow")]
 public sealed class HandoffTests
 {
     private const int Workflows = 24;

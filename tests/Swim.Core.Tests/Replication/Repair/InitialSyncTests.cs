@@ -8,6 +8,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication.Repair;
 
 /// <summary>New owners among kernels on virtual time, while nobody tells them what they lack.</summary>
+[Trait("Speed", "Slow")]
 public sealed class InitialSyncTests
 {
     [Fact]

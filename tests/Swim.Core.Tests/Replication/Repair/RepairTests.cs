@@ -195,6 +195,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Speed", "Slow")]
     public void Two_replicas_become_equal_whatever_they_hold_and_whatever_is_lost_and_no_context_is_ever_ahead()
     {
         for (var seed = 1UL; seed <= 25; seed++)

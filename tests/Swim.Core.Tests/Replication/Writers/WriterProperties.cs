@@ -3,12 +3,14 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Replication.Writers;
+using Xunit;
 using static Swim.Core.Tests.Replication.Writers.WriterStates;
 
 namespace Swim.Core.Tests.Replication.Writers;
 
 /// <summary>Laws of contexts that forget: histories of three replicas that write, merge and retire in any order.</summary>
 [Properties(MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
+[Trait("Speed", "Slow")]
 public sealed class WriterProperties
 {
     // Two families of three ids each, the last of which is in use.
