@@ -17,6 +17,7 @@
 set -euo pipefail
 # shellcheck source=../eng/env.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/build.sh"
 # shellcheck source=../eng/cluster.sh
 source "$ROOT/eng/cluster.sh"
 for file in "$ROOT"/chaos/parts/*.sh "$ROOT"/chaos/scenarios/*.sh; do
@@ -165,7 +166,7 @@ finish() {
 build_and_isolate() {
   scripts/swim.sh --version >&2
   say "building the load and the checks"
-  dotnet build chaos/Swim.Chaos -c Release --no-restore --tl:off -nologo -v:quiet >&2
+  build_project chaos/Swim.Chaos >&2
   export SWIM_CHAOS_ISOLATED=1
   if ((IN_CONTAINERS)); then find_engine "$@"; fi
   if ((HAS_BRIDGES)); then exec unshare --net chaos/run.sh "$@"; fi

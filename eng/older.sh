@@ -14,7 +14,7 @@ if [[ ! -d $KEPT ]]; then
   trap 'rm -rf "$clone" "$KEPT.$$"' EXIT
   git clone --quiet --shared --no-checkout "$ROOT" "$clone"
   git -C "$clone" checkout --quiet --detach "$commit"
-  RunAnalyzers=false "$clone/scripts/swim.sh" --version >&2
+  SWIM_BUILT='' RunAnalyzers=false "$clone/scripts/swim.sh" --version >&2
   # Under its name only once it is whole.
   mkdir -p "${KEPT%/*}"
   cp -r "$clone/src/Swim.Cli/bin/Release/net10.0" "$KEPT.$$"

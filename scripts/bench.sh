@@ -25,6 +25,7 @@
 # The last line of standard output is one JSON object. Exits 1 if a target is missed, 2 for an unknown name.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/build.sh"
 source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
@@ -39,7 +40,7 @@ trap 'stop_nodes; rm -rf "$WORK"' EXIT
 
 scripts/swim.sh --version
 echo "Building the benchmarks." >&2
-dotnet build tests/Swim.Benchmarks -c Release --no-restore --tl:off -nologo -v:quiet >&2
+build_project tests/Swim.Benchmarks >&2
 COMMIT="$(git describe --always --dirty 2>/dev/null || echo unknown)"
 # The one that is installed, or that of Debian, unpacked into a folder; nothing is installed.
 find_serf() {

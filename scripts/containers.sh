@@ -9,7 +9,6 @@ source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
 source "$ROOT/eng/foreign.sh"
 source "$ROOT/eng/engine.sh"
 source "$ROOT/eng/compose.sh"
-source "$ROOT/eng/container-files.sh"
 cd "$ROOT"
 
 readonly NODES=(n0 n1 n2 n3 n4) SUBMIT=n0 KILLED=n4 READ=n3 FROM_SOURCE=swim-orchestrator:containers-test-source
@@ -37,7 +36,6 @@ if [[ ${1:-} != --inside ]]; then
 fi
 
 WORK="$(mktemp -d)"
-SUMS="$(container_sums)"
 finish() {
   local status=$?
   if ((status != 0 && status != NO_ENGINE && ${#COMPOSE[@]} > 0)) && has_engine; then compose logs --tail 8 >&2 || true; fi
@@ -163,5 +161,4 @@ for version in 1 2; do
   take_down
 done
 if ((${#lacking[@]} > 0)); then not_run "${lacking[*]} not to be had"; fi
-record_container_sums "$SUMS"
 say "containers ok"

@@ -4,6 +4,8 @@
 # Exits 0 only if all of that was true. Leaves nothing behind.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/build.sh"
+source "$ROOT/eng/frugal.sh"
 source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
@@ -103,8 +105,8 @@ read_end() {
   ask "$READ" get "$ID" >"$WORK/result.txt" || (($? == EXIT_NOT_SUCCEEDED))
 }
 
-# --- Build, start, see one another.
-scripts/swim.sh --version
+# --- Build, start, see one another. Compiling ahead of time would take longer than it saves here.
+build_swim
 say "starting ${#NODES[@]} nodes"
 start_cluster
 until_alive "${#NODES[@]}" "${NODES[@]}"

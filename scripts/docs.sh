@@ -4,6 +4,7 @@
 # ids of its own; elsewhere on this machine as it is.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/build.sh"
 cd "$ROOT"
 
 mapfile -t RUNNABLE < <(grep -rlx --include='*.md' '```sh runnable' docs samples/*/README.md | sort)
@@ -12,7 +13,7 @@ PYTHON=/usr/bin/python3
 command -v curl >/dev/null || { echo "docs.sh needs curl: install it" >&2; exit 1; }
 
 ISOLATED=(unshare --map-root-user --net --mount --pid --fork --kill-child --mount-proc)
-# shellcheck disable=SC2016 -- of the inner shell. A checkout below /tmp stays where it is.
+# shellcheck disable=SC2016 # The variables are those of the inner shell. A checkout below /tmp stays where it is.
 FRESH='set -e; ip link set lo up; here="$PWD"; mount --bind "$here" /mnt; mount -t tmpfs tmpfs /tmp; [[ $here/ != /tmp/* ]] || { mkdir -p "$here"; mount --bind /mnt "$here"; }; cd "$here"'
 alone() {
   if "${ISOLATED[@]}" true 2>/dev/null; then
@@ -25,7 +26,7 @@ alone() {
 "$PYTHON" eng/doc_blocks.py links
 # What is built here need not be built in there, where nothing can be fetched.
 scripts/swim.sh --version
-dotnet build samples/shop/App -c Release --tl:off -nologo -v:quiet
+build_project samples/shop/App
 # What the documents leave out, whatever context is in use on this machine.
 export SWIM_SERVER=127.0.0.1:7400
 failed=()

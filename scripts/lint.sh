@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Checks every shell, Python and JavaScript file that is not in eng/lint/exempt.txt: with ShellCheck, Ruff and ESLint, and outside of tests/
-# also with mypy and tsc. Installs a tool when there is a file for it; one that cannot be had is a failure. Exits 0 only if all held.
+# Checks every shell, Python and JavaScript file with ShellCheck, Ruff and ESLint, and outside of tests/ also with mypy and tsc.
+# The files of eng/lint/exempt.txt are older than that: they are not type-checked, and only lines that were added since are linted.
+# Installs a tool when there is a file for it; one that cannot be had is a failure. Exits 0 only if all held.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
 source "$ROOT/eng/foreign.sh"
@@ -10,7 +11,9 @@ readonly LINT=eng/lint
 readonly EXEMPT=$LINT/exempt.txt MODULES=$LINT/node_modules
 # Those of Debian 12. The other tools have their versions in package-lock.json.
 declare -rA DEBIAN_VERSION=([shellcheck]=0.9.0 [mypy]=1.0.1)
-shell=() python=() python_sources=() javascript=() javascript_sources=() failed=()
+failed=()
+# The command through which the linters run, if any.
+filter=()
 
 # language_of FILE: by the end of its name, or else by its first line.
 language_of() {
@@ -30,10 +33,10 @@ language_of() {
   esac
 }
 
-# Files that are not committed yet count too.
-find_files() {
-  local file files
-  files="$(git -c core.quotePath=false ls-files --cached --others --exclude-standard | grep -vxFf "$EXEMPT" | grep -v '\.cs$')"
+# sort_by_language FILES: fills the lists from these paths, one a line.
+sort_by_language() {
+  local file
+  shell=() python=() python_sources=() javascript=() javascript_sources=()
   while read -r file; do
     [[ -f $file ]] || continue
     case "$(language_of "$file")" in
@@ -47,7 +50,7 @@ find_files() {
         [[ $file == tests/* ]] || javascript_sources+=("$file")
         ;;
     esac
-  done <<<"$files"
+  done <<<"$1"
 }
 
 # Or a new file of the same name would be exempt.
@@ -70,10 +73,14 @@ need_modules() {
   [[ $MODULES/.package-lock.json -nt $LINT/package-lock.json ]] || npm ci --prefix "$LINT" --ignore-scripts --no-audit --no-fund --loglevel error
 }
 
-run_shellcheck() { need_debian_tool shellcheck && shellcheck "$@"; }
-run_ruff() { need_modules && node "$LINT/ruff.js" "$@"; }
+run_shellcheck() { need_debian_tool shellcheck && "${filter[@]}" shellcheck --format gcc "$@"; }
+run_ruff() { need_modules && "${filter[@]}" node "$LINT/ruff.js" "$@"; }
+
 # ESLint only warns of a file that it ignores.
-run_eslint() { need_modules && "$MODULES/.bin/eslint" --config "$LINT/eslint.config.js" --max-warnings 0 "$@"; }
+run_eslint() {
+  need_modules || return
+  "${filter[@]}" "$MODULES/.bin/eslint" --config "$LINT/eslint.config.js" --format "./$LINT/eslint-format.js" --max-warnings 0 "$@"
+}
 
 # One at a time: scripts in different folders may have the same name.
 run_mypy() {
@@ -94,15 +101,38 @@ lint() {
   (($# == 1)) || "run_$1" "${@:2}" || failed+=("$1")
 }
 
+run_linters() {
+  lint shellcheck "${shell[@]}"
+  lint ruff "${python[@]}"
+  lint eslint "${javascript[@]}"
+}
+
+# Files that are not committed yet count too.
+check_new_files() {
+  local files
+  files="$(git -c core.quotePath=false ls-files --cached --others --exclude-standard | grep -vxFf "$EXEMPT" | grep -v '\.cs$')"
+  sort_by_language "$files"
+  run_linters
+  lint mypy "${python_sources[@]}"
+  lint tsc "${javascript_sources[@]}"
+}
+
+# In a shallow clone, the list seems to come with the oldest commit that is there.
+check_added_lines() {
+  local since files
+  since="$(git log -1 --diff-filter=A --format=%h -- "$EXEMPT")"
+  echo "lint: lines added to the files of $EXEMPT since $since"
+  files="$(xargs git diff --name-only "$since" -- <"$EXEMPT")"
+  sort_by_language "$files"
+  filter=("$PYTHON" "$LINT/added_lines.py" "$since")
+  run_linters
+}
+
 check_exempt
-find_files
-lint shellcheck "${shell[@]}"
-lint ruff "${python[@]}"
-lint mypy "${python_sources[@]}"
-lint eslint "${javascript[@]}"
-lint tsc "${javascript_sources[@]}"
+check_new_files
+check_added_lines
 if ((${#failed[@]} > 0)); then
   echo "lint: FAILED: ${failed[*]}" >&2
   exit 1
 fi
-echo "lint: ok; $(wc -l <"$EXEMPT") files of $EXEMPT were not checked"
+echo "lint: ok"

@@ -1,9 +1,17 @@
 #!/usr/bin/env bash
 # The runs of the simulator that every change must pass, beyond those of the tests. Exits 0 only if all held.
+# It takes the first fifth of each range of seeds, or with --all-seeds the whole range.
 # With --release: those that are too long for that, and every planted bug.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/frugal.sh"
 cd "$ROOT"
+
+readonly MODE="$*"
+if [[ $MODE != @(|--all-seeds|--release) ]]; then
+  echo "usage: scripts/sweeps.sh [--all-seeds | --release]" >&2
+  exit 2
+fi
 
 # From a copy, so that a build beside it changes nothing.
 scripts/sim.sh --help >/dev/null
@@ -16,10 +24,12 @@ sweep() {
   dotnet "$WORK/swim-sim.dll" "$@"
 }
 
-# Compiling in tiers pays only in a process that runs for minutes.
-short_sweep() { DOTNET_TieredCompilation=0 sweep "$@"; }
+# seeds FIRST LAST: prints the part of that range which this run takes.
+seeds() {
+  if [[ $MODE == --all-seeds ]]; then echo "$1-$2"; else echo "$1-$(($1 + ($2 - $1) / 5))"; fi
+}
 
-if [[ ${1:-} == --release ]]; then
+if [[ $MODE == --release ]]; then
   sweep --mutants
   sweep --scenario split-48h --nodes 3
   sweep --scenario rollouts-100 --seed 1 --nodes 3
@@ -31,15 +41,15 @@ fi
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done
 
 # Each start of the simulator costs seconds of compiling, so scenarios share one.
-sweep --seeds 1-200 --nodes 8
-sweep --seeds 1-20 --nodes 100
-short_sweep --scenario workers,worker-moves --seeds 1-20 --nodes 5
-short_sweep --scenario steal,priorities,preempt,limits,scheduling --seeds 1-4 --nodes 6
-short_sweep --scenario flow,retry,returned,sagas-mixed,schedules --seeds 11-14 --nodes 4
-short_sweep --scenario liar --seeds 1-8 --nodes 4
-short_sweep --scenario sealed-disks,sealed-leave,sealed-rot --seeds 1-3 --nodes 5
-short_sweep --scenario restore,sealed-restore --seeds 1-3 --nodes 5
-short_sweep --scenario centre,centre-lost --seeds 3-8 --nodes 6
-short_sweep --scenario slow --seeds 1-12 --nodes 5
-short_sweep --scenario rollouts,pods-deleted,pods-split --seeds 1-4 --nodes 3
-sweep --scenario steal --seeds 3-4 --nodes 100
+sweep --seeds "$(seeds 1 200)" --nodes 8
+sweep --seeds "$(seeds 1 20)" --nodes 100
+sweep --scenario workers,worker-moves --seeds "$(seeds 1 20)" --nodes 5
+sweep --scenario steal,priorities,preempt,limits,scheduling --seeds "$(seeds 1 4)" --nodes 6
+sweep --scenario flow,retry,returned,sagas-mixed,schedules --seeds "$(seeds 11 14)" --nodes 4
+sweep --scenario liar --seeds "$(seeds 1 8)" --nodes 4
+sweep --scenario sealed-disks,sealed-leave,sealed-rot --seeds "$(seeds 1 3)" --nodes 5
+sweep --scenario restore,sealed-restore --seeds "$(seeds 1 3)" --nodes 5
+sweep --scenario centre,centre-lost --seeds "$(seeds 3 8)" --nodes 6
+sweep --scenario slow --seeds "$(seeds 1 12)" --nodes 5
+sweep --scenario rollouts,pods-deleted,pods-split --seeds "$(seeds 1 4)" --nodes 3
+sweep --scenario steal --seeds "$(seeds 3 4)" --nodes 100

@@ -32,9 +32,9 @@ build_and_isolate() {
   WORK="$(mktemp -d)"
   trap 'rm -rf "$WORK"' EXIT
   scripts/swim.sh --version
-  if [[ -z $archive ]]; then archive="$(make_archive win-x64 "$WORK")"; fi
+  if [[ -z $archive ]]; then archive="$(make_archive win-x64 "$WORK" -p:RunAnalyzers=false)"; fi
   mv "$(unpack "$archive" "$WORK")" "$WORK/tool"
-  publish_for win-x64 samples/shop/App "$WORK/shop"
+  publish_for win-x64 samples/shop/App "$WORK/shop" -p:RunAnalyzers=false
   SWIM_WINE_WORK="$WORK" exec "${isolate[@]}" scripts/wine.sh
 }
 

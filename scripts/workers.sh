@@ -3,6 +3,7 @@
 # its node in the middle of a charge, and is killed in the middle of another. Exits 0 only if each order was charged once.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
+source "$ROOT/eng/build.sh"
 source "$ROOT/eng/cluster.sh"
 source "$ROOT/eng/foreign.sh"
 cd "$ROOT"
@@ -12,7 +13,7 @@ need_clients python_client node
 make_python_stubs
 npm ci --prefix tests/foreign/node --ignore-scripts --no-audit --no-fund --loglevel error
 scripts/swim.sh --version
-dotnet build "$SHOP/Worker" -c Release --no-restore --tl:off -nologo -v:quiet
+build_project "$SHOP/Worker"
 
 WORK="$(mktemp -d)"
 trap 'stop_nodes; rm -rf "$WORK"' EXIT

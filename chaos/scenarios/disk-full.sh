@@ -15,6 +15,7 @@ means_disk_full() {
 
 prepare_disk_full() {
   # With history files, so small a disk would count as nearly full from the start: see disk-short.
+  # shellcheck disable=SC2034 # chaos/parts reads it.
   SEALING=(n0 n1 n3 n4)
   mkdir "$WORK/$FULL"
   mount -t tmpfs -o "size=${FULL_MIB}m" tmpfs "$WORK/$FULL"

@@ -24,6 +24,7 @@ means_power_loss() {
 }
 
 prepare_power_loss() {
+  # shellcheck disable=SC2034 # chaos/parts reads it.
   SEALING=("${NODES[@]}")
   local name
   for name in "${NODES[@]}"; do

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by chaos/run.sh: work that stays open through `upgrade`, in a namespace of its own, apart from the load. A schedule in a named
 # zone fires all the time. Each version begins a workflow with a loop and a wait, which moves on in a mixed cluster and under the other
 # version, and ends when its own version is back.

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by chaos/run.sh: a cluster of an older version is upgraded to this one under load, node by node, goes back the same way, and
 # is upgraded again. Going back works as long as nobody uses what only the new version has. If the older version has schedules, one of
 # them, loops and waits stay open all the while (upgrade-open-work.sh).
