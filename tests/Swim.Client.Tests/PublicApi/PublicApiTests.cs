@@ -6,7 +6,7 @@ using Xunit;
 namespace Swim.Client.Tests.PublicApi;
 
 /// <summary>
-/// What the protos have offered stands in Swim.V1.txt, and must stay. SWIM_APPROVE=1 writes that file anew. An analyzer guards the rest
+/// What the protos have offered stands in Swim.V1.txt, and must stay. SWIM_APPROVE=1 adds what is new to it. An analyzer guards the rest
 /// of the public API.
 /// </summary>
 public sealed class PublicApiTests
@@ -23,13 +23,13 @@ public sealed class PublicApiTests
         var actual = protos.SelectMany(ApiText.OfProto).ToList();
         var facts = Assembly.GetExecutingAssembly().GetCustomAttributes<AssemblyMetadataAttribute>();
         var file = Path.Combine(facts.First(static fact => fact.Key == "PublicApi").Value!, "Swim.V1.txt");
-        if (Environment.GetEnvironmentVariable("SWIM_APPROVE") == "1") File.WriteAllLines(file, actual);
 
         var approved = File.ReadAllLines(file);
 
         Assert.NotEmpty(approved);
         var gone = approved.Except(actual).ToList();
         Assert.True(gone.Count == 0, $"The protos no longer have:\n{string.Join('\n', gone)}");
+        if (Environment.GetEnvironmentVariable("SWIM_APPROVE") == "1") File.WriteAllLines(file, actual);
     }
 
     [Fact]

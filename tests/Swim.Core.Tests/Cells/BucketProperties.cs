@@ -11,6 +11,7 @@ namespace Swim.Core.Tests.Cells;
 /// <summary>The cells of a bucket with tombstones among them: a tombstone beats whatever comes before or after it, in any order.</summary>
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
+[Trait("Kind", "Law")]
 public sealed class BucketProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
 {
     [Property]

@@ -5,11 +5,13 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Xunit;
 
 namespace Swim.Core.Tests.Cells;
 
 /// <summary>The order of values under one key, over few values so that every tie is met. Whatever two nodes compare, one of the two wins on both.</summary>
 [Properties(Arbitrary = [typeof(CellOrderProperties)], MaxTest = 2_000, QuietOnSuccess = true)]
+[Trait("Kind", "Law")]
 public sealed class CellOrderProperties
 {
     private static readonly CellKey Key = new(new WorkflowId(1, 1), (CellKind)0x9E, default);

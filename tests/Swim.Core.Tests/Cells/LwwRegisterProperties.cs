@@ -7,6 +7,7 @@ namespace Swim.Core.Tests.Cells;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 200, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
+[Trait("Kind", "Law")]
 public sealed class LwwRegisterProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
 {
     [Property]

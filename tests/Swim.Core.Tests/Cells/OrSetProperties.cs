@@ -9,6 +9,7 @@ namespace Swim.Core.Tests.Cells;
 /// <summary>All results have the same value, and histories are long enough for removals.</summary>
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 60, EndSize = 120, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
+[Trait("Kind", "Law")]
 public sealed class OrSetProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLattice.Of(Write))
 {
     [Property]

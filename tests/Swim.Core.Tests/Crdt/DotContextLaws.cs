@@ -7,6 +7,7 @@ namespace Swim.Core.Tests.Crdt;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
+[Trait("Kind", "Law")]
 public sealed class DotContextLaws() : LatticeLaws<DotContext>(Lattice)
 {
     private static readonly Lattice<DotContext> Lattice = new(

@@ -1,11 +1,13 @@
 using FsCheck.Xunit;
 using MessagePack;
 using Swim.Core.Crdt;
+using Xunit;
 
 namespace Swim.Core.Tests.Crdt;
 
 /// <summary>The context against the plain set of dots it stands for.</summary>
 [Properties(MaxTest = 500, EndSize = 40, QuietOnSuccess = true)]
+[Trait("Kind", "Law")]
 public sealed class DotContextProperties
 {
     [Property]

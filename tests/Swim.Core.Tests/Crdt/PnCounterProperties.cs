@@ -1,10 +1,12 @@
 using FsCheck.Xunit;
 using MessagePack;
 using Swim.Core.Crdt;
+using Xunit;
 
 namespace Swim.Core.Tests.Crdt;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
+[Trait("Kind", "Law")]
 public sealed class PnCounterProperties() : LatticeLaws<PnCounter>(Lattice)
 {
     private static readonly Lattice<PnCounter> Lattice = new(

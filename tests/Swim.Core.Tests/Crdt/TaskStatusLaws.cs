@@ -3,11 +3,13 @@ using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Xunit;
 using TaskStatus = Swim.Core.Crdt.TaskStatus;
 
 namespace Swim.Core.Tests.Crdt;
 
 [Properties(Arbitrary = [typeof(Histories)], MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
+[Trait("Kind", "Law")]
 public sealed class TaskStatusLaws() : LatticeLaws<TaskStatus?>(Lattice)
 {
     private static readonly TaskState[] Written =

@@ -5,12 +5,14 @@ using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Xunit;
 using TaskStatus = Swim.Core.Crdt.TaskStatus;
 
 namespace Swim.Core.Tests.Crdt;
 
 /// <summary>The order of task statuses (docs/internals/protocol.md), over few values so that every tie is met.</summary>
 [Properties(Arbitrary = [typeof(TaskStatusProperties)], MaxTest = 2_000, QuietOnSuccess = true)]
+[Trait("Kind", "Law")]
 public sealed class TaskStatusProperties
 {
     private static readonly TaskState[] Written =

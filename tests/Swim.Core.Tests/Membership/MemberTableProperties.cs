@@ -3,10 +3,12 @@ using Swim.Core.Membership;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
+using Xunit;
 
 namespace Swim.Core.Tests.Membership;
 
 [Properties(MaxTest = 500, QuietOnSuccess = true)]
+[Trait("Kind", "Law")]
 public sealed class MemberTableProperties
 {
     [Property]

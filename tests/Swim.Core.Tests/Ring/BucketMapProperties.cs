@@ -8,6 +8,7 @@ namespace Swim.Core.Tests.Ring;
 /// <summary>The laws of the placement over random members: their number, zones, weights and R.</summary>
 [Properties(MaxTest = 50, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
+[Trait("Kind", "Law")]
 public sealed class BucketMapProperties
 {
     private const ulong Cluster = 0xC1;

@@ -12,6 +12,7 @@ using Xunit;
 namespace Swim.Core.Tests.Runs;
 
 /// <summary>Report, states and results kept depend on which cells there are, never on the order in which they came.</summary>
+[Trait("Kind", "Law")]
 public sealed class MergeReportProperties
 {
     private static readonly WorkflowId Workflow = new(1, 2);

@@ -11,6 +11,7 @@ namespace Swim.Core.Tests.Replication.Writers;
 /// <summary>Laws of contexts that forget: histories of three replicas that write, merge and retire in any order.</summary>
 [Properties(MaxTest = 300, EndSize = 60, QuietOnSuccess = true)]
 [Trait("Speed", "Slow")]
+[Trait("Kind", "Law")]
 public sealed class WriterProperties
 {
     // Two families of three ids each, the last of which is in use.
