@@ -17,7 +17,6 @@
 set -euo pipefail
 # shellcheck source=../eng/env.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../eng/env.sh"
-source "$ROOT/eng/build.sh"
 # shellcheck source=../eng/cluster.sh
 source "$ROOT/eng/cluster.sh"
 for file in "$ROOT"/chaos/parts/*.sh "$ROOT"/chaos/scenarios/*.sh; do
@@ -161,12 +160,24 @@ finish() {
   rm -rf --one-file-system "$WORK"
 }
 
+# as_caller COMMAND...: under sudo, a build would leave files that the user who called it cannot replace.
+as_caller() {
+  if [[ $EUID == 0 && ${SUDO_UID:-0} != 0 && ! -O $ROOT && ! -O $ROOT/artifacts && -z ${SWIM_BUILT:-} ]]; then
+    sudo --user "#$SUDO_UID" --set-home env PATH="$PATH" "$@"
+  else
+    "$@"
+  fi
+}
+
+# shellcheck disable=SC2016 # The argument is that of the inner shell.
+build_as_caller() { as_caller bash -c 'source eng/env.sh && source eng/build.sh && build_project "$1"' build "$1"; }
+
 # build_and_isolate ARGUMENT...: where a scenario makes a network, this script begins again with these arguments in a network namespace.
 # There this machine's routes and firewall have no say.
 build_and_isolate() {
-  scripts/swim.sh --version >&2
+  as_caller scripts/swim.sh --version >&2
   say "building the load and the checks"
-  build_project chaos/Swim.Chaos >&2
+  build_as_caller chaos/Swim.Chaos >&2
   export SWIM_CHAOS_ISOLATED=1
   if ((IN_CONTAINERS)); then find_engine "$@"; fi
   if ((HAS_BRIDGES)); then exec unshare --net chaos/run.sh "$@"; fi

@@ -33,7 +33,7 @@ build_program() {
   local project="$1" name="$2"
   shift 2
   PROGRAM="$ROOT/src/$project/bin/Release/net10.0/$name.dll"
-  if ! is_built "$name" "$@"; then (build_once "$project" "$name" "$@"); fi
+  if [[ -z ${SWIM_BUILT:-} ]] && ! is_built "$name" "$@"; then (build_once "$project" "$name" "$@"); fi
 }
 
 # A file counts from the moment the build began. A folder, which alone changes when a file is deleted, counts
@@ -60,7 +60,7 @@ build_once() {
   cd "$ROOT"
   lock_build "$2"
   if is_built "${@:2}"; then return; fi
-  [[ -n ${SWIM_BUILT:-} ]] || echo "Building $2: about a minute the first time, less after a change." >&2
+  echo "Building $2: about a minute the first time, less after a change." >&2
   touch "$mark.new"
   build_project "src/$project" >"$mark.build.log" 2>&1 9>&- || {
     cat "$mark.build.log" >&2

@@ -4,13 +4,13 @@
 
 readonly PASSED=eng/checks-passed.txt
 CHECKS=()
-declare -A CHECK_COMMAND=() CHECK_PATHS=()
+declare -A CHECK_COMMAND=() CHECK_PATHS=() CHECKSUM=()
 
-# define_check NAME COMMAND PATH...
+# define_check NAME COMMAND PATH...: the helpers that most checks use count for all.
 define_check() {
   CHECKS+=("$1")
   CHECK_COMMAND[$1]=$2
-  CHECK_PATHS[$1]="${*:3}"
+  CHECK_PATHS[$1]="${*:3} eng/cluster.sh eng/foreign.sh"
 }
 
 # define_chaos SCENARIO PATH...
@@ -21,12 +21,12 @@ define_checks() {
   local packaging=(global.json Directory.*.props src/*/*.csproj eng/*.props)
   local storage=("$core"/{Storage,Cells/Checkpoints,Kernel/FullDiskInputs.cs,Kernel/HeldOutputs.cs} "$node"/{Disk,Platform})
   local network=("$core/Membership" "$node"/{Transport,Hosting/MembershipLoop.cs})
-  local pods=(samples/kubernetes chaos/scenarios/pods*.sh "$core"/{Membership,Replication/Handoff}
-    "$node"/{Configuration,Startup,Hosting/Departure.cs,Hosting/DroppedRemover.cs})
+  local pods=(samples/{kubernetes,shop/App} chaos/scenarios/pods*.sh "$core"/{Membership,Replication/Handoff}
+    "$node"/{Configuration,Embedding,Startup,Hosting/Departure.cs,Hosting/DroppedRemover.cs})
 
   define_check actionlint scripts/actionlint.sh scripts/actionlint.sh .github
   define_check peers build_peers tests/peers/dotnet tests/Swim.Load Directory.*.props .editorconfig
-  define_check foreign scripts/foreign.sh {scripts,eng}/foreign.sh tests/foreign/{curl,node,python} protos Directory.Packages.props \
+  define_check foreign scripts/foreign.sh scripts/foreign.sh tests/foreign/{curl,node,python} protos Directory.Packages.props \
     "$node"/{Api,Calls,Grpc,Http,Security,Serving,Transport,Trust} "$core/Contract" "$core/*Codec.cs"
   define_check workers scripts/workers.sh scripts/workers.sh samples/workers tests/foreign/node/package*.json \
     protos/swim/v1/workers.proto "$core/Execution/Workers" "$node"/{Workers,Pools,Grpc/WorkersService.cs} src/Swim.Client/Handlers
@@ -36,7 +36,7 @@ define_checks() {
     docs/operations/grafana-dashboard.json "$node"/{Observability,Api/Pages}
   define_check nginx scripts/nginx.sh {scripts,eng}/nginx.sh tests/foreign/python docs/operations/cluster.md "$node"/{Http,Api,Startup}
   define_check kubernetes scripts/kubernetes.sh scripts/kubernetes.sh samples/kubernetes
-  define_check wine scripts/wine.sh scripts/wine.sh eng/archive.* src/Swim.Cli/Platform "${storage[@]}" "${packaging[@]}"
+  define_check wine scripts/wine.sh scripts/wine.sh eng/archive.* samples/shop/App src/Swim.Cli/Platform "${storage[@]}" "${packaging[@]}"
   define_check history long_history tests/Swim.Benchmarks/HistoryBenchmark.cs "$core"/{Sealing,Cells/Packs,Replication/Packs}
   define_chaos pause chaos/scenarios/kills.sh "${network[@]}"
   define_chaos power-loss chaos/scenarios/power-loss.sh "${storage[@]}" "$core/Sealing"
@@ -74,13 +74,24 @@ checksum_of() {
   } | sha256sum | cut -c 1-16
 }
 
-# has_passed CHECK CHECKSUM
-has_passed() { grep -qxF "$1 $2" "$PASSED"; }
+# They are taken before the build, so that a file which is edited during the run does not count as checked.
+take_checksums() {
+  local name
+  for name in "${CHECKS[@]}"; do CHECKSUM[$name]="$(checksum_of "$name")"; done
+}
 
-# record_pass CHECK CHECKSUM
+has_passed() { grep -qxF "$1 ${CHECKSUM[$1]}" "$PASSED"; }
+
 record_pass() {
+  local paths
+  read -ra paths <<<"${CHECK_PATHS[$1]}"
+  if [[ $1 == native-packages && -n "$(git status --porcelain -- "${paths[@]}")" ]]; then
+    echo "$1 has packed the last commit, which lacks your changes of its files. It will run again."
+    return
+  fi
+  [[ "$(checksum_of "$1")" == "${CHECKSUM[$1]}" ]] || return 0
   sed -i "/^$1 /d" "$PASSED"
-  echo "$1 $2" >>"$PASSED"
+  echo "$1 ${CHECKSUM[$1]}" >>"$PASSED"
   LC_ALL=C sort -o "$PASSED" "$PASSED"
 }
 

@@ -17,7 +17,7 @@ count_results() {
   local name="$1" trx="$RESULTS/$1.trx" status="$2" total executed good bad
   total="$(counter "$trx" total)" executed="$(counter "$trx" executed)" good="$(counter "$trx" passed)"
   bad=$((executed - good))
-  if [[ $total == 0 && -z $3 ]] || ((status != 0 && bad == 0)); then
+  if [[ ! -f $trx || ($total == 0 && -z $3) ]] || ((status != 0 && bad == 0)); then
     echo "$name: the test host ended with status $status after $executed tests without a failed one" >&2
     bad=$((bad + 1))
   fi

@@ -27,7 +27,7 @@ use_manifest() {
 
 # With the libraries of `swim`, which are compiled ahead of time: each pod would else spend most of its short life compiling them.
 build_shop() {
-  build_project samples/shop/App >&2
+  build_as_caller samples/shop/App >&2
   cp -r samples/shop/App/bin/Release/net10.0 "$WORK/application"
   cp "${NODE_PROGRAM%/*}"/{Swim.*,Google.Protobuf,Grpc.*,MessagePack}.dll "$WORK/application/"
   POD_PROGRAM=(dotnet "$WORK/application/shop.dll")
