@@ -36,6 +36,7 @@ internal sealed class StateLoop : IDisposable
 
     private readonly Func<bool> _isDebugged;
     private readonly InputLoop _loop;
+    private readonly HeapTrimmer _heap = new();
     private readonly StateKernel _kernel;
     private readonly ReplicaCore _replica;
     private readonly SchedulerCore _scheduler;
@@ -417,6 +418,7 @@ internal sealed class StateLoop : IDisposable
 
     private void EndTurn(Now now)
     {
+        _heap.TrimIfNeeded();
         if (_loop.IsAbandoned) return;
         // Not in its turn among the inputs: those before it would go on filling the writer's queue, and the loop would wait for that.
         if (_isToldFull != _isDiskFull) _kernel.OnDiskFull(now, _isToldFull = !_isToldFull);

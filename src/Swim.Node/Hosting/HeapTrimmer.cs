@@ -1,0 +1,32 @@
+namespace Swim.Node.Hosting;
+
+/// <summary>
+/// Gives free memory back before a small heap reaches its limit. The runtime counts free regions of small objects against that limit, and
+/// can then refuse a large array although most of the heap is empty. Design: docs/internals/state.md.
+/// </summary>
+internal sealed class HeapTrimmer
+{
+    // On a larger heap a compacting collection would stop the process for too long.
+    private const long LimitMax = 256 << 20;
+
+    private readonly long _limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    private long _checkAtAllocatedBytes;
+    private long _committedAfterTrim;
+
+    /// <summary>Collects if the heap is close to its limit. It is cheap enough for every turn.</summary>
+    public void TrimIfNeeded()
+    {
+        if (_limit > LimitMax || GC.GetTotalAllocatedBytes() < _checkAtAllocatedBytes) return;
+        _checkAtAllocatedBytes = GC.GetTotalAllocatedBytes() + (_limit / 128);
+
+        // The runtime reports the committed bytes only as of its last collection.
+        var last = GC.GetGCMemoryInfo();
+        var grownBytes = Math.Max(0, GC.GetTotalMemory(forceFullCollection: false) - last.HeapSizeBytes + last.FragmentedBytes);
+        // Where the last trim freed little, the next waits until half of the remaining room is used.
+        var threshold = Math.Max(_limit / 4 * 3, (_committedAfterTrim + _limit) / 2);
+        if (last.TotalCommittedBytes + grownBytes < threshold) return;
+
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        _committedAfterTrim = GC.GetGCMemoryInfo().TotalCommittedBytes;
+    }
+}
