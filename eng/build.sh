@@ -1,6 +1,6 @@
 # Sourced by scripts that run a program of this repository from source. Needs ROOT (eng/env.sh).
 
-# build_project PATH: builds a project or the solution without analyzers, which take as long as the compiler. scripts/check.sh builds the
+# build_project PATH: builds a project or the solution without analyzers, which saves time. scripts/check.sh builds the
 # solution with them, and then sets SWIM_BUILT so that its steps do not build again.
 build_project() (
   [[ -z ${SWIM_BUILT:-} ]] || return 0

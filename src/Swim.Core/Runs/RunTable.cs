@@ -18,7 +18,7 @@ internal sealed class RunTable
     // Deriving so few tasks again costs less than the collector's copying of their states.
     private const int FewTasksMax = 32;
 
-    // Runs that are gone leave the lists once they hold this much, and so much for each entry that the pass over the lists is paid for.
+    // Removed runs are purged from the lists once they hold this many bytes. The bound grows with the lists, which keeps the cost linear.
     private const long GoneBytesMin = 256 << 10;
     private const long GoneBytesPerEntry = 64;
 
