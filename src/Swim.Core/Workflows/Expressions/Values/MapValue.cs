@@ -65,13 +65,9 @@ internal sealed class MapValue : Value
 
     private Value? Scan(string name)
     {
-        var members = Source!.Members;
-        _budget.ReadText(members.Count * (2L + name.Length / 8));
-        for (var i = 0; i < members.Count; i++)
-        {
-            if (members[i].Name == name) return Of(members[i].Value, _budget);
-        }
-        return null;
+        // All versions must charge the same, although a large node has an index.
+        _budget.ReadText(Source!.Members.Count * (2L + name.Length / 8));
+        return Source.Find(name) is { } found ? Of(found, _budget) : null;
     }
 
     // The price must not depend on the order of the members, so it is paid in advance and not by the comparison.
