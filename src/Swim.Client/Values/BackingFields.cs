@@ -74,7 +74,7 @@ internal static class BackingFields
 
     // A build for debugging returns through a variable.
     private static bool OnlyPasses(Instruction step) =>
-        step.Is("nop", "ldarg.0", "ldfld", "stloc", "ldloc", "ret") || step.Code == OpCodes.Br_S;
+        step.Is("nop", "ldarg.0", "ldfld", "stloc", "ldloc", "ret") || step.Code == OpCodes.Br_S || step.Code == OpCodes.Br;
 
     // The collection may also be made at its first use.
     private static bool OnlyShows(Instruction step) =>

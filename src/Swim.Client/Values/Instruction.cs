@@ -26,6 +26,7 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
             var operand = body.AsSpan(at + code.Size);
             var namesMember = code.OperandType is OperandType.InlineField or OperandType.InlineMethod;
             steps.Add(new Instruction(code, namesMember ? Resolve(method!, BinaryPrimitives.ReadInt32LittleEndian(operand)) : null));
+            RemoveProbe(steps);
             at += code.Size + SizeOf(code.OperandType, operand);
         }
 
@@ -45,6 +46,20 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
 
     /// <summary>True where it gives that field a value.</summary>
     public bool Stores(FieldInfo field) => Code == OpCodes.Stfld && Member?.HasSameMetadataDefinitionAs(field) == true;
+
+    // Tools that measure coverage put a probe before each statement. With those, no getter would merely show its field.
+    private static void RemoveProbe(List<Instruction> steps)
+    {
+        var length = steps switch
+        {
+            [.., _, var call] when call.IsOf("Coverlet.Core.Instrumentation") => 2,
+            [.., var hits, _, _, _, var store] when hits.IsOf("Microsoft.CodeCoverage") && store.Is("stind") => 5,
+            // Under its profiler, the same tool writes to a fixed address.
+            [.., var address, _, var store] when store.Is("stind.i1") && address.Is("ldc.i8") => 3,
+            _ => 0,
+        };
+        steps.RemoveRange(steps.Count - length, length);
+    }
 
     private static MemberInfo? Resolve(MethodBase method, int token)
     {
@@ -69,4 +84,6 @@ internal readonly record struct Instruction(OpCode Code, MemberInfo? Member)
         OperandType.InlineSwitch => 4 * (1 + BinaryPrimitives.ReadInt32LittleEndian(operand)),
         _ => 4,
     };
+
+    private bool IsOf(string space) => Member?.DeclaringType?.Namespace?.StartsWith(space, StringComparison.Ordinal) == true;
 }
