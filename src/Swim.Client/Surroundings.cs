@@ -2,6 +2,7 @@ using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client;
 
@@ -14,13 +15,16 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
 
     public static Surroundings None { get; } = new(null, null);
 
+    /// <summary>The handlers that the program has registered; null for a client without services.</summary>
+    public HandlerLookup? Handlers { get; init; }
+
     /// <summary>The clock by which the cluster counts delays.</summary>
     public TimeProvider Time => Nodes?.Time ?? TimeProvider.System;
 
     public SubmitLimits SubmitLimits => Nodes?.SubmitLimits ?? SubmitLimits.Default;
 
     public static Surroundings Of(IServiceProvider services) =>
-        new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>());
+        new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>()) { Handlers = HandlerLookup.Of(services) };
 
     /// <summary>A key that nothing else has.</summary>
     public string NewKey() => NewGuid().ToString("N");

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 
 namespace Swim.Client;
@@ -37,11 +38,17 @@ public sealed class SwimBuilder
     /// scope of its own, and once at the start to check its constructor.
     /// </summary>
     public SwimBuilder AddTasks<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>()
+        where T : class => Add(new HandlerClass(typeof(T)));
+
+    /// <summary>
+    /// Adds the handlers of <typeparamref name="T"/> under names of their own, for classes that share a handler through a base class, an
+    /// interface or a generic type. With the suffix <c>drafts</c>, the task <c>purge:run</c> becomes <c>purge:run-drafts</c>.
+    /// </summary>
+    public SwimBuilder AddTasks<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(string suffix)
         where T : class
     {
-        if (!typeof(T).IsAbstract) Services.TryAddScoped<T>();
-        Services.AddSingleton(new HandlerClass(typeof(T)));
-        return this;
+        ArgumentException.ThrowIfNullOrWhiteSpace(suffix);
+        return Add(new HandlerClass(typeof(T), suffix));
     }
 
     /// <summary>Adds a lambda as a handler. The other parameters are those of <see cref="SwimTaskAttribute"/>.</summary>
@@ -72,6 +79,13 @@ public sealed class SwimBuilder
     public SwimBuilder Configure(Action<SwimWorkerOptions> configure)
     {
         Services.Configure(configure);
+        return this;
+    }
+
+    private SwimBuilder Add(HandlerClass handlers)
+    {
+        if (!handlers.Type.IsAbstract) Services.TryAddScoped(handlers.Type);
+        Services.AddSingleton(handlers);
         return this;
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 
 namespace Swim.Client;
@@ -8,6 +9,8 @@ namespace Swim.Client;
 public sealed partial class SwimClient
 {
     internal ClientJson Json { get; }
+
+    internal HandlerLookup Handlers { get; }
 
     /// <summary>A value as this client writes inputs: for the payload of a signal, or <c>input_json</c> of a request.</summary>
     [RequiresUnreferencedCode("Serializes the value by reflection.")]

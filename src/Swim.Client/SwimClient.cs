@@ -1,7 +1,8 @@
-using System.Runtime.CompilerServices;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 using Swim.V1;
 
@@ -35,6 +36,7 @@ public sealed partial class SwimClient : IDisposable
         _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance, surroundings.Nodes);
         _follower = new Follower(_caller, options);
         Json = new ClientJson(options.Json, _caller.Log) { OfOwnHandlers = surroundings.HandlerJson };
+        Handlers = surroundings.Handlers ?? HandlerLookup.Without(_caller.Log);
         Surroundings = surroundings;
     }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client;
 
@@ -40,6 +41,17 @@ public static class SwimClientRegistration
         ArgumentNullException.ThrowIfNull(section);
         services.AddSwimClient(options => ClientSettings.Apply(section, options));
         return services.AddSingleton<IValidateOptions<SwimClientOptions>>(new SettingsValidation(section));
+    }
+
+    /// <summary>
+    /// Says that another program has registered <typeparamref name="T"/> with <c>AddTasks</c> and this suffix. Jobs and steps of this
+    /// program then use those names. It runs no handler here.
+    /// </summary>
+    public static IServiceCollection AddRemoteTasks<T>(this IServiceCollection services, string? suffix = null)
+        where T : class
+    {
+        if (suffix is not null) ArgumentException.ThrowIfNullOrWhiteSpace(suffix);
+        return services.AddSingleton(new HandlerClass(typeof(T), suffix, IsRemote: true));
     }
 
     private static ValidateOptionsResult ResultOf(IEnumerable<string> faults) =>

@@ -42,4 +42,15 @@ public sealed class SwimTaskAttribute(string name) : Attribute
 
     /// <summary>The name, and then the aliases.</summary>
     internal IEnumerable<string> Names => (Aliases ?? []).Prepend(Name).Distinct();
+
+    /// <summary>Gives the same settings under another name. All other names become aliases.</summary>
+    internal SwimTaskAttribute Renamed(string newName, IEnumerable<string> moreNames) => new(newName)
+    {
+        Aliases = [.. Names.Concat(moreNames).Except([newName])],
+        Attempts = Attempts,
+        HasAttempts = HasAttempts,
+        Timeout = Timeout,
+        HeartbeatTimeout = HeartbeatTimeout,
+        RetryInvalidArguments = RetryInvalidArguments,
+    };
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Swim.Client.Flows;
 using Swim.Client.Handlers;
@@ -10,12 +9,12 @@ namespace Swim.Client;
 [JsonConverter(typeof(NestedResultRefusal))]
 public sealed class TaskResult<T> : ITaskResult
 {
-    private readonly Func<JsonSerializerOptions, string>? _document;
+    private readonly Func<FlowOptions, string>? _document;
     private readonly Type _type = typeof(T);
 
     internal TaskResult(T value) => Value = value;
 
-    internal TaskResult(Func<JsonSerializerOptions, string> document, object? input, Type type) =>
+    internal TaskResult(Func<FlowOptions, string> document, object? input, Type type) =>
         (_document, Input, _type) = (document, input, type);
 
     /// <summary>True for a workflow, false for a value.</summary>
@@ -32,7 +31,7 @@ public sealed class TaskResult<T> : ITaskResult
     /// <summary>The task ends with this value.</summary>
     public static implicit operator TaskResult<T>(T value) => new(value);
 
-    string? ITaskResult.DocumentFor(JsonSerializerOptions json) => _document?.Invoke(json);
+    string? ITaskResult.DocumentFor(FlowOptions options) => _document?.Invoke(options);
 }
 
 /// <summary>Makes a <see cref="TaskResult{T}"/>.</summary>
@@ -52,6 +51,6 @@ public static class TaskResult
     public static TaskResult<TOut> Workflow<TIn, TOut>(Flow<TIn, TOut> flow, TIn input)
     {
         ArgumentNullException.ThrowIfNull(flow);
-        return new(json => flow.ToDocument(new FlowOptions { Json = json }), input, typeof(TIn));
+        return new(flow.ToDocument, input, typeof(TIn));
     }
 }

@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using Microsoft.EntityFrameworkCore;
 using Swim.Client.Flows;
 using Swim.Client.Jobs;
+using Swim.EntityFrameworkCore.Writing;
 
 namespace Swim.EntityFrameworkCore;
 
@@ -10,7 +11,7 @@ public static class OutboxCalls
 {
     /// <summary>Adds a job, as <see cref="JobCalls"/> would store it. A delay counts from now.</summary>
     /// <exception cref="ArgumentException">The lambda names no handler, an argument has no JSON, or an option is out of range.</exception>
-    /// <exception cref="InvalidOperationException">The lambda reads an ID that the database has not generated yet.</exception>
+    /// <exception cref="InvalidOperationException">An argument has a value that the database has not generated yet.</exception>
     public static void Enqueue<TTasks>(this DbContext db, Expression<Action<TTasks>> call, JobOptions? options = null) =>
         OutboxWriter.Of(db).AddJob(db, call, options ?? new JobOptions());
 
@@ -23,7 +24,7 @@ public static class OutboxCalls
         OutboxWriter.Of(db).AddJob(db, call, options ?? new JobOptions());
 
     /// <summary>Adds a run of a flow. Give it a <see cref="FlowOptions.Key"/> to find it later.</summary>
-    /// <exception cref="InvalidOperationException">The input is an entity whose ID the database has not generated yet.</exception>
+    /// <exception cref="InvalidOperationException">The input has a value that the database has not generated yet.</exception>
     public static void Enqueue<TIn, TOut>(this DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null) =>
         OutboxWriter.Of(db).AddFlow(db, flow, input, options ?? FlowOptions.Default);
 }

@@ -10,4 +10,18 @@ internal static partial class OutboxLog
 
     [LoggerMessage(2031, LogLevel.Warning, "{Name} stays in the outbox as row {Row}, and is tried again: {Reason}")]
     public static partial void Kept(ILogger log, string name, Guid row, string reason);
+
+    [LoggerMessage(2032, LogLevel.Warning, "{Context} has saved work in {Database}, which this program does not relay. {Advice}")]
+    public static partial void NotRelayed(ILogger log, string context, string database, string advice);
+
+    [LoggerMessage(2033, LogLevel.Warning,
+        "{Name} is not saved by {Context}: it was enqueued after changes that were rolled back. A repetition must enqueue it again")]
+    public static partial void RolledBack(ILogger log, string name, string context);
+
+    [LoggerMessage(2034, LogLevel.Warning, "A row of the outbox may not be what was meant: {Reason}")]
+    public static partial void Doubtful(ILogger log, string reason);
+
+    [LoggerMessage(2035, LogLevel.Warning,
+        "The database of {Context} has READ_COMMITTED_SNAPSHOT off, so one open transaction with a job blocks every relay. Turn it on")]
+    public static partial void ReadersWait(ILogger log, string context);
 }

@@ -32,8 +32,11 @@ public sealed class SwimBatch
     public void Enqueue<TTasks>(Expression<Func<TTasks, ValueTask>> call, JobOptions? options = null) => AddJob(call, options);
 
     /// <summary>Adds a run of a flow.</summary>
-    public void Enqueue<TIn, TOut>(Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null) =>
-        Add(FlowRuns.Write(flow, input, options ?? FlowOptions.Default, _client.Json.ForHandlers));
+    public void Enqueue<TIn, TOut>(Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null)
+    {
+        options = (options ?? FlowOptions.Default).For(_client.Json);
+        Add(FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers));
+    }
 
     /// <summary>Adds a document, as <see cref="SwimClient.SubmitAsync"/> would store it, but without waiting for its end.</summary>
     public void Enqueue(SubmitWorkflowRequest request) => Add(new Submission(request));
@@ -53,5 +56,5 @@ public sealed class SwimBatch
     }
 
     private void AddJob(LambdaExpression call, JobOptions? options) =>
-        Add(JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), _client.Json.ForHandlers));
+        Add(JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), _client.Json.ForHandlers, _client.Handlers));
 }

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -18,18 +17,5 @@ internal sealed class ChoreService(IServiceProvider services) : BackgroundServic
 
     // They are made only now: a chore needs the client, and making that may start the program's node.
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        Task.WhenAll(services.GetServices<Chore>().Select(chore => RepeatAsync(chore, stoppingToken)));
-
-    private static async Task RepeatAsync(Chore chore, CancellationToken stopping)
-    {
-        var wakes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-        chore.Woken += () => wakes.Writer.TryWrite(true);
-        while (!stopping.IsCancellationRequested)
-        {
-            var again = await chore.RunAsync(stopping).ConfigureAwait(false);
-            using var pause = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            pause.CancelAfter(again < chore.Period ? again.Value : chore.Period);
-            await ((Task)wakes.Reader.ReadAsync(pause.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+        Task.WhenAll(services.GetServices<Chore>().Select(chore => chore.RepeatAsync(stoppingToken)));
 }

@@ -16,7 +16,7 @@ public static partial class Flow
     {
         ArgumentNullException.ThrowIfNull(step);
         var call = UndoCall(step.Call, undo?.Call);
-        return new(step.Call with { Undo = (_, output, json) => call.Write<TOut>(output, json) });
+        return new(step.Call with { Undo = (_, output, options) => call.WriteUndo<TOut>(output, options) });
     }
 
     /// <summary>
@@ -30,8 +30,9 @@ public static partial class Flow
         var (call, passesInput) = (UndoCall(step.Call, undo?.Call), step.Call.PassesInput);
         return new(step.Call with
         {
-            Undo = (input, output, json) =>
+            Undo = (input, output, options) =>
             {
+                var json = options.Json;
                 var none = Contract.DefaultOf(typeof(TOut), json)?.ToJsonString();
                 var given = new Contract(typeof(FlowUndo<TIn, TOut>), json).Build(
                     (nameof(FlowUndo<,>.Input), input),
@@ -40,7 +41,7 @@ public static partial class Flow
                         : new Wire.Computed(() => $"($UNDO.succeeded ? {text()} : {none})")),
                     (nameof(FlowUndo<,>.Key), new Wire.Computed(static () => "$UNDO.key")),
                     (nameof(FlowUndo<,>.HasSucceeded), new Wire.Computed(static () => "$UNDO.succeeded")));
-                return call.Write<FlowUndo<TIn, TOut>>(given, json).With("if_unknown", Spelling.Of<FlowIfUnknown>(ifUnknown));
+                return call.WriteUndo<FlowUndo<TIn, TOut>>(given, options).With("if_unknown", Spelling.Of<FlowIfUnknown>(ifUnknown));
             },
         });
     }

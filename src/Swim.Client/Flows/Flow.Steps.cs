@@ -1,7 +1,6 @@
 using System.Linq.Expressions;
-using System.Reflection;
 using Swim.Client.Flows.Compiling;
-using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Flows;
 
@@ -43,15 +42,14 @@ public static partial class Flow
     private static ToolCall CallIn(LambdaExpression call)
     {
         ArgumentNullException.ThrowIfNull(call);
-        if (call.Body is not MethodCallExpression body || body.Method.GetCustomAttributes<SwimTaskAttribute>().ToList() is not [var task])
+        if (call.Body is not MethodCallExpression body)
             throw new ArgumentException($"'{call.Body}' must be a call of a method that has one [SwimTask].", nameof(call));
-        var inputs = new HandlerInputs(body.Method.GetParameters());
-        var given = inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
-        if (!given.TrueForAll(input => input == call.Parameters[1]) && inputs.RecordFor(FlowOptions.Default.Json) is not null)
-            throw new ArgumentException($"'{body}' must pass its input as it is. Change it before the step, with Select.", nameof(call));
+        var target = HandlerCall.Of(body);
+        var given = target.Inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
         if (given.Find(input => Lambdas.Uses(input, call.Parameters[0])) is { } late)
             throw new ArgumentException($"'{late}' cannot be an argument: only the step's input and constants can.", nameof(call));
-        var values = given.Select(input => Selector.Read(Expression.Lambda(input, call.Parameters[1])));
-        return new ToolCall(task.Name) { TakesInput = given.Count > 0, Parameters = [.. inputs.All.Zip(values)] };
+        var values = given.Zip(
+            target.Inputs.All, (input, to) => (input.Type, Selector.ReadArgument(input, call.Parameters[1], to.ParameterType)));
+        return new ToolCall(target.Task?.Name ?? $"{target}") { Target = target, Arguments = new(target.Inputs, [.. values]) };
     }
 }

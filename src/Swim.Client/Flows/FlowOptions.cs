@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 
 namespace Swim.Client.Flows;
@@ -46,7 +47,16 @@ public sealed record FlowOptions
     /// </summary>
     public JsonSerializerOptions Json { get; init => field = value.IsReadOnly ? value : ValueJson.Complete(value); } = UsualJson;
 
+    /// <summary>
+    /// Whether a step whose only parameter is a nullable record can be given null. That changes the document, and with it the ID of a run
+    /// under a key. So the default is true for a run without a key, and false for one with a key and for <c>ToDocument</c>.
+    /// </summary>
+    public bool? PassNullRecords { get; init; }
+
     internal static FlowOptions Default { get; } = new();
+
+    /// <summary>Finds the handlers of the steps.</summary>
+    internal HandlerLookup Handlers { get; private init; } = HandlerLookup.None;
 
     /// <summary>Why the keys cannot be used; null if they can.</summary>
     internal string? FaultInKey => this switch
@@ -55,6 +65,10 @@ public sealed record FlowOptions
         { Key: not null, Name: UsualName } => "A flow with a Key needs a Name, which tells its runs from others that have such keys.",
         _ => Submission.FaultInKey(Key),
     };
+
+    /// <summary>These options, for a run that the program with those handlers starts.</summary>
+    internal FlowOptions For(HandlerLookup handlers) =>
+        this with { Handlers = handlers, PassNullRecords = PassNullRecords ?? string.IsNullOrEmpty(Key ?? IdempotencyKey) };
 
     /// <summary>These options, with the JSON of the client unless they have their own.</summary>
     internal FlowOptions For(ClientJson client) =>

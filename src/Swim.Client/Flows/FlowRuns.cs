@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 
 namespace Swim.Client.Flows;
@@ -16,7 +17,8 @@ public static class FlowRuns
         ArgumentNullException.ThrowIfNull(flow);
         options = (options ?? FlowOptions.Default).For(client.Json);
         var json = client.Json.With(options.Json);
-        return new FlowHandle<TOut>(await Write(flow, input, options, json).StartAsync(client, cancel).ConfigureAwait(false), json);
+        var submission = Write(flow, input, options, json, client.Handlers);
+        return new FlowHandle<TOut>(await submission.StartAsync(client, cancel).ConfigureAwait(false), json);
     }
 
     /// <summary>Starts the flow and waits for its output. <paramref name="cancel"/> ends the wait, not the workflow.</summary>
@@ -50,14 +52,15 @@ public static class FlowRuns
         return workflow.SignalAsync(@event.Name, WithPlainVerdict(json.Write(payload, typeof(T))), cancel);
     }
 
-    internal static Submission Write<TIn, TOut>(Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json)
+    internal static Submission Write<TIn, TOut>(
+        Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json, HandlerLookup handlers)
     {
         if (options.FaultInKey is { } fault) throw new ArgumentException(fault, nameof(options));
         // An output type without JSON is refused before anything runs.
         options.Json.GetTypeInfo(typeof(TOut));
         var request = new V1.SubmitWorkflowRequest
         {
-            Document = flow.ToDocument(options),
+            Document = flow.ToDocument(options.For(handlers)),
             Format = "json",
             InputJson = json.Write(input, typeof(TIn)),
             Namespace = options.Namespace,

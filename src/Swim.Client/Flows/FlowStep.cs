@@ -8,8 +8,9 @@ public sealed class FlowStep<TIn, TOut> : Flow<TIn, TOut>
     internal FlowStep(ToolCall call)
         : base(call.Apply<TIn, TOut>) => Call = call;
 
-    /// <summary>Its tool, such as <c>billing:charge</c>.</summary>
-    public string Tool => Call.Tool;
+    /// <summary>Its tool, such as <c>billing:charge</c>, without a suffix from the registration of its class.</summary>
+    /// <exception cref="ArgumentException">Only the class behind the lambda's interface has the name.</exception>
+    public string Tool => Call.BoundIn(FlowOptions.Default).Tool;
 
     internal ToolCall Call { get; }
 

@@ -12,17 +12,22 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson json)
 {
+    private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
+
     /// <summary>A value for each input.</summary>
     /// <exception cref="TaskFailedException">The arguments do not fit.</exception>
-    public object?[] Read()
+    public object?[] Read(IgnoredArguments ignored)
     {
-        if (handler.Inputs.All.Count == 0) return [];
-        if (handler.Inputs.RecordFor(json.Options) is { } record) return [ReadRecord(record)];
-        using var arguments = JsonDocument.Parse(task.ArgumentsJson);
-        return [.. handler.Inputs.All.Select(parameter => ReadByName(parameter, arguments.RootElement))];
+        using var document = JsonDocument.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
+        var arguments = document.RootElement;
+        var record = handler.Inputs.RecordFor(json.Options);
+        if (record is not null && arguments.GetPropertyCount() == 1 && arguments.TryGetProperty(HandlerInputs.WholeValue, out var whole))
+            return [Read(handler.Inputs.All[0], whole)];
+        ignored.WarnOf(handler, arguments);
+        return record is null ? [.. handler.Inputs.All.Select(parameter => ReadByName(parameter, arguments))] : [ReadRecord(record)];
     }
 
-    private static string NameOf(Type type) => (Nullable.GetUnderlyingType(type) ?? type).Name.Split('`')[0];
+    private static string NameOf(Type type) => TypeNames.Of(Nullable.GetUnderlyingType(type) ?? type);
 
     private static object? DefaultOf(ParameterInfo parameter) =>
         parameter.DefaultValue is { } value && Nullable.GetUnderlyingType(parameter.ParameterType) is { IsEnum: true } choice
@@ -57,24 +62,31 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private string WhyNot(JsonTypeInfo input, Exception fault)
     {
         if (fault is JsonException { Path: { Length: > 1 } path })
-            return $"the argument '{path.TrimStart('$', '.')}' does not fit {input.Type.Name}";
+            return $"the argument '{path.TrimStart('$', '.')}' does not fit {NameOf(input.Type)}";
         using var arguments = JsonDocument.Parse(task.ArgumentsJson);
         var given = arguments.RootElement.EnumerateObject().Select(static one => one.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return input.Properties.FirstOrDefault(property => property.IsRequired && !given.Contains(property.Name)) is { } missing
             ? $"the argument '{missing.Name}' is missing"
-            : $"the arguments do not fit {input.Type.Name}";
+            : $"the arguments do not fit {NameOf(input.Type)}";
     }
 
     private object? ReadByName(ParameterInfo parameter, JsonElement arguments)
     {
         var name = HandlerInputs.NameOf(parameter, json.Options);
-        if (Find(arguments, name) is not { } given) return InPlaceOf(parameter, name);
+        var given = Find(arguments, name) ?? handler.Inputs.NamesOf(parameter, json.Options)
+            .Select(other => Find(arguments, other)).FirstOrDefault(static found => found is not null);
+        return given is { } value ? Read(parameter, value) : InPlaceOf(parameter, name);
+    }
+
+    private object? Read(ParameterInfo parameter, JsonElement given)
+    {
         try
         {
             return json.Read(given.GetRawText(), parameter.ParameterType);
         }
         catch (Exception fault) when (fault is JsonException or NotSupportedException)
         {
+            var name = HandlerInputs.NameOf(parameter, json.Options);
             throw Unfit($"the argument '{name}' does not fit {NameOf(parameter.ParameterType)}", Parameters(), fault);
         }
     }

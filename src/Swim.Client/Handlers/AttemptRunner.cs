@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Flows;
 using Swim.Client.Values;
 using Swim.V1;
 
@@ -20,6 +21,7 @@ internal sealed class AttemptRunner(
         LoggerMessage.DefineScope<string, string, int, string>("Workflow {Workflow}, task {Task}, attempt {Attempt}, node {Node}");
 
     private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
+    private readonly IgnoredArguments _ignored = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
     private readonly ValueJson _json = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
 
     private bool IsApplicationStopping => application?.ApplicationStopping.IsCancellationRequested == true;
@@ -89,7 +91,7 @@ internal sealed class AttemptRunner(
     {
         try
         {
-            return result.DocumentFor(handlers.Json);
+            return result.DocumentFor(new FlowOptions { Json = handlers.Json }.For(handlers.Lookup));
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
@@ -102,7 +104,7 @@ internal sealed class AttemptRunner(
     {
         stop.ThrowIfCancellationRequested();
         var handler = handlers[task.Tool];
-        var inputs = new ArgumentReader(handler, task, _json).Read();
+        var inputs = new ArgumentReader(handler, task, _json).Read(_ignored);
         var scope = scopes.CreateAsyncScope();
         try
         {

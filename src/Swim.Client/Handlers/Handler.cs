@@ -1,5 +1,5 @@
 using System.Reflection;
-using Microsoft.Extensions.DependencyInjection;
+using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Handlers;
 
@@ -19,7 +19,14 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private readonly Type? _awaited = method.ReturnType.GenericTypeArguments.FirstOrDefault();
     private PropertyInfo? _result;
 
-    public SwimTaskAttribute Settings => task;
+    /// <summary>Its names and its own settings. Reading them creates no service.</summary>
+    public SwimTaskAttribute Declared => task;
+
+    /// <summary>The settings that count, with those of the class behind an interface.</summary>
+    public SwimTaskAttribute Settings => Source?.Settings ?? task;
+
+    /// <summary>Null for a lambda.</summary>
+    public ClassHandler? Source { get; init; }
 
     public string Origin => origin;
 
@@ -76,17 +83,4 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
                 type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : inputs[next++]);
         return method.Invoke(target(context.Services), BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
-}
-
-/// <summary>A class whose marked methods are handlers.</summary>
-internal sealed record HandlerClass(Type Type)
-{
-    public const BindingFlags Any =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
-
-    public IEnumerable<Handler> Handlers() =>
-        from method in Type.GetMethods(Any)
-        from task in method.GetCustomAttributes<SwimTaskAttribute>()
-        select new Handler(
-            task, $"{Type.Name}.{method.Name}", method, services => method.IsStatic ? null : services.GetRequiredService(Type));
 }

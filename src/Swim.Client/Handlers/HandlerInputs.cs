@@ -1,6 +1,8 @@
+using System.Numerics;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Swim.Client.Values;
 
 namespace Swim.Client.Handlers;
 
@@ -13,7 +15,16 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     /// <summary>The argument that is true where the single record is null, which its properties cannot say.</summary>
     public const string NullMark = "swim-null";
 
+    /// <summary>The only argument where the single record comes whole, because its members cannot be the arguments.</summary>
+    public const string WholeValue = "swim-value";
+
+    /// <summary>Other declarations of the method, whose names for the parameters a caller may have used.</summary>
+    public IReadOnlyList<MethodInfo> Contracts { get; init; } = [];
+
     public IReadOnlyList<ParameterInfo> All { get; } = [.. parameters.Where(static parameter => IsInput(parameter.ParameterType))];
+
+    /// <summary>True where members of these names, as arguments, would be taken for a null or a whole value.</summary>
+    public static bool AreReserved(IReadOnlyCollection<string> names) => names.Contains(NullMark) || names.SequenceEqual([WholeValue]);
 
     /// <summary>False for what the runtime fills.</summary>
     public static bool IsInput(Type type) => type != typeof(TaskContext) && type != typeof(CancellationToken);
@@ -29,10 +40,24 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     /// <summary>The type of the single record; null where the arguments go by name.</summary>
     public Type? RecordFor(JsonSerializerOptions json) => All is [{ ParameterType: var type }] && !IsValue(type, json) ? type : null;
 
+    public bool HasNamesOf(HandlerInputs other) =>
+        All.Select(static one => one.Name).SequenceEqual(other.All.Select(static one => one.Name), StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Gives the name of a parameter's argument, and then those that it has only in the contracts.</summary>
+    public IEnumerable<string> NamesOf(ParameterInfo parameter, JsonSerializerOptions json) => Contracts
+        .Select(contract => contract.GetParameters()[parameter.Position]).Where(other => All.All(own => own.Name != other.Name))
+        .Prepend(parameter).Select(one => NameOf(one, json));
+
+    // These are written as a text or a number, unless the application has a converter of its own for them.
+    private static bool IsScalar(Type type, JsonSerializerOptions json) =>
+        (type == typeof(byte[]) || type == typeof(Uri) || type == typeof(Version) || type == typeof(BigInteger))
+        && json.GetConverter(type) is var converter
+        && (converter is BigIntegerConverter || converter.GetType().Assembly == typeof(JsonSerializer).Assembly);
+
     private static bool IsValue(Type type, JsonSerializerOptions json)
     {
         var plain = Nullable.GetUnderlyingType(type) ?? type;
         return Type.GetTypeCode(plain) != TypeCode.Object || (plain.IsValueType && plain.Namespace == nameof(System))
-            || json.GetTypeInfo(type).Kind == JsonTypeInfoKind.Enumerable;
+            || json.GetTypeInfo(type).Kind == JsonTypeInfoKind.Enumerable || IsScalar(plain, json);
     }
 }

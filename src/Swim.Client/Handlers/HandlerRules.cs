@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Syntax;
+using Swim.Client.Values;
 
 namespace Swim.Client.Handlers;
 
@@ -14,8 +15,17 @@ internal static class HandlerRules
 
     /// <summary>Each fault as a sentence that names the handler.</summary>
     public static IEnumerable<string> FaultsIn(Handler handler, JsonSerializerOptions json, Func<Type, bool> isService) =>
-        OfSettings(handler.Settings).Concat(OfSignature(handler, json, isService)).OfType<string>()
+        OfSettings(handler.Declared).Concat(OfSignature(handler, json, isService)).OfType<string>()
             .Select(fault => $"{handler.Origin}: {fault}");
+
+    /// <summary>Names the inputs that cannot be read for some values, such as a list of an interface unless it is empty.</summary>
+    public static IEnumerable<string> WarningsOf(Handler handler, JsonSerializerOptions json) =>
+        from input in handler.Inputs.All
+        let part = UnreadableTypes.FindIn(input.ParameterType, json)
+        where part is not null
+        select $"The parameter '{input.Name}' of {handler.Origin} cannot always be read. {UnreadableTypes.Advice(part)}";
+
+    public static bool AreValid(SwimTaskAttribute settings) => OfSettings(settings).All(static fault => fault is null);
 
     /// <summary>The milliseconds of a timeout: 0 where none is given, null where it is wrong.</summary>
     public static long? MillisecondsOf(string? text) => string.IsNullOrWhiteSpace(text) ? 0
@@ -73,7 +83,7 @@ internal static class HandlerRules
 
     // Only reading shows whether a type has a constructor that can be used.
     private static object? ReadEmpty(JsonTypeInfo contract) =>
-        contract.PolymorphismOptions is null ? JsonSerializer.Deserialize("{}", contract) : null;
+        contract.PolymorphismOptions is null && !CollectionReaders.Has(contract.Type) ? JsonSerializer.Deserialize("{}", contract) : null;
 
     private static string? Unsupported(Func<object?> use)
     {

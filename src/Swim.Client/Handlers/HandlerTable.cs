@@ -1,23 +1,51 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
 
 namespace Swim.Client.Handlers;
 
 /// <summary>All handlers of a program, by name.</summary>
-internal sealed class HandlerTable(
-    IEnumerable<HandlerClass> classes, IEnumerable<Handler> lambdas, IOptions<SwimWorkerOptions> options, IServiceScopeFactory scopes)
+internal sealed class HandlerTable
 {
     private const int PoolsMax = 64;
     private const int HandlersMax = 1_000;
 
-    private readonly ILookup<string, Handler> _byName = classes.Distinct().SelectMany(static one => one.Handlers()).Concat(lambdas)
-        .SelectMany(static handler => handler.Settings.Names, static (handler, name) => (Name: name ?? "", Handler: handler))
-        .ToLookup(static one => one.Name, static one => one.Handler);
+    private readonly SwimWorkerOptions _options;
+    private readonly IServiceScopeFactory _scopes;
+    private readonly IServiceProviderIsService? _container;
+    private readonly ILogger _log;
+    private readonly ServiceClasses _services;
+    private readonly List<HandlerClass> _classes;
+    private readonly ILookup<string, Handler> _byName;
 
-    public JsonSerializerOptions Json { get; } = ValueJson.Complete(options.Value.Json);
+    // These are the implied handlers that are not served, each with the reason.
+    private readonly List<(ClassHandler Handler, string Why)> _leftOut = [];
+
+    public HandlerTable(
+        IEnumerable<HandlerClass> classes, IEnumerable<Handler> lambdas, IOptions<SwimWorkerOptions> options, IServiceProvider program)
+    {
+        _options = options.Value;
+        _scopes = program.GetRequiredService<IServiceScopeFactory>();
+        _container = program.GetService<IServiceProviderIsService>();
+        _log = HandlerLookup.LogOf(program.GetService<ILoggerFactory>());
+        _services = new ServiceClasses(_scopes);
+        Json = ValueJson.Complete(_options.Json);
+
+        var byRemote = classes.Distinct().ToLookup(static one => one.IsRemote);
+        _classes = [.. byRemote[false]];
+        var served = Served([.. _classes.SelectMany(one => one.Handlers(_services)).Select(static one => one.ToHandler()), .. lambdas]);
+        var remote = byRemote[true].SelectMany(one => one.Handlers(_services));
+        _byName = ByName(served);
+        Lookup = new HandlerLookup([.. served.Select(static one => one.Source).OfType<ClassHandler>(), .. remote], _services, _log);
+    }
+
+    public JsonSerializerOptions Json { get; }
+
+    public HandlerLookup Lookup { get; }
 
     public int Count => _byName.Count;
 
@@ -30,24 +58,37 @@ internal sealed class HandlerTable(
     {
         WorkerId = workerId,
         Tokens = { tokens },
-        Capabilities = { options.Value.Capabilities },
+        Capabilities = { _options.Capabilities },
         Pools = { Names.GroupBy(WorkerTool.PoolOf).Select(PoolOf) },
     };
 
     /// <summary>Throws with all that is wrong.</summary>
     public async Task CheckAsync()
     {
-        using var scope = scopes.CreateScope();
-        var container = scope.ServiceProvider.GetService<IServiceProviderIsService>();
-        var faults = options.Value.Validate().Concat(_byName.SelectMany(same => FaultsIn(same, container))).Distinct().ToList();
+        var faults = _options.Validate().Concat(_byName.SelectMany(FaultsIn)).ToList();
         if (Count > HandlersMax || Names.Where(WorkerTool.Is).DistinctBy(WorkerTool.PoolOf).Count() > PoolsMax)
             faults.Add($"A program can have {HandlersMax} handlers in {PoolsMax} pools.");
-        foreach (var one in classes.Distinct())
+        foreach (var one in _classes)
         {
             if (await FaultInAsync(one).ConfigureAwait(false) is { } fault) faults.Add(fault);
         }
 
-        if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The task handlers cannot start:")));
+        if (faults.Count > 0)
+            throw new InvalidOperationException(string.Join("\n- ", faults.Distinct().Prepend("The task handlers cannot start:")));
+        foreach (var warning in Warnings().Distinct()) WorkerLog.Doubtful(_log, warning);
+    }
+
+    private static ILookup<string, Handler> ByName(List<Handler> all) => all
+        .SelectMany(static handler => handler.Declared.Names, static (handler, name) => (Name: name ?? "", Handler: handler))
+        .ToLookup(static one => one.Name, static one => one.Handler);
+
+    private static string? Conflict(string? name, IEnumerable<Handler> handlers)
+    {
+        if (handlers.ToList() is not [var first, .., var last] same) return null;
+        var remedy = last.Source?.Owner is { } owner && owner != first.Source?.Owner
+            ? $"register each class under names of its own, as in AddTasks<{owner.Name}>(\"suffix\")"
+            : "give each a name of its own";
+        return $"{string.Join(" and ", same.Select(static handler => handler.Origin))} handle '{name}': {remedy}.";
     }
 
     private static V1.WorkerTask TaskOf(string name, SwimTaskAttribute task) => new()
@@ -59,29 +100,57 @@ internal sealed class HandlerTable(
     };
 
     private V1.WorkerPool PoolOf(IGrouping<string, string> names) =>
-        new() { Name = names.Key, Slots = options.Value.Slots, Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) } };
+        new() { Name = names.Key, Slots = _options.Slots, Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) } };
 
-    private IEnumerable<string> FaultsIn(IGrouping<string, Handler> same, IServiceProviderIsService? container)
+    private List<Handler> Served(List<Handler> all)
     {
-        var faults = same.SelectMany(handler => HandlerRules.FaultsIn(handler, Json, type => container?.IsService(type) == true));
-        if (same.Count() == 1) return faults;
-        return faults.Append($"{string.Join(" and ", same.Select(static handler => handler.Origin))} handle '{same.Key}': keep one.");
+        var byName = ByName(all);
+        foreach (var implied in all.Where(static handler => handler.Source is { IsImplied: true }))
+        {
+            var why = implied.Declared.Names.Select(name => Conflict(name, byName[name ?? ""])).Concat(FaultsIn(implied)).OfType<string>();
+            if (why.FirstOrDefault() is { } first) _leftOut.Add((implied.Source!, first));
+        }
+
+        return all.FindAll(handler => !_leftOut.Exists(one => one.Handler == handler.Source));
     }
+
+    private IEnumerable<string> FaultsIn(Handler handler) =>
+        HandlerRules.FaultsIn(handler, Json, type => _container?.IsService(type) == true);
+
+    private IEnumerable<string> FaultsIn(IGrouping<string, Handler> same) =>
+        same.SelectMany(FaultsIn).Append(Conflict(same.Key, same)).OfType<string>();
+
+    private IEnumerable<string> Warnings() =>
+    [
+        .. _leftOut.Where(one => one.Handler.IsNearest && !_byName.Contains(one.Handler.Declared.Name))
+            .Select(static one => $"'{one.Handler.Declared.Name}' is not served here. {one.Why}"),
+        .. OfClasses().SelectMany(handler => ContractWarnings.Of(handler, _services)),
+        .. _byName.SelectMany(static same => same).SelectMany(handler => HandlerRules.WarningsOf(handler, Json)),
+    ];
+
+    private IEnumerable<ClassHandler> OfClasses() =>
+        _byName.SelectMany(static same => same).Select(static handler => handler.Source).OfType<ClassHandler>().Distinct();
 
     private async Task<string?> FaultInAsync(HandlerClass one)
     {
-        if (!one.Handlers().Any()) return $"{one.Type.Name} has no method with [SwimTask].";
-        if (one.Handlers().All(static handler => handler.Method.IsStatic)) return null;
+        var served = OfClasses().Where(handler => handler.Owner == one).ToList();
+        if (served.Count == 0)
+        {
+            return _leftOut.Find(left => left.Handler.Owner == one).Why ?? $"{one.Name} has no method with [SwimTask]."
+                + (one.Type.IsAbstract ? " Mark its own methods, or add the class that has the marks." : "");
+        }
+
+        if (served.TrueForAll(static handler => handler.Method.IsStatic)) return null;
         try
         {
-            var scope = scopes.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false)) scope.ServiceProvider.GetRequiredService(one.Type);
+            var scope = _scopes.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false)) _services.Note(one.Type, scope.ServiceProvider.GetRequiredService(one.Type));
             return null;
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             // A constructor may throw anything.
-            return $"{one.Type.Name} cannot be created: {fault.Message}";
+            return $"{one.Name} cannot be created: {fault.Message}";
         }
     }
 }

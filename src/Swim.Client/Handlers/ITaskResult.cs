@@ -10,7 +10,7 @@ internal interface ITaskResult
     (object? Value, Type Type) Content { get; }
 
     /// <summary>Null for a value.</summary>
-    string? DocumentFor(JsonSerializerOptions json);
+    string? DocumentFor(Flows.FlowOptions options);
 }
 
 /// <summary>Inside another value a workflow would never run, and nobody would be told.</summary>

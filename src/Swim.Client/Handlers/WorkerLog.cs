@@ -29,6 +29,13 @@ internal static partial class WorkerLog
     [LoggerMessage(2017, LogLevel.Error, "A callback of the cancellation token of {Tool} threw")]
     public static partial void CallbackFailed(ILogger log, string tool, Exception fault);
 
+    [LoggerMessage(2018, LogLevel.Warning, "A handler may not run as it is written: {Reason}")]
+    public static partial void Doubtful(ILogger log, string reason);
+
+    [LoggerMessage(2019, LogLevel.Warning,
+        "No parameter of {Tool} takes the stored argument '{Argument}'. Was one renamed, or does the caller have other JSON options?")]
+    public static partial void ArgumentIgnored(ILogger log, string tool, string argument);
+
     [LoggerMessage(2040, LogLevel.Information, "Attempt {Attempt} of {Tool} was interrupted by the stop, and does not count as a failure")]
     public static partial void Interrupted(ILogger log, int attempt, string tool, Exception fault);
 

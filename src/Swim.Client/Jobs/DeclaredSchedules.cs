@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
 using Swim.V1;
@@ -12,7 +13,7 @@ using Swim.V1;
 namespace Swim.Client.Jobs;
 
 /// <summary>One call of <c>AddSchedule</c>, or without <paramref name="Write"/> of <c>RemoveSchedule</c>.</summary>
-internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJson, CreateScheduleRequest>? Write);
+internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJson, HandlerLookup, CreateScheduleRequest>? Write);
 
 /// <summary>What other instances are told of a schedule, and the request that saves it; null for one that is to be removed.</summary>
 internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateScheduleRequest? Request);
@@ -87,7 +88,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             _faults.Add($"'{schedule.Name}' cannot be the name of a schedule: use {WorkerTool.NameRule}.");
         try
         {
-            return Complete(declaration, schedule.Write?.Invoke(json));
+            return Complete(declaration, schedule.Write?.Invoke(json, handlers.Lookup));
         }
         catch (Exception fault) when (fault is ArgumentException or InvalidOperationException or NotSupportedException)
         {

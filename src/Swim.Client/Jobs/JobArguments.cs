@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 
 namespace Swim.Client.Jobs;
@@ -20,11 +21,13 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
 
     private static readonly string Tick = Spelling.Embed("$RUN.scheduled_time");
 
+    /// <summary><paramref name="reserved"/> is the name that <see cref="InputWith"/> will add, if any.</summary>
     /// <exception cref="ArgumentException">A value cannot be passed as JSON, or all are too large; the message says which.</exception>
-    public static JobArguments Of(JobCall call, ValueJson json)
+    public static JobArguments Of(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json, string? reserved)
     {
-        var arguments = call.Inputs.All is [var only] && call.Values[0] != JobCall.Tick
-            && Guard(call, only, () => call.Inputs.RecordFor(json.Options)) != null ? OfRecord(call, only, json) : ByName(call, json);
+        var arguments = call.Inputs.All is [var only] && Guard(call, only, () => call.Inputs.RecordFor(json.Options)) != null
+            ? OfRecord(call, values[0], json, reserved)
+            : ByName(call, values, json);
         // A node would store the job, and fail it only when it is due.
         if (Encoding.UTF8.GetByteCount(arguments.InputJson) <= BytesMax || LeastBytesOf(arguments.InputJson) <= BytesMax) return arguments;
         throw new ArgumentException(
@@ -59,10 +62,10 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         return bytes;
     }
 
-    private static JobArguments ByName(JobCall call, ValueJson json)
+    private static JobArguments ByName(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json)
     {
         var (members, references) = (new List<string>(), new JsonObject());
-        foreach (var (parameter, value) in call.Inputs.All.Zip(call.Values))
+        foreach (var (parameter, value) in call.Inputs.All.Zip(values))
         {
             var name = HandlerInputs.NameOf(parameter, json.Options);
             references[name] = value == JobCall.Tick ? Tick : ReferenceTo(name);
@@ -72,26 +75,28 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         return new JobArguments($"{{{string.Join(',', members)}}}", references);
     }
 
-    private static JobArguments OfRecord(JobCall call, ParameterInfo parameter, ValueJson json)
+    private static JobArguments OfRecord(HandlerBinding call, object? value, ValueJson json, string? reserved)
     {
-        var input = Write(call, parameter, call.Values[0], json);
-        using var written = JsonDocument.Parse(input, new JsonDocumentOptions { MaxDepth = json.Options.MaxDepth });
-        if (written.RootElement.ValueKind != JsonValueKind.Object)
-        {
-            throw new ArgumentException(
-                $"The only parameter of {call.Task.Name}, '{parameter.Name}', takes all arguments as its properties, and this value has "
-                + "none in JSON. Pass an object that is not null, or give the handler a plain type such as string or int.", nameof(call));
-        }
-
-        var references = new JsonObject();
-        foreach (var member in written.RootElement.EnumerateObject()) references[member.Name] = ReferenceTo(member.Name);
-        return new JobArguments(input, references);
+        const string Whole = HandlerInputs.WholeValue;
+        if (value == JobCall.Tick) return new JobArguments("{}", new JsonObject { [Whole] = Tick });
+        var input = Write(call, call.Inputs.All[0], value, json);
+        return RecordMembers.Of(input, reserved) is { } names
+            ? new JobArguments(input, new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)ReferenceTo(name)))))
+            : new JobArguments($"{{\"{Whole}\":{input}}}", new JsonObject { [Whole] = $"$INPUT.{Whole}" });
     }
 
-    private static string Write(JobCall call, ParameterInfo parameter, object? value, ValueJson json) =>
-        Guard(call, parameter, () => json.Write(value, parameter.ParameterType));
+    private static string Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)
+    {
+        var written = Guard(call, parameter, () => json.Write(value, parameter.ParameterType));
+        if (json.WhyUnreadable(written, parameter.ParameterType) is not { } why) return written;
+        var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {why}";
+        if (call.IsLocal) throw new ArgumentException(message, nameof(call));
+        // The handler of another program may have other types or converters.
+        json.Warn(message);
+        return written;
+    }
 
-    private static T Guard<T>(JobCall call, ParameterInfo parameter, Func<T> use)
+    private static T Guard<T>(HandlerBinding call, ParameterInfo parameter, Func<T> use)
     {
         try
         {

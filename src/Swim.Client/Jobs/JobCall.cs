@@ -1,14 +1,12 @@
 using System.Linq.Expressions;
-using System.Reflection;
-using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Jobs;
 
 /// <summary>What the lambda of a job says: which handler to call, and with which values.</summary>
-/// <param name="Task">The mark of the handler.</param>
-/// <param name="Inputs">Its parameters.</param>
-/// <param name="Values">One for each of those; <see cref="Tick"/> where the run has to fill it in.</param>
-internal sealed record JobCall(SwimTaskAttribute Task, HandlerInputs Inputs, IReadOnlyList<object?> Values)
+/// <param name="Target">The method that it names.</param>
+/// <param name="Values">One for each input; <see cref="Tick"/> where the run has to fill it in.</param>
+internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values)
 {
     /// <summary>In place of a value: the time of a schedule's tick.</summary>
     public static readonly object Tick = new();
@@ -21,14 +19,12 @@ internal sealed record JobCall(SwimTaskAttribute Task, HandlerInputs Inputs, IRe
         var handlers = call.Parameters[0];
         if (call.Body is not MethodCallExpression body || !IsOn(body.Object, handlers))
             throw Unusable(call, $"must be one call of a method of {handlers.Type.Name}, such as '{handlers} => {handlers}.Send(7)'");
-        var method = MethodIn(handlers.Type, body.Method);
-        if (method.GetCustomAttributes<SwimTaskAttribute>().ToList() is not [var task])
-            throw Unusable(call, $"calls {method.Name}, which needs exactly one [SwimTask(\"pool:task\")]: that name is what a job stores");
-        var arguments = body.Arguments.Where((_, at) => HandlerInputs.IsInput(method.GetParameters()[at].ParameterType)).ToList();
+        var target = HandlerCall.Of(body);
+        var arguments = target.Inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
         if (arguments.Find(argument => Lambdas.Uses(argument, handlers)) is { } late)
             throw Unusable(call, $"cannot use '{handlers}' in '{late}': arguments are evaluated now, and the handler is made later");
         var values = arguments.ConvertAll(argument => Lambdas.Evaluate(rewrite?.Invoke(argument) ?? argument));
-        return new JobCall(task, new HandlerInputs(method.GetParameters()), values);
+        return new JobCall(target, values);
     }
 
     /// <summary>The same for a schedule, where <see cref="SwimJob.Tick"/> may be an argument.</summary>
@@ -41,8 +37,4 @@ internal sealed record JobCall(SwimTaskAttribute Task, HandlerInputs Inputs, IRe
 
     private static bool IsTick(Expression argument) =>
         Lambdas.Unwrap(argument) is MemberExpression { Member: var member } && member.DeclaringType == typeof(SwimJob);
-
-    // A lambda names the method that an override replaces.
-    private static MethodInfo MethodIn(Type handlers, MethodInfo named) => !named.IsVirtual ? named
-        : Array.Find(handlers.GetMethods(HandlerClass.Any), method => method.GetBaseDefinition() == named.GetBaseDefinition()) ?? named;
 }

@@ -73,7 +73,8 @@ public static class JobCalls
     private static Task<WorkflowHandle> StartAsync(SwimClient client, LambdaExpression call, JobOptions? options, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), client.Json.ForHandlers).StartAsync(client, cancel);
+        return JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), client.Json.ForHandlers, client.Handlers)
+            .StartAsync(client, cancel);
     }
 
     private static async Task<FlowHandle<TOut>> StartAsync<TOut>(

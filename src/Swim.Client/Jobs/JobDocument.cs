@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 
 namespace Swim.Client.Jobs;
@@ -28,18 +29,20 @@ internal static class JobDocument
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromMinutes(30);
 
     /// <exception cref="ArgumentException">An option is out of range, or an argument cannot be passed as JSON.</exception>
-    public static Submission Write(JobCall call, JobOptions options, ValueJson json, int usualAttempts = UsualAttempts)
+    public static Submission Write(
+        JobCall call, JobOptions options, ValueJson json, HandlerLookup handlers, int usualAttempts = UsualAttempts)
     {
         if (FaultIn(options) is { } fault) throw new ArgumentException(fault, nameof(options));
-        var arguments = JobArguments.Of(call, json);
-        var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = arguments.References }
-            .With("retry", RetryOf(options.Attempts ?? (call.Task.HasAttempts ? null : usualAttempts)))
-            .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(call.Task) ? null : UsualTimeout)))
+        var handler = handlers.Find(call.Target);
+        var wait = WaitOf(options);
+        var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : Due);
+        var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References }
+            .With("retry", RetryOf(options.Attempts ?? (handler.Task.HasAttempts ? null : usualAttempts)))
+            .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(handler.Task) ? null : UsualTimeout)))
             .With("priority", Spelling.Of(options.Priority))
             .With("concurrency", options.ConcurrencyKey is { } key ? Spelling.AsText(key) : null);
-        var wait = WaitOf(options);
         var tasks = wait is { Field: var field } ? Delayed(task, field) : [task];
-        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" };
+        var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" };
         var request = new V1.SubmitWorkflowRequest
         {
             Document = Spelling.TextOf(document),
@@ -49,7 +52,7 @@ internal static class JobDocument
             IdempotencyKey = options.Key ?? "",
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
-        return new Submission(request) { Name = call.Task.Name, Aliases = call.Task.Aliases ?? [], HasBusinessKey = options.Key != null };
+        return new Submission(request) { Name = handler.Task.Name, Aliases = handler.Task.Aliases, HasBusinessKey = options.Key != null };
     }
 
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);

@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -43,7 +44,8 @@ public static class ScheduleCalls
         if (options.Attempts is not null)
             throw new ArgumentException("Attempts is for jobs. In a flow, give the steps WithRetry.", nameof(options));
         var ofFlow = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
-        return Add(swim, name, cron, options, json => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json));
+        return Add(
+            swim, name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json, lookup));
     }
 
     /// <summary>
@@ -57,13 +59,15 @@ public static class ScheduleCalls
     {
         var call = JobCall.ReadScheduled(lambda);
         var job = new JobOptions { Attempts = options.Attempts, Timeout = options.Timeout, Priority = options.Priority };
-        return Add(swim, name, cron, options, json => JobDocument.Write(call, job, json, JobDocument.ScheduledAttempts));
+        return Add(swim, name, cron, options, (json, lookup) => JobDocument.Write(call, job, json, lookup, JobDocument.ScheduledAttempts));
     }
 
-    private static SwimBuilder Add(SwimBuilder swim, string name, string cron, ScheduleOptions options, Func<ValueJson, Submission> run)
+    private static SwimBuilder Add(
+        SwimBuilder swim, string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> run)
     {
         ArgumentNullException.ThrowIfNull(cron);
-        return Declare(swim, new ScheduleInCode(options.Namespace, name, json => RequestOf(cron, options, run(json).Request)));
+        return Declare(
+            swim, new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(cron, options, run(json, lookup).Request)));
     }
 
     private static SwimBuilder Declare(SwimBuilder swim, ScheduleInCode schedule)

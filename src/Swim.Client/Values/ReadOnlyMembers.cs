@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -40,33 +39,7 @@ internal sealed class ReadOnlyMembers
     // The fields of the platform's types keep rules that only their own code knows.
     private static bool IsOfPlatform(Type type) => type != typeof(Complex) && type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
-    private static bool IsReadable(Type type, JsonSerializerOptions json, HashSet<Type> seen)
-    {
-        var contract = json.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
-        if (!seen.Add(contract.Type) || contract.PolymorphismOptions is not null) return true;
-        if (contract.Kind == JsonTypeInfoKind.None)
-            return !type.IsAssignableTo(typeof(MemberInfo)) && !type.IsAssignableTo(typeof(Delegate));
-        if (contract.Kind != JsonTypeInfoKind.Object) return CanBeFilled(contract) && IsReadable(contract.ElementType!, json, seen);
-        var parameters = (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length;
-        var bound = contract.Properties.Count(static one => one.AssociatedParameter is { IsMemberInitializer: false });
-        return (contract.CreateObject is not null || parameters == bound) && contract.Properties
-            .Where(static one => one.Set is not null || one.AssociatedParameter is not null)
-            .All(one => one.CustomConverter is not null || IsReadable(one.PropertyType, json, seen));
-    }
-
-    private static bool CanBeFilled(JsonTypeInfo collection)
-    {
-        try
-        {
-            return CollectionReaders.Has(collection.Type)
-                || JsonSerializer.Deserialize(collection.Kind == JsonTypeInfoKind.Dictionary ? "{}" : "[]", collection) is not null;
-        }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
-        {
-            // Its constructor is the application's, and may throw anything.
-            return false;
-        }
-    }
+    private bool IsReadable(Type type) => UnreadableTypes.FindIn(type, _type.Options, withDerived: false) is null;
 
     private bool IsUnread(JsonPropertyInfo property)
     {
@@ -86,7 +59,7 @@ internal sealed class ReadOnlyMembers
         if (!isSettled)
         {
             if (IsOfPlatform(member.DeclaringType!)) return false;
-            if (property.CustomConverter is null && !IsReadable(property.PropertyType, _type.Options, [])) return false;
+            if (property.CustomConverter is null && !IsReadable(property.PropertyType)) return false;
             Places[property.Name] = (MemberInfo?)setter ?? field!;
         }
 

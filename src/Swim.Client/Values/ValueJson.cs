@@ -11,6 +11,7 @@ namespace Swim.Client.Values;
 internal sealed class ValueJson
 {
     private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Type, Type?> _unreadable = new();
     private readonly JsonSerializerOptions _writing;
     private readonly JsonSerializerOptions _reading;
     private readonly ILogger _log;
@@ -39,7 +40,7 @@ internal sealed class ValueJson
     public static JsonSerializerOptions Complete(JsonSerializerOptions given)
     {
         var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
-        var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetNullablesBeMissing);
+        var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetParametersBeMissing);
         // It comes last, so that a converter of the application goes before it.
         var json = new JsonSerializerOptions(given) { TypeInfoResolver = resolver, Converters = { new BigIntegerConverter() } };
         json.MakeReadOnly();
@@ -53,8 +54,11 @@ internal sealed class ValueJson
         JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel);
 
     /// <summary>What was written, as a node can take it.</summary>
-    public string TextOf(byte[] written) => Encoding.UTF8.GetString(
-        Options.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written);
+    public string TextOf(byte[] written) => TextOf(written, Options);
+
+    /// <inheritdoc cref="TextOf(byte[])"/>
+    public static string TextOf(byte[] written, JsonSerializerOptions json) => Encoding.UTF8.GetString(
+        json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written);
 
     public T? Read<T>(string json) => (T?)Read(json, typeof(T));
 
@@ -64,17 +68,43 @@ internal sealed class ValueJson
         return JsonSerializer.Deserialize(keepsReferences ? ReferenceOrder.Mend(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
     }
 
+    /// <summary>Says why what was written cannot be read back, or gives null. Only a value of a doubtful type is tried.</summary>
+    public string? WhyUnreadable(string json, Type type)
+    {
+        var part = _unreadable.GetOrAdd(type, static (type, options) => UnreadableTypes.FindIn(type, options), Options);
+        try
+        {
+            if (part is not null) Read(json, type);
+            return null;
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // What the application's own code throws here, it may not throw in an attempt.
+            return fault.TargetSite?.Module == typeof(JsonSerializer).Module ? UnreadableTypes.Advice(part!) : null;
+        }
+    }
+
     /// <summary>Logs what does not arrive, unless that was done before.</summary>
     public void Warn(string loss)
     {
         if (!_told.ContainsKey(loss) && _told.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
     }
 
-    private static void LetNullablesBeMissing(JsonTypeInfo contract)
+    private static void LetParametersBeMissing(JsonTypeInfo contract)
     {
         foreach (var property in contract.Properties)
         {
-            if (property.AssociatedParameter is { IsNullable: true, IsMemberInitializer: false }) property.IsRequired = false;
+            if (property.AssociatedParameter is not { IsMemberInitializer: false } parameter) continue;
+            if (parameter.IsNullable || MayBeLeftOut(property)) property.IsRequired = false;
         }
+    }
+
+    // What the options do not write must not be required, or a count of 0 could never arrive.
+    private static bool MayBeLeftOut(JsonPropertyInfo property)
+    {
+        var marks = property.AttributeProvider?.GetCustomAttributes(inherit: false) ?? [];
+        var condition = marks.OfType<JsonIgnoreAttribute>().FirstOrDefault()?.Condition ?? property.Options.DefaultIgnoreCondition;
+        return !marks.OfType<JsonRequiredAttribute>().Any() && (condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting
+            || (condition == JsonIgnoreCondition.WhenWritingDefault && property.PropertyType.IsValueType));
     }
 }

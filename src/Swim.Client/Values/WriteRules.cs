@@ -18,6 +18,7 @@ internal sealed class WriteRules(Action<string> warn)
         var isList = contract.Kind == JsonTypeInfoKind.Enumerable;
         contract.OnSerializing += value => WriteTrail.Enter(isLazy: isList && value is not ICollection);
         contract.OnSerialized += static _ => WriteTrail.Leave();
+        if (isObject) contract.OnSerializing += value => WrittenObjects.Note(value, contract);
         if (isObject && !type.IsSealed) contract.OnSerializing += value => WarnOfDerived(type, value.GetType());
         if (!isObject && LossOf(type) is { } loss) contract.OnSerializing += _ => warn(loss);
     }

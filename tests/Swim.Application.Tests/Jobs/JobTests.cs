@@ -151,8 +151,6 @@ public sealed class JobTests
         await AssertRefusedAsync("arguments are evaluated now", () => swim.EnqueueAsync<Mailer>(m => m.Send(m.GetHashCode())));
         await AssertRefusedAsync("'value' of mail:any cannot be written as JSON", () => swim.EnqueueAsync<Mailer>(m => m.Any(1, loop)));
         await AssertRefusedAsync("Pass an ID", () => swim.EnqueueAsync<Mailer>(m => m.Any(1, typeof(int))));
-        await AssertRefusedAsync("has none in JSON", () => swim.EnqueueAsync<Mailer>(m => m.Open(new Uri("https://example.org"))));
-        await AssertRefusedAsync("has none in JSON", () => swim.EnqueueAsync<Mailer>(m => m.Write(null!)));
         await AssertRefusedAsync(
             "not both", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { Delay = TimeSpan.Zero, At = Clusters.Start }));
         await AssertRefusedAsync("Attempts (0)", () => swim.EnqueueAsync<Mailer>(m => m.Once(), new() { Attempts = 0 }));

@@ -4,13 +4,14 @@ using Xunit.Sdk;
 
 namespace Swim.Application.Tests.Outbox;
 
-/// <summary>New databases in a temporary folder: files of SQLite, and a PostgreSQL server that listens only on a socket there.</summary>
+/// <summary>New databases in a temporary folder: files of SQLite, and servers that listen only on sockets there.</summary>
 public sealed class Databases : IDisposable
 {
-    public const string Sqlite = "SQLite", PostgreSql = "PostgreSQL";
+    public const string Sqlite = "SQLite", PostgreSql = "PostgreSQL", MariaDb = "MariaDB";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swim-db-");
     private readonly Lazy<string> _server;
+    private MariaDbServer? _mariaDb;
 
     public Databases() => _server = new Lazy<string>(StartServer);
 
@@ -26,9 +27,13 @@ public sealed class Databases : IDisposable
     public async Task<string> NewAsync(string kind)
     {
         var name = $"shop{Guid.NewGuid():N}";
-        var connection = kind == Sqlite
-            ? $"Data Source={_folder.FullName}/{name}.db;Default Timeout=90"
-            : $"{_server.Value};Database={name};Maximum Pool Size=20;Timeout=90;Command Timeout=90";
+        if (kind == MariaDb) _mariaDb ??= new MariaDbServer(Path.Combine(_folder.FullName, "mariadb"));
+        var connection = kind switch
+        {
+            Sqlite => $"Data Source={_folder.FullName}/{name}.db;Default Timeout=90",
+            MariaDb => $"{await _mariaDb!.ConnectionAsync()};Database={name}",
+            _ => $"{_server.Value};Database={name};Maximum Pool Size=20;Timeout=90;Command Timeout=90",
+        };
         await using var db = ShopDb.Open(connection);
         await db.Database.EnsureCreatedAsync();
         return connection;
@@ -37,6 +42,7 @@ public sealed class Databases : IDisposable
     public void Dispose()
     {
         if (_server.IsValueCreated) Run("pg_ctl", "stop", "-D", Data, "-m", "immediate");
+        _mariaDb?.Dispose();
         _folder.Delete(recursive: true);
     }
 

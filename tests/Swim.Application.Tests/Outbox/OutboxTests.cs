@@ -12,7 +12,7 @@ namespace Swim.Application.Tests.Outbox;
 [Trait("Speed", "Slow")]
 public sealed class OutboxTests(Databases databases)
 {
-    [Theory, InlineData(Databases.Sqlite), PostgreSqlData]
+    [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
     public async Task A_job_starts_after_the_commit_and_never_after_a_rollback(string kind)
     {
         await using var cluster = Start(await databases.NewAsync(kind));
@@ -47,7 +47,7 @@ public sealed class OutboxTests(Databases databases)
         Assert.DoesNotContain(log.All, static line => line.Text.Contains("FROM \"SwimOutbox\"", StringComparison.Ordinal));
     }
 
-    [Theory, InlineData(Databases.Sqlite), PostgreSqlData]
+    [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
     public async Task An_id_that_the_database_has_not_made_yet_is_refused(string kind)
     {
         await using var db = ShopDb.Open(await databases.NewAsync(kind));
@@ -96,7 +96,7 @@ public sealed class OutboxTests(Databases databases)
         Assert.Single(db.Shipments);
     }
 
-    [Theory, InlineData(Databases.Sqlite), PostgreSqlData]
+    [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
     public async Task A_refused_row_keeps_its_error_lets_others_pass_and_goes_when_it_is_taken(string kind)
     {
         await using var cluster = Start(await databases.NewAsync(kind));
@@ -120,7 +120,7 @@ public sealed class OutboxTests(Databases databases)
         Assert.Equal((3, 0, 0), (await db.Shipments.CountAsync(), await db.Outbox.CountAsync(), OldestSeconds(cluster)));
     }
 
-    [Theory, InlineData(Databases.Sqlite), PostgreSqlData]
+    [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
     public async Task A_row_stays_until_two_disks_have_its_job_and_starts_only_one(string kind)
     {
         await using var cluster = Start(await databases.NewAsync(kind), nodes: 3);

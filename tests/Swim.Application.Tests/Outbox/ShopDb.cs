@@ -31,6 +31,8 @@ public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options
     public static void Connect(DbContextOptionsBuilder options, string connection)
     {
         if (connection.StartsWith("Host=", StringComparison.Ordinal)) options.UseNpgsql(connection);
+        else if (connection.StartsWith("Server=", StringComparison.Ordinal))
+            options.UseMySql(connection, new MariaDbServerVersion(new Version(10, 11)));
         else options.UseSqlite(connection);
     }
 

@@ -114,7 +114,6 @@ public sealed class FlowTests
     {
         Refused<ArgumentException>("Compute '(x.Value + 1)'", static () => Same.Select(x => new Number(x.Value + 1)));
         Refused<ArgumentException>("[SwimTask]", static () => Flow.Step((Maths _, Number x) => x.ToString()));
-        Refused<ArgumentException>("as it is", static () => Flow.Step((Maths _, Two two) => IncAsync(two.First)));
         Refused<InvalidOperationException>("with Bind", static () => Inc.Then(Round).ToDocument());
         Refused<InvalidOperationException>("into a record", static () => Flow.Step<int, int>("a:b").ToDocument());
         Refused<InvalidOperationException>("String.Length", static () => Flow.Identity<string>().Select(x => x.Length).ToDocument());

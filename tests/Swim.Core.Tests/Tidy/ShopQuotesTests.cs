@@ -2,9 +2,11 @@ using Xunit;
 
 namespace Swim.Core.Tests.Tidy;
 
-/// <summary>These pages quote samples/shop, which is compiled and tested. So their C# stays right.</summary>
+/// <summary>These pages quote samples/shop and the recipes of the outbox, which are compiled and run. So their C# stays right.</summary>
 public sealed class ShopQuotesTests
 {
+    private const string Recipes = "tests/Swim.Application.Tests/Outbox/GuideRecipeTests.cs";
+
     private static readonly string[] Files =
         ["App/Program.cs", "App/Orders.cs", "App/OrderTasks.cs", "App/ShopDb.cs", "Tests/CheckoutTests.cs"];
 
@@ -15,6 +17,7 @@ public sealed class ShopQuotesTests
     public void Each_line_of_code_is_in_the_shop(string page)
     {
         var shop = Files.SelectMany(static file => LinesOf(Repository.Read($"samples/shop/{file}"))).ToHashSet();
+        shop.UnionWith(LinesOf(Repository.Read(Recipes)));
 
         var quoted = Repository.Read(page).Split("```csharp")[1..].SelectMany(static block => LinesOf(block.Split("```")[0])).ToList();
 

@@ -13,6 +13,10 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
 {
     private readonly JsonTypeInfo _info = json.GetTypeInfo(type);
 
+    /// <summary>True if all values of the type are objects with the same members.</summary>
+    public bool HasFixedProperties =>
+        _info is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } && !Written.Any(static one => one.IsExtensionData);
+
     private IEnumerable<JsonPropertyInfo> Written => _info.Properties.Where(static property => property.Get is not null);
 
     private IEnumerable<JsonPropertyInfo> Carried => Written.Where(one => one.Set is not null || one.AssociatedParameter is not null
@@ -38,7 +42,7 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
     public Wire AsArguments(Wire input, string tool)
     {
         if (input is Wire.Members) return input;
-        if (_info is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } || Written.Any(static one => one.IsExtensionData))
+        if (!HasFixedProperties)
             throw new InvalidOperationException($"The input of {tool}, {type.Name}, has no fixed properties: put it into a record.");
         var arguments = Carried.ToDictionary(static property => property.Name, property => Pick(input, property));
         var restored = new ReadOnlyMembers(_info).Places;
@@ -48,9 +52,8 @@ internal sealed class Contract(Type type, JsonSerializerOptions json)
     }
 
     /// <summary>The same for a value that may be null. One more argument says whether it is.</summary>
-    public Wire AsNullableArguments(Wire input, string tool)
+    public Wire AsNullableArguments(Wire.Computed whole, string tool)
     {
-        if (input is not Wire.Computed whole) return Wire.Of(new JsonObject { [HandlerInputs.NullMark] = true });
         var arguments = ((Wire.Members)AsArguments(whole, tool)).ByName.ToDictionary(
             static argument => argument.Key,
             Wire (argument) => new Wire.Computed(() => $"{whole.Text()} == null ? null : {((Wire.Computed)argument.Value).Text()}"));

@@ -7,10 +7,12 @@ namespace Swim.Client.Flows.Compiling;
 /// Writes the document of a flow. Order and IDs of the tasks come from a walk back from the output, so they depend on the graph alone.
 /// Idempotency keys rest on this text: a change to it makes a repeated submission another workflow.
 /// </summary>
-internal sealed class FlowDocument
+internal sealed class FlowDocument(FlowOptions options)
 {
     private readonly Dictionary<string, int> _uses = new(StringComparer.Ordinal);
     private int _undos;
+
+    public FlowOptions Options => options;
 
     /// <summary>True while the body of a loop is written.</summary>
     public bool IsInLoop { get; private set; }
@@ -22,7 +24,7 @@ internal sealed class FlowDocument
             .With("consistency", options.NeedsMajority ? "majority" : null)
             .With("priority", Spelling.Of(options.Priority))
             .With("max_concurrency", options.MaxConcurrency);
-        var (document, input) = (new FlowDocument(), Variable("$INPUT"));
+        var (document, input) = (new FlowDocument(options), Variable("$INPUT"));
         document.AddBody(head, flow.Apply(input, options.Json));
         var last = cleanUps.SelectMany(cleanUp => cleanUp.Apply(input, options.Json).After).ToList();
         return Spelling.TextOf(head.With("finally", last.Count == 0 ? null : document.WriteAll(last)));
@@ -90,7 +92,8 @@ internal sealed class FlowDocument
 
     private JsonObject Write(PlannedTask task)
     {
-        task.Id = $"{task.Name}-{_uses[task.Name] = _uses.GetValueOrDefault(task.Name) + 1}";
+        var name = task.Call is { } call ? Spelling.NameOf(call.BoundIn(options).Tool) : task.Name;
+        task.Id = $"{name}-{_uses[name] = _uses.GetValueOrDefault(name) + 1}";
         return task.Write(this);
     }
 }

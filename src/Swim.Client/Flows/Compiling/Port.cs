@@ -51,6 +51,9 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after,
 
     public string? Id { get; set; }
 
+    /// <summary>The tool that it calls and is named after; null for any other task.</summary>
+    public ToolCall? Call { get; init; }
+
     /// <summary>The event that it waits for; null for none.</summary>
     public AwaitedEvent? Event { get; init; }
 

@@ -15,10 +15,20 @@ internal sealed class Selector(LambdaExpression lambda)
         return new Selector(selector).ShapeOf(selector.Body, selector.ReturnType);
     }
 
+    /// <summary>Reads an argument of a step. A value of a derived type needs its mark if the parameter is polymorphic.</summary>
+    public static Shape ReadArgument(Expression argument, ParameterExpression input, Type parameter)
+    {
+        var lambda = Expression.Lambda(argument, input);
+        if (argument.Type == parameter) return Read(lambda);
+        if (Lambdas.Uses(argument, input)) return parameter.IsAbstract ? Upcast(Read(lambda), argument.Type, parameter) : Read(lambda);
+        var value = Lambdas.Evaluate(argument);
+        return (_, json) => Wire.Of(value, json.GetTypeInfo(parameter).PolymorphismOptions is null ? argument.Type : parameter, json);
+    }
+
     private static Shape Constant(Expression part, Type type)
     {
         var value = Lambdas.Evaluate(part);
-        return (_, json) => Wire.Of(JsonSerializer.SerializeToNode(value, json.GetTypeInfo(type)));
+        return (_, json) => Wire.Of(value, type, json);
     }
 
     private static bool KeepsJson(Type from, Type to) =>

@@ -1,20 +1,19 @@
 using System.Collections.Immutable;
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
 
 namespace Swim.Client.Flows.Compiling;
 
 /// <summary>The tool of a step, with its settings.</summary>
 internal sealed record ToolCall(string Tool)
 {
-    public bool TakesInput { get; init; } = true;
+    /// <summary>What its lambda calls; null for a tool that is named by a text.</summary>
+    public HandlerCall? Target { get; init; }
 
-    /// <summary>
-    /// For a handler with plain parameters: each with its value. Null where the properties of the input are the arguments.
-    /// </summary>
-    public IReadOnlyList<(ParameterInfo Parameter, Shape Value)>? Parameters { get; init; }
+    /// <summary>The values of the lambda's parameters. Null where the properties of the input are the arguments.</summary>
+    public StepArguments? Arguments { get; init; }
 
     public bool PassesInput { get; init; }
 
@@ -37,39 +36,39 @@ internal sealed record ToolCall(string Tool)
     public JsonObject? Breaker { get; init; }
 
     /// <summary>Writes <c>compensate</c>, given the input of the step and what it passes on. Null for none.</summary>
-    public Func<Wire, Wire, JsonSerializerOptions, JsonObject>? Undo { get; init; }
+    public Func<Wire, Wire, FlowOptions, JsonObject>? Undo { get; init; }
 
     public Port Apply<TIn, TOut>(Port input, JsonSerializerOptions json)
     {
         if (typeof(TOut).IsAssignableTo(typeof(ITaskResult)))
             throw new InvalidOperationException($"{Tool} returns a TaskResult: put it into the flow with Bind.");
-        var arguments = TakesInput ? ArgumentsOf<TIn>(input.Value, json) : null;
         Port? output = null;
-        var task = new PlannedTask(Spelling.NameOf(Tool), input.After, document =>
-        {
-            document.NoteUndo(Undo is not null);
-            return Write(arguments, input.Value, json).With("compensate", Undo?.Invoke(input.Value, output!.Value, json));
-        });
+        var task = new PlannedTask("step", input.After, WriteTask) { Call = this };
         return output = PassesInput ? new Port(input.Value, [task]) : task.Output;
+
+        JsonObject WriteTask(FlowDocument document)
+        {
+            var options = document.Options;
+            document.NoteUndo(Undo is not null);
+            return BoundIn(options).Write<TIn>(input.Value, json, options.PassNullRecords == true)
+                .With("compensate", Undo?.Invoke(input.Value, output!.Value, options));
+        }
     }
 
     /// <summary>Its fields as an undo, once the tasks that <paramref name="input"/> names have their IDs.</summary>
-    public JsonObject Write<TIn>(Wire input, JsonSerializerOptions json) =>
-        Write(TakesInput ? ArgumentsOfUndo<TIn>(input, json) : null, input, json);
+    public JsonObject WriteUndo<TIn>(Wire input, FlowOptions options) => BoundIn(options).Write<TIn>(input, options.Json, passesNull: true);
 
-    private Wire ArgumentsOfUndo<TIn>(Wire input, JsonSerializerOptions json)
+    /// <summary>The same call, with the names that its handler has in the program that writes the document.</summary>
+    public ToolCall BoundIn(FlowOptions options)
     {
-        var takesNull = Parameters is [var (only, _)] && HandlerInputs.IsNullable(only)
-            && new HandlerInputs([only]).RecordFor(json) is not null;
-        return takesNull && input is not Wire.Members
-            ? new Contract(Nullable.GetUnderlyingType(typeof(TIn)) ?? typeof(TIn), json).AsNullableArguments(input, Tool)
-            : ArgumentsOf<TIn>(input, json);
+        if (Target is null) return this;
+        var handler = options.Handlers.Find(Target);
+        return this with { Tool = handler.Task.Name, Arguments = Arguments! with { Inputs = handler.Inputs } };
     }
 
-    private Wire ArgumentsOf<TIn>(Wire input, JsonSerializerOptions json) =>
-        Parameters is { } all && new HandlerInputs(all.Select(static one => one.Parameter)).RecordFor(json) is null
-            ? new Wire.Members(all.ToDictionary(one => HandlerInputs.NameOf(one.Parameter, json), one => one.Value([input], json)))
-            : new Contract(typeof(TIn), json).AsArguments(input, Tool);
+    private JsonObject Write<TIn>(Wire input, JsonSerializerOptions json, bool passesNull) => Write(
+        Arguments is null ? new Contract(typeof(TIn), json).AsArguments(input, Tool) : Arguments.Of(input, Tool, json, passesNull),
+        input, json);
 
     // The key begins with the tool, or steps that are limited by the same customer would block each other.
     private JsonArray? Write(ImmutableList<StepLimit> limits, Wire input, JsonSerializerOptions json) => limits.IsEmpty ? null : new(

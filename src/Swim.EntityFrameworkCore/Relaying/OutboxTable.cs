@@ -1,6 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 
-namespace Swim.EntityFrameworkCore;
+namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
 /// The statements of a relay. They use no SQL of a provider, and no cursor: a row with a lower ID may well be committed later.
@@ -22,8 +22,12 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     private IQueryable<SwimOutboxRow> InTurn => Rows.OrderBy(static row => row.DueUnixMs).ThenBy(static row => row.CreatedUnixMs);
 
     /// <summary>When the first row may be taken; null for an empty table.</summary>
-    public Task<long?> FirstDueAsync(CancellationToken cancel) =>
-        InTurn.Select(static row => (long?)row.DueUnixMs).FirstOrDefaultAsync(cancel);
+    public async Task<long?> FirstDueAsync(CancellationToken cancel)
+    {
+        using var quiet = OutboxProbe.Untraced();
+        if (await OutboxProbe.IsSurelyEmptyAsync(db, cancel).ConfigureAwait(false)) return null;
+        return await InTurn.Select(static row => (long?)row.DueUnixMs).FirstOrDefaultAsync(cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Takes rows that are due. The claim only saves work: it is the key that keeps a row from starting twice.</summary>
     public async Task<List<SwimOutboxRow>> ClaimAsync(CancellationToken cancel)

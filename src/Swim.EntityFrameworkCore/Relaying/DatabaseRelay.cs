@@ -1,49 +1,39 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
+using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Client.Chores;
-using Swim.Client.Handlers;
 using AckLevel = Swim.V1.AckLevel;
 
-namespace Swim.EntityFrameworkCore;
+namespace Swim.EntityFrameworkCore.Relaying;
 
 /// <summary>
-/// Submits the committed rows of an outbox, and deletes each once two disks of the cluster have its workflow. Every instance runs one.
+/// Submits the committed rows of one database, and deletes each once two disks of the cluster have its workflow. Every instance runs one.
 /// No row is ever dropped.
 /// </summary>
-internal sealed class OutboxRelay<TContext> : Chore
-    where TContext : DbContext
+[SuppressMessage("Design", "CA1001", Justification = "Its loop may outlive its retirement, and the source holds no timer.")]
+internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup, string? tenant, RelayDirectory directory, ILogger log)
+    : Chore
 {
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(5);
 
-    private readonly IServiceProvider _services;
-    private readonly OutboxLink _link;
-    private readonly SwimClient _client;
-    private readonly ILogger _log;
+    private readonly SwimClient _client = services.GetRequiredService<SwimClient>();
+    private readonly CancellationTokenSource _retired = new();
     private volatile OldestRow? _oldest;
     private volatile string? _fault;
     private int _faults;
-
-    public OutboxRelay(IServiceProvider services, OutboxLink<TContext> link, SwimClient client, ILoggerFactory loggers)
-    {
-        (_services, _link) = (services, link);
-        (_client, _log) = (client, loggers.CreateLogger("Swim.Outbox"));
-        link.Committed += Wake;
-        services.GetService<IMeterFactory>()?.Create(AttemptTelemetry.Name).CreateObservableGauge(
-            "swim.outbox.oldest",
-            () => new Measurement<double>(AgeOf(_oldest).TotalSeconds, KeyValuePair.Create("swim.outbox", (object?)Name)),
-            "s", "How long the oldest row of the outbox has waited.");
-    }
+    private bool _hasCheckedIsolation;
 
     // A database that is away is asked less often, since each failure is logged.
-    public override TimeSpan Period => TimeSpan.FromSeconds(1 << Math.Min(_faults, 5));
+    public override TimeSpan Period => setup.Options.PollInterval + TimeSpan.FromSeconds((1 << Math.Min(_faults, 5)) - 1);
 
-    public override bool Polls => true;
+    public TimeSpan OldestAge => AgeOf(_oldest);
+
+    public string? Trouble => Problem;
 
     protected override string? Problem => (_fault, _oldest) switch
     {
@@ -52,28 +42,26 @@ internal sealed class OutboxRelay<TContext> : Chore
         _ => null,
     };
 
-    private static string Name => typeof(TContext).Name;
+    private string Name => tenant is null ? setup.Context.Name : $"{setup.Context.Name} for the tenant '{tenant}'";
 
-    public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
+    /// <summary>Tells the directory which database this is, without connecting to it.</summary>
+    public Task RegisterAsync() => WithContextAsync(static _ => Task.FromResult<TimeSpan?>(null), CancellationToken.None);
+
+    /// <summary>Ends its loop, because its tenant is no longer listed.</summary>
+    public void Retire()
     {
-        try
-        {
-            var scope = _services.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false))
-            {
-                var again = await RelayAsync(TableIn(scope.ServiceProvider), cancel).ConfigureAwait(false);
-                (_fault, _faults) = (null, 0);
-                return again;
-            }
-        }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
-        {
-            // Providers and the application's own context may throw anything.
-            if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(_log, Name, fault);
-            (_fault, _faults) = (fault.Message, _faults + 1);
-            return null;
-        }
+        _ = _retired.CancelAsync();
+        directory.Remove(this);
     }
+
+    public override async Task RepeatAsync(CancellationToken stopping)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping, _retired.Token);
+        await base.RepeatAsync(over.Token).ConfigureAwait(false);
+        directory.Remove(this);
+    }
+
+    public override Task<TimeSpan?> RunAsync(CancellationToken cancel) => WithContextAsync(db => RelayAsync(db, cancel), cancel);
 
     private static DateTimeOffset SinceOf(OldestRow row) => DateTimeOffset.UnixEpoch.AddMilliseconds(row.CreatedUnixMs);
 
@@ -85,7 +73,7 @@ internal sealed class OutboxRelay<TContext> : Chore
             return new Submission(V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request))
             {
                 Name = row.Name,
-                Aliases = row.Aliases.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+                Aliases = (row.Aliases ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries),
                 HasBusinessKey = row.HasBusinessKey,
                 Trace = new TraceHeaders(row.TraceParent, row.TraceState),
             };
@@ -102,15 +90,41 @@ internal sealed class OutboxRelay<TContext> : Chore
 
     private TimeSpan AgeOf(OldestRow? row) => row is null ? TimeSpan.Zero : _client.Surroundings.Time.GetUtcNow() - SinceOf(row);
 
-    private OutboxTable TableIn(IServiceProvider scope)
+    private async Task<TimeSpan?> WithContextAsync(Func<DbContext, Task<TimeSpan?>> use, CancellationToken cancel)
     {
-        _link.RelayScope = scope;
-        return new OutboxTable(scope.GetRequiredService<TContext>(), _client.Surroundings.Time);
+        try
+        {
+            var scope = services.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                var db = RelayScopes.ContextIn(scope.ServiceProvider, setup, tenant);
+                directory.Set(this, DatabaseName.Of(db));
+                var again = await use(db).ConfigureAwait(false);
+                (_fault, _faults) = (null, 0);
+                return again;
+            }
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Providers and the application's own context may throw anything.
+            if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(log, Name, fault);
+            (_fault, _faults) = (fault.Message, _faults + 1);
+            return null;
+        }
+    }
+
+    // It is tried only once, so that a login which may not read the setting still relays.
+    private async Task CheckIsolationAsync(DbContext db, CancellationToken cancel)
+    {
+        _hasCheckedIsolation = true;
+        if (await OutboxProbe.DoReadersWaitAsync(db, cancel).ConfigureAwait(false)) OutboxLog.ReadersWait(log, Name);
     }
 
     // A long round ends early, so that the age of the oldest row stays current.
-    private async Task<TimeSpan?> RelayAsync(OutboxTable table, CancellationToken cancel)
+    private async Task<TimeSpan?> RelayAsync(DbContext db, CancellationToken cancel)
     {
+        if (!_hasCheckedIsolation) await CheckIsolationAsync(db, cancel).ConfigureAwait(false);
+        var table = new OutboxTable(db, _client.Surroundings.Time);
         var begun = Stopwatch.GetTimestamp();
         var due = await table.FirstDueAsync(cancel).ConfigureAwait(false);
         while (due <= table.NowMs && Stopwatch.GetElapsedTime(begun) < RoundMax)
@@ -130,7 +144,7 @@ internal sealed class OutboxRelay<TContext> : Chore
         await table.DeleteAsync([.. rows.Where((_, at) => errors[at] is null).Select(static row => row.Id)], cancel).ConfigureAwait(false);
         foreach (var (row, error) in rows.Zip(errors).Where(static one => one.Second is not null))
         {
-            if (int.IsPow2(row.Failures + 1)) OutboxLog.Kept(_log, row.Name, row.Id, error!);
+            if (int.IsPow2(row.Failures + 1)) OutboxLog.Kept(log, row.Name, row.Id, error!);
             await table.PutOffAsync(row, error!, cancel).ConfigureAwait(false);
         }
     }

@@ -1,0 +1,46 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>A method of a registered class, under one of the names that it is marked with.</summary>
+internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMark mark, ServiceClasses services)
+{
+    public HandlerClass Owner => owner;
+
+    public MethodInfo Method => method;
+
+    public TaskMark Mark => mark;
+
+    public string Origin => TypeNames.Of(owner.Type, method);
+
+    /// <summary>False if the method has another name from a nearer declaration.</summary>
+    public required bool IsNearest { get; init; }
+
+    /// <summary>True for a name from an inherited interface or a replaced mark. It yields to other handlers of that name.</summary>
+    public required bool IsImplied { get; init; }
+
+    /// <summary>Its names, and the settings that are known without creating the service.</summary>
+    public SwimTaskAttribute Declared { get; } = mark.MergedWith([], owner.Suffix);
+
+    /// <summary>The class of the object that the method is called on.</summary>
+    public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.ClassOf(owner.Type) ?? owner.Type;
+
+    public SwimTaskAttribute Settings => field ??= mark.MergedWith(TaskMark.AllOf(Class, MethodDispatch.On(Class, method)), owner.Suffix);
+
+    /// <summary>The declarations through which a program without this class may call it.</summary>
+    public IEnumerable<TaskMark> Contracts =>
+        TaskMark.AllOf(owner.Type, method).Where(other => mark.Task.Names.Contains(other.Task.Name));
+
+    /// <summary>True if the call, made on this handler's object, would run this handler's method.</summary>
+    public bool Runs(HandlerCall call) => method.IsStatic || call.Method.IsStatic
+        ? MethodDispatch.AreSame(method, call.Method)
+        : call.Type.IsAssignableFrom(Class)
+            && MethodDispatch.AreSame(MethodDispatch.On(Class, call.Method), MethodDispatch.On(Class, method));
+
+    public Handler ToHandler() => new(Declared, Origin, method, scope => method.IsStatic ? null : scope.GetRequiredService(owner.Type))
+    {
+        Source = this,
+        Inputs = new HandlerInputs(method.GetParameters()) { Contracts = [.. Contracts.Select(static other => other.Method)] },
+    };
+}

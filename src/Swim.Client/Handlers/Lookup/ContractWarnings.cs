@@ -1,0 +1,29 @@
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>Finds where a handler differs from its interface or base class, which is all that another program may know of it.</summary>
+internal static class ContractWarnings
+{
+    public static IEnumerable<string> Of(ClassHandler handler, ServiceClasses services) =>
+        handler.Contracts.SelectMany(contract => Of(handler, contract, services));
+
+    private static IEnumerable<string> Of(ClassHandler handler, TaskMark contract, ServiceClasses services)
+    {
+        var type = contract.Method.DeclaringType!;
+        var declared = TypeNames.Of(type, contract.Method);
+        var running = TypeNames.Of(handler.Class, handler.Method);
+        var known = contract.MergedWith(TaskMark.AllOf(type, contract.Method));
+        if ((handler.Settings.HasAttempts && !known.HasAttempts) || (handler.Settings.Timeout is not null && known.Timeout is null))
+        {
+            yield return $"{running} sets Attempts or Timeout, and {declared} does not. "
+                + $"Jobs from a program that knows only {TypeNames.Of(type)} get the defaults. Move the settings there.";
+        }
+
+        if (!new HandlerInputs(handler.Method.GetParameters()).HasNamesOf(new HandlerInputs(contract.Method.GetParameters())))
+            yield return $"{running} and {declared} name their parameters differently. Arguments are stored by name, so make them equal.";
+        if (type.IsInterface && handler.Owner.Suffix is null && services.ClassOf(type) is { } other && other != handler.Class)
+        {
+            yield return $"'{handler.Declared.Name}' runs {running}, although the service {TypeNames.Of(type)} is a {TypeNames.Of(other)}. "
+                + $"To run that, call AddTasks<{TypeNames.Of(type)}>() instead.";
+        }
+    }
+}

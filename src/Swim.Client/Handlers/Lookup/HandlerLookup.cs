@@ -1,0 +1,118 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>
+/// Finds the handler of a lambda, for jobs, schedules, steps and the outbox alike. It is the registered one that runs the method which the
+/// lambda would call. Design: docs/internals/execution.md.
+/// </summary>
+internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, ServiceClasses services, ILogger log)
+{
+    private readonly ConcurrentDictionary<HandlerCall, HandlerBinding> _found = new();
+
+    /// <summary>Knows no handler, and so goes by the marks alone.</summary>
+    public static HandlerLookup None { get; } = Without(NullLogger.Instance);
+
+    public static HandlerLookup Without(ILogger log) => new([], new ServiceClasses(null), log);
+
+    /// <summary>Gives that of a program, which may be only a client.</summary>
+    public static HandlerLookup Of(IServiceProvider program)
+    {
+        if (program.GetService<HandlerTable>() is { } table) return table.Lookup;
+        var services = new ServiceClasses(null);
+        var remote = program.GetServices<HandlerClass>().Distinct().SelectMany(one => one.Handlers(services));
+        return new HandlerLookup([.. remote], services, LogOf(program.GetService<ILoggerFactory>()));
+    }
+
+    public static ILogger LogOf(ILoggerFactory? loggers) => loggers?.CreateLogger("Swim.Tasks") ?? NullLogger.Instance;
+
+    /// <exception cref="ArgumentException">Another method would run, or none; the message says what to write.</exception>
+    public HandlerBinding Find(HandlerCall call) => _found.GetOrAdd(call, static (call, self) => self.Search(call), this);
+
+    private static List<ClassHandler> Prefer(List<ClassHandler> all, Predicate<ClassHandler> isBetter) =>
+        all.Count > 1 && all.FindAll(isBetter) is { Count: > 0 } better ? better : all;
+
+    private static bool HasNameOf(HandlerCall call, ClassHandler handler) => handler.Declared.Names.Contains(call.Task?.Name);
+
+    private static string WrongClass(HandlerCall call, ClassHandler handler) =>
+        $"{call} would run in {TypeNames.Of(handler.Class)}, which is registered for '{handler.Declared.Name}'.";
+
+    private static string OwnName(HandlerCall call) =>
+        $"register {TypeNames.Of(call.Type)} under names of its own: AddTasks<{TypeNames.Of(call.Type)}>(\"suffix\")";
+
+    private HandlerBinding Search(HandlerCall call)
+    {
+        var fitting = handlers.Where(handler => handler.Runs(call)).ToList();
+        fitting = Prefer(fitting, handler => handler.Owner.Type == call.Type);
+        fitting = Prefer(fitting, handler => handler.Class == services.ClassOf(call.Type));
+        // A class that is registered with and without a suffix keeps its plain names only for the work that is stored under them.
+        if (fitting.DistinctBy(static handler => handler.Owner.Type).Count() == 1)
+            fitting = Prefer(fitting, static handler => handler.Owner.Suffix is not null);
+        fitting = Prefer(fitting, handler => HasNameOf(call, handler));
+        fitting = Prefer(fitting, static handler => handler.IsNearest);
+        fitting = Prefer(fitting, static handler => !handler.Owner.IsRemote);
+        return fitting switch
+        {
+            [] => ByMark(call),
+            [var only] => Bind(call, only),
+            _ => throw new ArgumentException(
+                $"{call} could be {string.Join(" or ", fitting.Select(static one => $"{one.Origin} ('{one.Declared.Name}')"))}. "
+                + "Write the lambda for one class, whose method has one name."),
+        };
+    }
+
+    private HandlerBinding Bind(HandlerCall call, ClassHandler handler)
+    {
+        var hasName = HasNameOf(call, handler);
+        if (OtherClassOf(call, handler) is { } other)
+        {
+            var type = TypeNames.Of(call.Type);
+            var message = $"{WrongClass(call, handler)} To run it in {TypeNames.Of(other)}, mark the method in {type} and call "
+                + $"AddTasks<{type}>(). Otherwise write the lambda for {handler.Owner.Name}.";
+            // A class that has the name itself may be meant, for example behind a service that only enqueues.
+            if (!hasName || (handler.IsImplied && handler.Mark.IsOnInterface)) throw new ArgumentException(message);
+            WorkerLog.Doubtful(log, message);
+        }
+
+        // Where it reaches the handler, the lambda's own spelling stays, since the ID of a workflow depends on it.
+        var inputs = new HandlerInputs(handler.Method.GetParameters());
+        return new HandlerBinding(
+            hasName ? handler.Settings.Renamed(call.Task!.Name, call.Task.Names) : handler.Settings,
+            inputs.HasNamesOf(call.Inputs) ? call.Inputs : inputs,
+            !handler.Owner.IsRemote);
+    }
+
+    // Gives the class that the lambda's type stands for in this program, if that is not the handler's.
+    private Type? OtherClassOf(HandlerCall call, ClassHandler handler)
+    {
+        if (call.Method.IsStatic || handler.Owner.Type == call.Type || handler.Class == call.Type) return null;
+        var meant = (handler.Owner.IsRemote ? null : services.ClassOf(call.Type)) ?? call.Type;
+        return meant.IsAbstract || meant == handler.Class ? null : meant;
+    }
+
+    // No registered class has the method, so it is the contract of a handler elsewhere, unless its mark leads to a sibling.
+    private HandlerBinding ByMark(HandlerCall call)
+    {
+        var mark = call.Mark ?? throw call.Unmarked();
+        var sibling = handlers.FirstOrDefault(handler => handler.Mark.Method.HasSameMetadataDefinitionAs(mark.Method));
+        var rival = handlers.FirstOrDefault(handler => HasNameOf(call, handler));
+        if (sibling is not null && !(call.Type.IsInterface && call.Type.IsAssignableTo(rival?.Owner.Type)))
+        {
+            throw new ArgumentException(
+                $"{call} is not registered, and shares its [SwimTask] with {sibling.Origin}, which would run in its place. "
+                + $"Write the lambda for {sibling.Owner.Name}, or {OwnName(call)}.");
+        }
+
+        if (rival is not null && (call.SharesMark || !call.Type.IsAbstract))
+            WorkerLog.Doubtful(log, $"{WrongClass(call, rival)} If that is not meant, {OwnName(call)}.");
+        else if (call.SharesMark) WarnOfSharedName(call);
+        return new HandlerBinding(call.Task!, call.Inputs, IsLocal: false);
+    }
+
+    private void WarnOfSharedName(HandlerCall call) => WorkerLog.Doubtful(
+        log, $"{call} is stored as '{call.Task!.Name}', a name that other types share, and runs in whichever is registered for it. "
+        + $"Repeat the worker's registration here: AddRemoteTasks<{TypeNames.Of(call.Type)}>(), with its suffix if it has one.");
+}

@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>Tells which class stands behind a service. Factories and decorators hide that, so each service is created once.</summary>
+internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
+{
+    // A constructor may enqueue a job for its own class, which must not create that class again.
+    [ThreadStatic]
+    private static bool _isCreating;
+
+    private readonly ConcurrentDictionary<Type, Type?> _classes = new();
+
+    /// <summary>Saves creating a service that the check at the start has created.</summary>
+    public void Note(Type service, object instance) => _classes[service] = instance.GetType();
+
+    /// <summary>Gives null if the service is not registered, or cannot be created outside of a request.</summary>
+    public Type? ClassOf(Type service)
+    {
+        if (service.IsSealed) return service;
+        return _isCreating || scopes is null ? _classes.GetValueOrDefault(service) : _classes.GetOrAdd(service, Create);
+    }
+
+    // The caller cannot wait, and an exception here says nothing about the class.
+    private static async Task CloseAsync(AsyncServiceScope scope) =>
+        await scope.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private Type? Create(Type service)
+    {
+        var scope = scopes!.CreateAsyncScope();
+        _isCreating = true;
+        try
+        {
+            return scope.ServiceProvider.GetService(service)?.GetType();
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // A constructor may throw anything.
+            return null;
+        }
+        finally
+        {
+            _isCreating = false;
+            _ = CloseAsync(scope);
+        }
+    }
+}

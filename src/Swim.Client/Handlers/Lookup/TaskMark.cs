@@ -1,0 +1,41 @@
+using System.Reflection;
+
+namespace Swim.Client.Handlers.Lookup;
+
+/// <summary>A <see cref="SwimTaskAttribute"/>, and the method on which it is written.</summary>
+internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
+{
+    public bool IsOnInterface => Method.DeclaringType!.IsInterface;
+
+    /// <summary>Gives all marks that apply to a method of that type, the nearest first.</summary>
+    public static List<TaskMark> AllOf(Type type, MethodInfo method) =>
+    [
+        .. from declaration in MethodDispatch.Declarations(type, method)
+           from task in declaration.GetCustomAttributes<SwimTaskAttribute>(inherit: false)
+           select new TaskMark(task, declaration),
+    ];
+
+    /// <summary>Gives the marks of the nearest declaration that has any. All interfaces are equally near.</summary>
+    public static List<TaskMark> Nearest(List<TaskMark> all) =>
+        [.. all.Where(mark => mark.Method == all[0].Method || all[0].IsOnInterface).DistinctBy(static mark => mark.Task.Name)];
+
+    /// <summary>Gives this mark with each setting taken from the first of <paramref name="all"/> that has its name and sets it.</summary>
+    public SwimTaskAttribute MergedWith(List<TaskMark> all, string? suffix = null)
+    {
+        var same = all.Select(static mark => mark.Task).Where(task => task.Name == Task.Name && HandlerRules.AreValid(task))
+            .Append(Task).ToList();
+        var merged = new SwimTaskAttribute(WithSuffix(Task.Name, suffix))
+        {
+            Aliases = [.. (Task.Aliases ?? []).Select(alias => WithSuffix(alias, suffix))],
+            Timeout = same.Select(static task => task.Timeout).FirstOrDefault(IsSet),
+            HeartbeatTimeout = same.Select(static task => task.HeartbeatTimeout).FirstOrDefault(IsSet),
+            RetryInvalidArguments = same.Exists(static task => task.RetryInvalidArguments),
+        };
+        if (same.Find(static task => task.HasAttempts) is { } counted) merged.Attempts = counted.Attempts;
+        return merged;
+    }
+
+    private static string WithSuffix(string name, string? suffix) => suffix is null ? name : $"{name}-{suffix}";
+
+    private static bool IsSet(string? timeout) => !string.IsNullOrWhiteSpace(timeout);
+}

@@ -1,0 +1,44 @@
+using System.Text;
+using System.Text.Json;
+using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>
+/// Decides whether the members of a job's only value can be the arguments of its task. They are wherever a node can resolve them, because
+/// the ID of the job depends on that form, and workers of every version and language read it.
+/// </summary>
+internal static class RecordMembers
+{
+    // These are a node's limits for one expression, and for all expressions of a task.
+    private const int ExpressionBytesMax = 4_096;
+    private const long StepsMax = 50_000_000;
+    private const int OperationSteps = 5;
+
+    /// <summary>Gives their names, or null where the value has to go whole.</summary>
+    public static List<string>? Of(string json, string? reserved)
+    {
+        using var written = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
+        if (written.RootElement.ValueKind != JsonValueKind.Object) return null;
+        var names = written.RootElement.EnumerateObject().Select(static member => member.Name).Distinct().ToList();
+        if (HandlerInputs.AreReserved(names) || names.Exists(name => name == reserved)) return null;
+        var steps = 0L;
+        foreach (var member in written.RootElement.EnumerateObject().Where(static member => !member.Name.All(char.IsAsciiLetter)))
+        {
+            var expression = Encoding.UTF8.GetByteCount(JobArguments.ReferenceTo(member.Name)) - Spelling.Embed("").Length;
+            if (expression > ExpressionBytesMax || steps > StepsMax) return null;
+            // It is charged for its text, its operations, a search of all members, and reading a number.
+            steps += expression + OperationSteps + (names.Count * (2L + (member.Name.Length / 8)) / 8) + StepsToRead(member.Value);
+        }
+
+        return names;
+    }
+
+    private static int StepsToRead(JsonElement value)
+    {
+        if (value.ValueKind != JsonValueKind.Number || value.TryGetInt64(out _)) return 0;
+        var digits = value.GetRawText().Length;
+        return 4 + (digits / 2) + (value.TryGetDouble(out var real) && double.IsInteger(real) ? 40 + (digits * digits / 32) : 0);
+    }
+}

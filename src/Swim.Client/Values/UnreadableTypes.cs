@@ -1,0 +1,76 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Swim.Client.Values;
+
+/// <summary>Finds the types that System.Text.Json writes and cannot create again, such as interfaces.</summary>
+internal static class UnreadableTypes
+{
+    // A generic type may contain ever larger forms of itself.
+    private const int TypesMax = 2_000;
+
+    /// <summary>Gives the first such type that a value of <paramref name="type"/> may contain, or null.</summary>
+    public static Type? FindIn(Type type, JsonSerializerOptions json, bool withDerived = true)
+    {
+        var seen = new HashSet<Type>();
+        for (var open = new Queue<Type>([type]); seen.Count < TypesMax && open.TryDequeue(out var next);)
+        {
+            next = Nullable.GetUnderlyingType(next) ?? next;
+            if (!seen.Add(next)) continue;
+            if (ContractOf(next, json) is not { } contract) return next;
+            if (contract.PolymorphismOptions is not null && !withDerived) continue;
+            if (!CanBeCreated(contract)) return next;
+            foreach (var part in PartsOf(contract)) open.Enqueue(part);
+        }
+
+        return null;
+    }
+
+    public static string Advice(Type unreadable) => $"{TypeNames.Of(unreadable)} cannot be created from JSON. " + (unreadable.IsAbstract
+        ? "Use a concrete type, or mark it with [JsonDerivedType(typeof(Derived), \"name\")] for each of its types."
+        : "It needs a converter, or a public constructor whose parameters have the names and types of its properties.");
+
+    private static JsonTypeInfo? ContractOf(Type type, JsonSerializerOptions json)
+    {
+        try
+        {
+            return json.GetTypeInfo(type);
+        }
+        catch (Exception fault) when (fault is NotSupportedException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static IEnumerable<Type> PartsOf(JsonTypeInfo contract) => contract.Properties
+        .Where(static one => (one.Set is not null || one.AssociatedParameter is not null) && one.CustomConverter is null)
+        .Select(static one => one.PropertyType)
+        .Concat(contract.PolymorphismOptions?.DerivedTypes.Select(static one => one.DerivedType) ?? [])
+        .Concat(contract.ElementType is { } element ? [element] : []);
+
+    private static bool CanBeCreated(JsonTypeInfo contract)
+    {
+        if (contract.PolymorphismOptions?.DerivedTypes.All(static one => one.TypeDiscriminator is not null) == true) return true;
+        if (contract.Kind == JsonTypeInfoKind.None)
+            return !contract.Type.IsAssignableTo(typeof(MemberInfo)) && !contract.Type.IsAssignableTo(typeof(Delegate));
+        if (contract.Kind != JsonTypeInfoKind.Object) return CanBeFilled(contract);
+        var parameters = (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length;
+        var bound = contract.Properties.Count(static one => one.AssociatedParameter is { IsMemberInitializer: false });
+        return contract.CreateObject is not null || parameters == bound;
+    }
+
+    private static bool CanBeFilled(JsonTypeInfo collection)
+    {
+        try
+        {
+            return CollectionReaders.Has(collection.Type)
+                || JsonSerializer.Deserialize(collection.Kind == JsonTypeInfoKind.Dictionary ? "{}" : "[]", collection) is not null;
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Its constructor is the application's, and may throw anything.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+namespace Swim.EntityFrameworkCore;
+
+/// <summary>How the outbox of one kind of context is relayed. Manual: docs/guide/outbox.md.</summary>
+public sealed class OutboxOptions
+{
+    /// <summary>
+    /// How often each database is asked for rows that another process has left. A commit in this process wakes the relay at once. From
+    /// 100 ms to 5 minutes; default 1 s.
+    /// </summary>
+    public TimeSpan PollInterval
+    {
+        get;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.FromMilliseconds(100), nameof(PollInterval));
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, TimeSpan.FromMinutes(5), nameof(PollInterval));
+            field = value;
+        }
+    } = TimeSpan.FromSeconds(1);
+
+    internal Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? ListTenants { get; private set; }
+
+    internal Action<IServiceProvider, string>? SelectTenant { get; private set; }
+
+    /// <summary>Relays one database for each tenant, in place of the context's default database.</summary>
+    /// <param name="list">Gives the names of all tenants. It is asked every 30 s, and after a commit to an unknown database.</param>
+    /// <param name="select">Prepares a new scope so that its context uses the database of that tenant.</param>
+    public void UseTenants(
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>> list, Action<IServiceProvider, string> select)
+    {
+        ArgumentNullException.ThrowIfNull(list);
+        ArgumentNullException.ThrowIfNull(select);
+        ListTenants = list;
+        SelectTenant = select;
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Client.Chores;
+using Swim.Client.Handlers;
+
+namespace Swim.EntityFrameworkCore.Relaying;
+
+/// <summary>Keeps a <see cref="DatabaseRelay"/> for each database of a context, and reports on them together.</summary>
+internal sealed class OutboxRelay<TContext> : Chore
+    where TContext : DbContext
+{
+    // However many commits go to an unknown database, the tenants are listed no more often than this.
+    private static readonly TimeSpan RefreshPause = TimeSpan.FromSeconds(1);
+
+    private readonly ConcurrentDictionary<string, DatabaseRelay> _byTenant = new();
+    private readonly IServiceProvider _services;
+    private readonly OutboxSetup _setup;
+    private readonly RelayDirectory _directory;
+    private readonly UnrelayedRows _unrelayed;
+    private readonly ILogger _log;
+    private volatile string? _fault;
+
+    public OutboxRelay(IServiceProvider services, OutboxApplication application, SwimClient client, ILoggerFactory loggers)
+    {
+        _services = services;
+        _setup = services.GetServices<OutboxSetup>().First(static setup => setup.Context == typeof(TContext));
+        _log = loggers.CreateLogger("Swim.Outbox");
+        _directory = application.Relays;
+        _directory.FoundUnrelayed += Wake;
+        _unrelayed = new UnrelayedRows(_directory, _setup, [.. services.GetServices<OutboxSetup>()], client.Surroundings.Time, _log);
+        services.GetService<IMeterFactory>()?.Create(AttemptTelemetry.Name).CreateObservableGauge(
+            "swim.outbox.oldest",
+            () => new Measurement<double>(OldestAge.TotalSeconds, KeyValuePair.Create("swim.outbox", (object?)Name)),
+            "s", "How long the oldest row of the outbox has waited.");
+    }
+
+    public override TimeSpan Period => TimeSpan.FromSeconds(30);
+
+    public override bool Polls => true;
+
+    protected override string? Problem => _fault is { } fault
+        ? $"The tenants of {Name} cannot be listed: {fault}"
+        : _byTenant.Values.Select(static relay => relay.Trouble).Append(_unrelayed.Problem).OfType<string>().FirstOrDefault();
+
+    private static string Name => typeof(TContext).Name;
+
+    private TimeSpan OldestAge => _byTenant.Values.Select(static relay => relay.OldestAge).DefaultIfEmpty().Max();
+
+    /// <summary>Gives each database one round, one after the other.</summary>
+    public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
+    {
+        foreach (var added in await RefreshAsync(cancel).ConfigureAwait(false)) added.Woken += Wake;
+        var waits = new List<TimeSpan?>();
+        foreach (var (_, relay) in _byTenant.ToArray().OrderBy(static one => one.Key, StringComparer.Ordinal))
+            waits.Add(await relay.RunAsync(cancel).ConfigureAwait(false));
+        return waits.Min();
+    }
+
+    /// <summary>Gives each database a loop of its own, so that one which hangs holds up no other.</summary>
+    public override async Task RepeatAsync(CancellationToken stopping)
+    {
+        var loops = new List<Task>();
+        await RepeatAsync(StartLoopsAsync, stopping).ConfigureAwait(false);
+        await Task.WhenAll(loops).ConfigureAwait(false);
+
+        async Task<TimeSpan?> StartLoopsAsync(CancellationToken cancel)
+        {
+            var added = await RefreshAsync(cancel).ConfigureAwait(false);
+            loops.RemoveAll(static loop => loop.IsCompletedSuccessfully);
+            loops.AddRange(added.Select(relay => Task.Run(() => relay.RepeatAsync(cancel), CancellationToken.None)));
+            await Task.Delay(RefreshPause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return _fault is null ? null : 4 * RefreshPause;
+        }
+    }
+
+    // Gives the relays that are new. While the tenants cannot be listed, the known ones go on.
+    private async Task<List<DatabaseRelay>> RefreshAsync(CancellationToken cancel)
+    {
+        // Only commits from before the list was made can be expected to be in it.
+        var commits = _unrelayed.Pending();
+        if (await ListTenantsAsync(cancel).ConfigureAwait(false) is not { } tenants) return [];
+        foreach (var gone in _byTenant.Keys.Except(tenants))
+        {
+            if (_byTenant.TryRemove(gone, out var relay)) relay.Retire();
+        }
+
+        var added = new List<DatabaseRelay>();
+        foreach (var tenant in tenants.Except(_byTenant.Keys))
+        {
+            var relay = new DatabaseRelay(_services, _setup, _setup.Options.ListTenants is null ? null : tenant, _directory, _log);
+            await relay.RegisterAsync().ConfigureAwait(false);
+            added.Add(_byTenant[tenant] = relay);
+        }
+
+        _unrelayed.Report(commits);
+        return added;
+    }
+
+    private async Task<List<string>?> ListTenantsAsync(CancellationToken cancel)
+    {
+        if (_setup.Options.ListTenants is not { } list) return [""];
+        try
+        {
+            var scope = _services.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                using var quiet = OutboxProbe.Untraced();
+                var tenants = (await list(scope.ServiceProvider, cancel).ConfigureAwait(false)).OfType<string>().ToList();
+                _fault = null;
+                return tenants;
+            }
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // The application's own code may throw anything.
+            if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(_log, $"the tenants of {Name}", fault);
+            _fault = fault.Message;
+            return null;
+        }
+    }
+}

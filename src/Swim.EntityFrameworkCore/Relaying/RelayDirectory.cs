@@ -1,0 +1,29 @@
+using System.Collections.Concurrent;
+
+namespace Swim.EntityFrameworkCore.Relaying;
+
+/// <summary>Knows which databases an application relays, and takes the news of a commit to the right relay.</summary>
+internal sealed class RelayDirectory
+{
+    private const int UnrelayedMax = 1_000;
+
+    private readonly ConcurrentDictionary<DatabaseRelay, string> _databases = new();
+
+    /// <summary>A row was committed to a database that has no relay so far.</summary>
+    public event Action? FoundUnrelayed;
+
+    /// <summary>The databases with such commits that nobody has looked at yet, each with the type of its context.</summary>
+    public ConcurrentDictionary<string, Type> Unrelayed { get; } = new();
+
+    public bool Has(string database) => _databases.Any(one => one.Value == database);
+
+    public void Set(DatabaseRelay relay, string database) => _databases[relay] = database;
+
+    public void Remove(DatabaseRelay relay) => _databases.TryRemove(relay, out _);
+
+    public void OnCommitted(string database, Type context)
+    {
+        if (_databases.FirstOrDefault(one => one.Value == database).Key is { } relay) relay.Wake();
+        else if (Unrelayed.Count < UnrelayedMax && Unrelayed.TryAdd(database, context)) FoundUnrelayed?.Invoke();
+    }
+}

@@ -1,0 +1,69 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using Swim.Client;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>Rewrites an argument of a job so that each entity is checked when the argument reads it or passes it on.</summary>
+internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
+{
+    private static readonly MethodInfo PassMethod = typeof(ArgumentGuard).GetMethod(nameof(Pass))!;
+
+    public static object? Pass(object? value, Action<object?> check)
+    {
+        check(value);
+        return value;
+    }
+
+    public Expression Guard(Expression argument) => Visit(argument);
+
+    protected override Expression VisitMember(MemberExpression node)
+    {
+        if (node.Expression is null) return node;
+        if (node is not { Member: FieldInfo, Expression: ConstantExpression })
+            return node.Update(Checked(node.Expression, owner => CheckMember(owner, node.Member)));
+        values.NoteVariable(Lambdas.Evaluate(node));
+        return node;
+    }
+
+    protected override Expression VisitMethodCall(MethodCallExpression node) => node.Update(
+        node.Object is null ? null : Checked(node.Object, owner => values.CheckPassed(owner, node.Method, 0)),
+        Checked(node.Arguments, node.Method));
+
+    protected override Expression VisitNew(NewExpression node) =>
+        node.Constructor is { } constructor ? node.Update(Checked(node.Arguments, constructor)) : node;
+
+    // A provider has to translate a query, and cannot do that with a check in it. So its values are checked now, and it stays as it is.
+    protected override Expression VisitUnary(UnaryExpression node)
+    {
+        if (node.NodeType != ExpressionType.Quote) return base.VisitUnary(node);
+        new CapturedIds(values).Visit(node);
+        return node;
+    }
+
+    private void CheckMember(object? owner, MemberInfo member)
+    {
+        values.CheckRead(owner, member.Name);
+        if (member is PropertyInfo { GetMethod: { } getter }) values.CheckPassed(owner, getter, 0);
+    }
+
+    private IEnumerable<Expression> Checked(IEnumerable<Expression> arguments, MethodBase method) => arguments.Zip(
+        method.GetParameters(),
+        (argument, parameter) => parameter.ParameterType.IsByRef
+            ? Visit(argument)
+            : Checked(argument, value => values.CheckPassed(value, method, parameter.Position + (method.IsStatic ? 0 : 1))));
+
+    private Expression Checked(Expression part, Action<object?> check) => part.Type.IsValueType
+        ? Visit(part)
+        : Expression.Convert(Expression.Call(PassMethod, Visit(part), Expression.Constant(check)), part.Type);
+
+    private sealed class CapturedIds(GeneratedValues values) : ExpressionVisitor
+    {
+        protected override Expression VisitMember(MemberExpression node)
+        {
+            if (node is { Member: PropertyInfo, Expression: MemberExpression { Member: FieldInfo, Expression: ConstantExpression } owner })
+                values.CheckRead(Lambdas.Evaluate(owner), node.Member.Name);
+            return base.VisitMember(node);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>
+/// Follows saves and transactions through the diagnostic events of EF Core. An interceptor would miss the contexts that the application
+/// configures itself, and is not told when a transaction is disposed without a commit.
+/// </summary>
+internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
+{
+    private static readonly Dictionary<string, Action<object>> ByName = new()
+    {
+        [CoreEventId.SaveChangesStarting.Name!] = static data => PendingRows.Find(((DbContextEventData)data).Context)?.OnSaving(),
+        [CoreEventId.SaveChangesCompleted.Name!] = static data => OnSaved((SaveChangesCompletedEventData)data),
+        [RelationalEventId.CommandExecuted.Name!] = static data => OnExecuted((CommandExecutedEventData)data),
+        [RelationalEventId.TransactionStarted.Name!] = static data => OnBegun((TransactionEventData)data),
+        [RelationalEventId.TransactionCommitted.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: true),
+        [RelationalEventId.TransactionRolledBack.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: false),
+        [RelationalEventId.TransactionDisposed.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: false),
+    };
+
+    private static readonly Lazy<IDisposable> Subscription =
+        new(static () => DiagnosticListener.AllListeners.Subscribe(new ContextEvents()));
+
+    /// <summary>Subscribes once, for the life of the process.</summary>
+    public static void Listen() => _ = Subscription.Value;
+
+    public void OnNext(DiagnosticListener value)
+    {
+        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, ByName.ContainsKey);
+    }
+
+    // The events that other subscribers have asked for arrive here too.
+    public void OnNext(KeyValuePair<string, object?> value) => ByName.GetValueOrDefault(value.Key)?.Invoke(value.Value!);
+
+    public void OnCompleted()
+    {
+    }
+
+    public void OnError(Exception error)
+    {
+    }
+
+    private static void OnSaved(SaveChangesCompletedEventData saved)
+    {
+        if (saved is not { Context: { } db, EntitiesSavedCount: > 0 }) return;
+        var transaction = TransactionState.Of(db);
+        transaction?.HasChanges = true;
+        PendingRows.Find(db)?.OnSaved(transaction);
+    }
+
+    // ExecuteUpdate, ExecuteDelete and ExecuteSql change rows without a save.
+    private static void OnExecuted(CommandExecutedEventData command)
+    {
+        var isChange = command is { ExecuteMethod: DbCommandMethod.ExecuteNonQuery, Result: int and > 0 }
+            && command.CommandSource is not (CommandSource.SaveChanges or CommandSource.Migrations);
+        if (isChange && command.Context is { } db) TransactionState.Of(db)?.HasChanges = true;
+    }
+
+    private static void OnBegun(TransactionEventData begun) => TransactionState.Begin(begun.Transaction, begun.TransactionId);
+
+    private static void OnEnded(TransactionEventData ended, bool isCommitted) =>
+        TransactionState.End(ended.Transaction, ended.TransactionId, isCommitted);
+}

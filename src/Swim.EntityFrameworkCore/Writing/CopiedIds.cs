@@ -1,0 +1,45 @@
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Swim.Client;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>
+/// Looks for an unsaved ID that was copied before the call, into a variable, an event or a key. Nothing links such a 0 to its entity, so
+/// it is known by its name.
+/// </summary>
+internal static partial class CopiedIds
+{
+    /// <exception cref="InvalidOperationException">A 0 is named after an entity that waits for its ID, as <c>orderId</c> is.</exception>
+    public static void Check(DbContext db, Submission submission, bool mayHaveCopies, Action<string> warn)
+    {
+        var request = submission.Request;
+        var zeros = ZeroId().Matches(request.InputJson).Select(static match => Letters(match.Groups["name"].Value)).ToHashSet();
+        if (zeros.Count == 0 && request.InputJson != "0" && !LoneZero().IsMatch(request.IdempotencyKey)) return;
+        var unsaved = db.ChangeTracker.Entries().Where(static entry => entry.State == EntityState.Added)
+            .SelectMany(static entry => entry.Properties).Where(static value => value.IsTemporary && value.Metadata.IsPrimaryKey())
+            .Select(static value => value.Metadata).Distinct().ToList();
+        if (mayHaveCopies && unsaved.Find(key => zeros.Contains(UsualNameOf(key))) is { } copied) throw GeneratedValues.Refusal(copied);
+        if (unsaved is not [var first, ..]) return;
+        warn($"{submission.Name} has a 0 in its key or as an ID, while a new {first.DeclaringType.ClrType.Name} still waits for its ID. "
+            + $"If that is the one: {GeneratedValues.Advice}");
+    }
+
+    private static string UsualNameOf(IProperty key)
+    {
+        var entity = key.DeclaringType.ClrType.Name;
+        return Letters(key.Name.StartsWith(entity, StringComparison.OrdinalIgnoreCase) ? key.Name : entity + key.Name);
+    }
+
+    private static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
+
+    // Within a text of JSON all quotes are escaped, so this matches only the name of a member.
+    [GeneratedRegex("""
+        "(?<name>[\w-]{0,100}id)s?":\s*(\[\s*)?(0\s*[,}\]]|"0"|"0{8}-0000-0000-0000-0{12}")
+        """, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex ZeroId();
+
+    [GeneratedRegex(@"(?<![0-9A-Za-z])0(?![0-9A-Za-z])")]
+    private static partial Regex LoneZero();
+}

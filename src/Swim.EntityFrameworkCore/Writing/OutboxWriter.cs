@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using System.Linq.Expressions;
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Swim.Client;
+using Swim.Client.Flows;
+using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
+using Swim.Client.Values;
+using Swim.EntityFrameworkCore.Relaying;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>Makes rows. Each holds a finished request with a key, so a relay may submit it any number of times.</summary>
+internal sealed record OutboxWriter
+{
+    // This one serves a context in a process without an application.
+    private static readonly OutboxWriter Plain = new(null, null);
+
+    // These serve applications that leave the relaying to another program. The key is a singleton of each.
+    private static readonly ConditionalWeakTable<IOptions<SwimClientOptions>, OutboxWriter> WithoutRelay = [];
+
+    private readonly ConcurrentDictionary<string, bool> _told = new();
+    private readonly RelayDirectory? _relays;
+    private readonly ClientJson _json;
+
+    public OutboxWriter(IServiceProvider? services, RelayDirectory? relays)
+    {
+        var loggers = services?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
+        var chosen = services?.GetService<IOptions<SwimClientOptions>>()?.Value.Json;
+        Log = loggers.CreateLogger("Swim.Outbox");
+        Surroundings = services is null ? Surroundings.None : Surroundings.Of(services);
+        _json = new ClientJson(chosen, loggers.CreateLogger<SwimClient>()) { OfOwnHandlers = Surroundings.HandlerJson };
+        _relays = relays;
+    }
+
+    public ILogger Log { get; }
+
+    private Surroundings Surroundings { get; init; }
+
+    private HandlerLookup Handlers => Surroundings.Handlers ?? HandlerLookup.None;
+
+    public static OutboxWriter Of(DbContext db)
+    {
+        ArgumentNullException.ThrowIfNull(db);
+        if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is null)
+        {
+            throw new InvalidOperationException(
+                $"{db.GetType().Name} has no outbox. Call modelBuilder.AddSwimOutbox() in OnModelCreating, and add a migration.");
+        }
+
+        var services = db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+        if (services?.GetService<OutboxApplication>() is { } application) return application.Writer;
+        return services?.GetService<IOptions<SwimClientOptions>>() is { } key
+            ? WithoutRelay.GetValue(key, _ => new OutboxWriter(services, null))
+            : OutboxApplication.WriterFor(db) ?? Plain;
+    }
+
+    /// <summary>Gives it for a context that may belong to another test, whose clock and IDs it must not touch.</summary>
+    public OutboxWriter Borrowed() => this with { Surroundings = Surroundings with { Nodes = null } };
+
+    public void AddJob(DbContext db, LambdaExpression lambda, JobOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(lambda);
+        var generated = new GeneratedValues(db, Warn);
+        var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
+        foreach (var value in call.Values) generated.CheckKeyOf(value);
+        // The relay may be late, and that must not lengthen the delay.
+        if (options is { At: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= Spelling.WaitMax)
+            options = options with { At = Surroundings.Time.GetUtcNow() + delay, Delay = null };
+        Add(db, generated, () => JobDocument.Write(call, options, _json.ForHandlers, Handlers));
+    }
+
+    public void AddFlow<TIn, TOut>(DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(flow);
+        var generated = new GeneratedValues(db, Warn);
+        generated.CheckKeyOf(input);
+        generated.NoteVariable(input);
+        options = options.For(_json);
+        Add(db, generated, () => FlowRuns.Write(flow, input, options, _json.With(options.Json), Handlers));
+    }
+
+    /// <summary>Wakes the relay of that database, or has it reported that there is none.</summary>
+    public void OnCommitted(string database, Type context)
+    {
+        if (_relays is not null) _relays.OnCommitted(database, context);
+        else if (_told.TryAdd(context.Name, true)) OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedRows.Advice(context));
+    }
+
+    private void Warn(string reason)
+    {
+        if (_told.TryAdd(reason, true)) OutboxLog.Doubtful(Log, reason);
+    }
+
+    private void Add(DbContext db, GeneratedValues generated, Func<Submission> write)
+    {
+        using var written = WrittenObjects.Collect();
+        var submission = write();
+        foreach (var (value, contract) in written.All) generated.CheckWritten(value, contract);
+        var pending = PendingRows.Of(db, this);
+        // These look at all that the context tracks. For each call of a long loop, that would take quadratic time.
+        if (pending.IsWorthSearching(submission.Name!))
+        {
+            GeneratedValues.CheckStillUntracked(db, generated.Untracked);
+            CopiedIds.Check(db, submission, generated.MayHaveCopies, Warn);
+        }
+
+        var row = RowOf(db, submission);
+        db.Add(row);
+        pending.Add(row, generated.Untracked);
+    }
+
+    private SwimOutboxRow RowOf(DbContext db, Submission submission)
+    {
+        var (id, request, trace) = (Surroundings.NewGuid(), submission.Request, TraceHeaders.Current);
+        var hasOwnKey = request.IdempotencyKey.Length > 0;
+        if (!hasOwnKey) request.IdempotencyKey = $"outbox-{id:N}";
+        return new SwimOutboxRow
+        {
+            Id = id,
+            Name = submission.Name!,
+            Aliases = string.Join(' ', submission.Aliases),
+            Request = request.ToByteArray(),
+            HasBusinessKey = submission.HasBusinessKey || !hasOwnKey,
+            TraceParent = IfItFits(db, nameof(SwimOutboxRow.TraceParent), trace.Parent),
+            TraceState = IfItFits(db, nameof(SwimOutboxRow.TraceState), trace.State),
+            CreatedUnixMs = Surroundings.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+        };
+    }
+
+    // The application's conventions may limit a column, and a trace is not worth failing its save.
+    private string? IfItFits(DbContext db, string column, string? text)
+    {
+        var length = db.Model.FindEntityType(typeof(SwimOutboxRow))!.FindProperty(column)?.GetMaxLength();
+        if (!(length > 0 && text?.Length > length)) return text;
+        Warn($"Its {column} is left out, since the model allows only {length} characters. UsePortableOutboxColumns() gives it a length.");
+        return null;
+    }
+}

@@ -1,0 +1,75 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>
+/// The rows that a context has been given and has not committed. EF Core keeps an unsaved row through a rollback. That is right if its
+/// entities are unsaved too, and wrong if it was enqueued after they were saved.
+/// </summary>
+internal sealed class PendingRows(DbContext db)
+{
+    private const int SearchesMax = 100;
+
+    private static readonly ConditionalWeakTable<DbContext, PendingRows> ByContext = [];
+
+    private readonly List<Pending> _rows = [];
+    private readonly Dictionary<string, int> _counts = [];
+    private OutboxWriter _writer = null!;
+
+    public static PendingRows Of(DbContext db, OutboxWriter writer)
+    {
+        ContextEvents.Listen();
+        var rows = ByContext.GetValue(db, static db => new PendingRows(db));
+        rows._writer = writer;
+        // A pooled context may never have saved what its last user enqueued.
+        if (rows._rows is [var first, ..] && !rows.IsAdded(first.Row)) rows.Prune();
+        return rows;
+    }
+
+    public static PendingRows? Find(DbContext? db) => db is not null && ByContext.TryGetValue(db, out var rows) ? rows : null;
+
+    /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
+    public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
+
+    public void Add(SwimOutboxRow row, IReadOnlyList<(object Entity, IProperty Property)> untracked)
+    {
+        _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
+        _rows.Add(new Pending(row, TransactionState.Of(db) is { HasChanges: true } changed ? changed : null, untracked));
+    }
+
+    /// <exception cref="InvalidOperationException">An entity in a row was added after the call, and gets a value only now.</exception>
+    public void OnSaving()
+    {
+        foreach (var pending in _rows.Where(pending => pending.RestsOn is { IsRolledBack: true } && IsAdded(pending.Row)))
+        {
+            db.Entry(pending.Row).State = EntityState.Detached;
+            OutboxLog.RolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
+        }
+
+        Prune();
+        GeneratedValues.CheckStillUntracked(db, [.. _rows.SelectMany(static pending => pending.Untracked)]);
+    }
+
+    public void OnSaved(TransactionState? transaction)
+    {
+        if (_rows.Count == 0) return;
+        // A save that does not accept its changes leaves them added.
+        Prune();
+        var (writer, database, context) = (_writer, DatabaseName.Of(db), db.GetType());
+        if (transaction is { IsFollowed: true }) transaction.Committed += () => writer.OnCommitted(database, context);
+        else writer.OnCommitted(database, context);
+    }
+
+    private void Prune()
+    {
+        _rows.RemoveAll(pending => !IsAdded(pending.Row));
+        _counts.Clear();
+    }
+
+    private bool IsAdded(SwimOutboxRow row) => db.Entry(row).State == EntityState.Added;
+
+    private sealed record Pending(
+        SwimOutboxRow Row, TransactionState? RestsOn, IReadOnlyList<(object Entity, IProperty Property)> Untracked);
+}

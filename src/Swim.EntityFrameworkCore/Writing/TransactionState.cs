@@ -1,0 +1,83 @@
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>What has happened in one transaction, which several contexts may share.</summary>
+internal sealed class TransactionState
+{
+    private static readonly ConditionalWeakTable<object, TransactionState> Open = [];
+
+    // EF Core gives the transaction another ID in each context that uses it.
+    private readonly HashSet<Guid> _ids = [];
+    private volatile bool _isRolledBack;
+
+    public event Action? Committed;
+
+    /// <summary>True once rows of the database were changed in it.</summary>
+    public bool HasChanges { get; set; }
+
+    public bool IsRolledBack => _isRolledBack;
+
+    /// <summary>True where EF Core will tell how it ends. It does not for a transaction that ADO.NET has begun.</summary>
+    public bool IsFollowed { get; private init; }
+
+    /// <summary>Gives the transaction that a context is in, or null.</summary>
+    public static TransactionState? Of(DbContext db)
+    {
+        if (!db.Database.IsRelational()) return null;
+        if (db.Database.CurrentTransaction is IInfrastructure<DbTransaction> own)
+        {
+            if (!Open.TryGetValue(own.Instance, out var state)) return new TransactionState();
+            lock (state._ids) state._ids.Add(db.Database.CurrentTransaction.TransactionId);
+            return state;
+        }
+
+        return AmbientOf(db) is { } ambient ? Open.GetValue(ambient, _ => Follow(ambient)) : null;
+    }
+
+    public static void Begin(DbTransaction transaction, Guid id) =>
+        Open.AddOrUpdate(transaction, new TransactionState { IsFollowed = true, _ids = { id } });
+
+    public static void End(DbTransaction transaction, Guid id, bool isCommitted)
+    {
+        if (!Open.TryGetValue(transaction, out var state)) return;
+        lock (state._ids)
+        {
+            // Npgsql uses one object for all transactions of a connection, so a late disposal may meet the next one.
+            if (!state._ids.Contains(id)) return;
+        }
+
+        Open.Remove(transaction);
+        state.End(isCommitted);
+    }
+
+    private static Transaction? AmbientOf(DbContext db)
+    {
+        try
+        {
+            return db.Database.GetEnlistedTransaction() ?? Transaction.Current;
+        }
+        catch (InvalidOperationException)
+        {
+            // The scope is complete, so nothing more is saved in it.
+            return null;
+        }
+    }
+
+    private static TransactionState Follow(Transaction ambient)
+    {
+        var state = new TransactionState { IsFollowed = true };
+        ambient.TransactionCompleted += (_, end) => state.End(end.Transaction!.TransactionInformation.Status != TransactionStatus.Aborted);
+        return state;
+    }
+
+    private void End(bool isCommitted)
+    {
+        _isRolledBack = !isCommitted;
+        if (isCommitted) Committed?.Invoke();
+    }
+}
