@@ -40,6 +40,8 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <summary>False while <see cref="Attempts"/> is its default.</summary>
     internal bool HasAttempts { get; private set; }
 
+    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments;
+
     /// <summary>The name, and then the aliases.</summary>
     internal IEnumerable<string> Names => (Aliases ?? []).Prepend(Name).Distinct();
 

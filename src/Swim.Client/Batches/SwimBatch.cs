@@ -34,7 +34,11 @@ public sealed class SwimBatch
     /// <summary>Adds a run of a flow.</summary>
     public void Enqueue<TIn, TOut>(Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null)
     {
-        options = (options ?? FlowOptions.Default).For(_client.Json);
+        options ??= FlowOptions.Default;
+        // The document must name the members as the input does. Any other change of its options would only change its ID.
+        var naming = _client.Json.ForHandlers.Options.PropertyNamingPolicy;
+        if (naming != options.Json.PropertyNamingPolicy && naming == _client.Json.Chosen?.PropertyNamingPolicy)
+            options = options.For(_client.Json);
         Add(FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers));
     }
 

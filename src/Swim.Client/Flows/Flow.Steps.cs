@@ -44,7 +44,7 @@ public static partial class Flow
         ArgumentNullException.ThrowIfNull(call);
         if (call.Body is not MethodCallExpression body)
             throw new ArgumentException($"'{call.Body}' must be a call of a method that has one [SwimTask].", nameof(call));
-        var target = HandlerCall.Of(body);
+        var target = HandlerCall.Of(body, isStep: true);
         var given = target.Inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
         if (given.Find(input => Lambdas.Uses(input, call.Parameters[0])) is { } late)
             throw new ArgumentException($"'{late}' cannot be an argument: only the step's input and constants can.", nameof(call));

@@ -32,7 +32,7 @@ internal sealed class HandlerTable
         _scopes = program.GetRequiredService<IServiceScopeFactory>();
         _container = program.GetService<IServiceProviderIsService>();
         _log = HandlerLookup.LogOf(program.GetService<ILoggerFactory>());
-        _services = new ServiceClasses(_scopes);
+        _services = new ServiceClasses(_scopes) { MayCreate = false };
         Json = ValueJson.Complete(_options.Json);
 
         var byRemote = classes.Distinct().ToLookup(static one => one.IsRemote);
@@ -40,7 +40,10 @@ internal sealed class HandlerTable
         var served = Served([.. _classes.SelectMany(one => one.Handlers(_services)).Select(static one => one.ToHandler()), .. lambdas]);
         var remote = byRemote[true].SelectMany(one => one.Handlers(_services));
         _byName = ByName(served);
-        Lookup = new HandlerLookup([.. served.Select(static one => one.Source).OfType<ClassHandler>(), .. remote], _services, _log);
+        Lookup = new HandlerLookup([.. served.Select(static one => one.Source).OfType<ClassHandler>(), .. remote], _services, _log)
+        {
+            ServedNames = [.. Names],
+        };
     }
 
     public JsonSerializerOptions Json { get; }
@@ -75,6 +78,7 @@ internal sealed class HandlerTable
 
         if (faults.Count > 0)
             throw new InvalidOperationException(string.Join("\n- ", faults.Distinct().Prepend("The task handlers cannot start:")));
+        _services.MayCreate = true;
         foreach (var warning in Warnings().Distinct()) WorkerLog.Doubtful(_log, warning);
     }
 
@@ -104,11 +108,19 @@ internal sealed class HandlerTable
 
     private List<Handler> Served(List<Handler> all)
     {
+        // A class with marks of its own may implement an interface only to pass its calls on to another program.
+        foreach (var foreign in all.Select(static handler => handler.Source).Where(static one => one is { IsForeign: true }))
+        {
+            var contract = TypeNames.Of(foreign!.Mark.Method.DeclaringType!);
+            _leftOut.Add((foreign, $"If {foreign.Origin} should run it, call AddTasks<{contract}>()."));
+        }
+
+        all = all.FindAll(static handler => handler.Source is not { IsForeign: true });
         var byName = ByName(all);
         foreach (var implied in all.Where(static handler => handler.Source is { IsImplied: true }))
         {
-            var why = implied.Declared.Names.Select(name => Conflict(name, byName[name ?? ""])).Concat(FaultsIn(implied)).OfType<string>();
-            if (why.FirstOrDefault() is { } first) _leftOut.Add((implied.Source!, first));
+            var why = implied.Declared.Names.Select(name => Conflict(name, byName[name ?? ""])).Concat(FaultsIn(implied));
+            if (why.OfType<string>().FirstOrDefault() is { } first) _leftOut.Add((implied.Source!, first));
         }
 
         return all.FindAll(handler => !_leftOut.Exists(one => one.Handler == handler.Source));
@@ -122,7 +134,7 @@ internal sealed class HandlerTable
 
     private IEnumerable<string> Warnings() =>
     [
-        .. _leftOut.Where(one => one.Handler.IsNearest && !_byName.Contains(one.Handler.Declared.Name))
+        .. _leftOut.Where(one => (one.Handler.IsNearest || one.Handler.IsForeign) && !_byName.Contains(one.Handler.Declared.Name))
             .Select(static one => $"'{one.Handler.Declared.Name}' is not served here. {one.Why}"),
         .. OfClasses().SelectMany(handler => ContractWarnings.Of(handler, _services)),
         .. _byName.SelectMany(static same => same).SelectMany(handler => HandlerRules.WarningsOf(handler, Json)),

@@ -33,6 +33,9 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
 
     public TimeSpan OldestAge => AgeOf(_oldest);
 
+    /// <summary>True until it has told the directory which database it reads, or has failed to find out.</summary>
+    public bool IsStarting => _fault is null && !directory.Has(this);
+
     public string? Trouble => Problem;
 
     protected override string? Problem => (_fault, _oldest) switch
@@ -43,9 +46,6 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
     };
 
     private string Name => tenant is null ? setup.Context.Name : $"{setup.Context.Name} for the tenant '{tenant}'";
-
-    /// <summary>Tells the directory which database this is, without connecting to it.</summary>
-    public Task RegisterAsync() => WithContextAsync(static _ => Task.FromResult<TimeSpan?>(null), CancellationToken.None);
 
     /// <summary>Ends its loop, because its tenant is no longer listed.</summary>
     public void Retire()
@@ -61,7 +61,28 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         directory.Remove(this);
     }
 
-    public override Task<TimeSpan?> RunAsync(CancellationToken cancel) => WithContextAsync(db => RelayAsync(db, cancel), cancel);
+    public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var scope = services.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+            {
+                var db = RelayScopes.ContextIn(scope.ServiceProvider, setup, tenant);
+                directory.Set(this, DatabaseName.Of(db));
+                var again = await RelayAsync(db, cancel).ConfigureAwait(false);
+                (_fault, _faults) = (null, 0);
+                return again;
+            }
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Providers and the application's own context may throw anything.
+            if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(log, Name, fault);
+            (_fault, _faults) = (fault.Message, _faults + 1);
+            return null;
+        }
+    }
 
     private static DateTimeOffset SinceOf(OldestRow row) => DateTimeOffset.UnixEpoch.AddMilliseconds(row.CreatedUnixMs);
 
@@ -89,29 +110,6 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         : $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.";
 
     private TimeSpan AgeOf(OldestRow? row) => row is null ? TimeSpan.Zero : _client.Surroundings.Time.GetUtcNow() - SinceOf(row);
-
-    private async Task<TimeSpan?> WithContextAsync(Func<DbContext, Task<TimeSpan?>> use, CancellationToken cancel)
-    {
-        try
-        {
-            var scope = services.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false))
-            {
-                var db = RelayScopes.ContextIn(scope.ServiceProvider, setup, tenant);
-                directory.Set(this, DatabaseName.Of(db));
-                var again = await use(db).ConfigureAwait(false);
-                (_fault, _faults) = (null, 0);
-                return again;
-            }
-        }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
-        {
-            // Providers and the application's own context may throw anything.
-            if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(log, Name, fault);
-            (_fault, _faults) = (fault.Message, _faults + 1);
-            return null;
-        }
-    }
 
     // It is tried only once, so that a login which may not read the setting still relays.
     private async Task CheckIsolationAsync(DbContext db, CancellationToken cancel)

@@ -53,10 +53,12 @@ internal sealed class OutboxRelay<TContext> : Chore
     /// <summary>Gives each database one round, one after the other.</summary>
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
+        var commits = _unrelayed.Pending();
         foreach (var added in await RefreshAsync(cancel).ConfigureAwait(false)) added.Woken += Wake;
         var waits = new List<TimeSpan?>();
         foreach (var (_, relay) in _byTenant.ToArray().OrderBy(static one => one.Key, StringComparer.Ordinal))
             waits.Add(await relay.RunAsync(cancel).ConfigureAwait(false));
+        TryReport(commits);
         return waits.Min();
     }
 
@@ -69,19 +71,26 @@ internal sealed class OutboxRelay<TContext> : Chore
 
         async Task<TimeSpan?> StartLoopsAsync(CancellationToken cancel)
         {
+            var commits = _unrelayed.Pending();
             var added = await RefreshAsync(cancel).ConfigureAwait(false);
             loops.RemoveAll(static loop => loop.IsCompletedSuccessfully);
             loops.AddRange(added.Select(relay => Task.Run(() => relay.RepeatAsync(cancel), CancellationToken.None)));
             await Task.Delay(RefreshPause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return _fault is null ? null : 4 * RefreshPause;
+            return cancel.IsCancellationRequested || TryReport(commits) ? null : 4 * RefreshPause;
         }
+    }
+
+    // Only commits from before the tenants were listed can be expected to have a relay.
+    private bool TryReport(List<KeyValuePair<string, Type>> commits)
+    {
+        if (_fault is not null || _byTenant.Values.Any(static relay => relay.IsStarting)) return false;
+        _unrelayed.Report(commits);
+        return true;
     }
 
     // Gives the relays that are new. While the tenants cannot be listed, the known ones go on.
     private async Task<List<DatabaseRelay>> RefreshAsync(CancellationToken cancel)
     {
-        // Only commits from before the list was made can be expected to be in it.
-        var commits = _unrelayed.Pending();
         if (await ListTenantsAsync(cancel).ConfigureAwait(false) is not { } tenants) return [];
         foreach (var gone in _byTenant.Keys.Except(tenants))
         {
@@ -92,11 +101,9 @@ internal sealed class OutboxRelay<TContext> : Chore
         foreach (var tenant in tenants.Except(_byTenant.Keys))
         {
             var relay = new DatabaseRelay(_services, _setup, _setup.Options.ListTenants is null ? null : tenant, _directory, _log);
-            await relay.RegisterAsync().ConfigureAwait(false);
             added.Add(_byTenant[tenant] = relay);
         }
 
-        _unrelayed.Report(commits);
         return added;
     }
 

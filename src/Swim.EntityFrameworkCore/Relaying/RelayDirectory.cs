@@ -17,6 +17,8 @@ internal sealed class RelayDirectory
 
     public bool Has(string database) => _databases.Any(one => one.Value == database);
 
+    public bool Has(DatabaseRelay relay) => _databases.ContainsKey(relay);
+
     public void Set(DatabaseRelay relay, string database) => _databases[relay] = database;
 
     public void Remove(DatabaseRelay relay) => _databases.TryRemove(relay, out _);

@@ -15,7 +15,11 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
         return value;
     }
 
-    public Expression Guard(Expression argument) => Visit(argument);
+    public Expression Guard(Expression argument)
+    {
+        values.HasLiteralZero |= Lambdas.Unwrap(argument) is ConstantExpression { Value: 0 or 0L };
+        return Visit(argument);
+    }
 
     protected override Expression VisitMember(MemberExpression node)
     {

@@ -47,7 +47,9 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     {
         if (saved is not { Context: { } db, EntitiesSavedCount: > 0 }) return;
         var transaction = TransactionState.Of(db);
+        using var pause = new DetectionPause(db);
         transaction?.HasChanges = true;
+        transaction?.HasAcceptedChanges |= !db.ChangeTracker.HasChanges();
         PendingRows.Find(db)?.OnSaved(transaction);
     }
 

@@ -109,8 +109,8 @@ internal sealed record OutboxWriter
         // These look at all that the context tracks. For each call of a long loop, that would take quadratic time.
         if (pending.IsWorthSearching(submission.Name!))
         {
-            GeneratedValues.CheckStillUntracked(db, generated.Untracked);
-            CopiedIds.Check(db, submission, generated.MayHaveCopies, Warn);
+            generated.CheckChanges();
+            CopiedIds.Check(db, submission, generated.MayHaveCopies && !generated.HasLiteralZero, Warn);
         }
 
         var row = RowOf(db, submission);

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
@@ -10,7 +11,7 @@ namespace Swim.EntityFrameworkCore.Writing;
 /// </summary>
 internal sealed class PendingRows(DbContext db)
 {
-    private const int SearchesMax = 100;
+    private const int SearchesMax = 16;
 
     private static readonly ConditionalWeakTable<DbContext, PendingRows> ByContext = [];
 
@@ -36,7 +37,10 @@ internal sealed class PendingRows(DbContext db)
     public void Add(SwimOutboxRow row, IReadOnlyList<(object Entity, IProperty Property)> untracked)
     {
         _counts[row.Name] = _counts.GetValueOrDefault(row.Name) + 1;
-        _rows.Add(new Pending(row, TransactionState.Of(db) is { HasChanges: true } changed ? changed : null, untracked));
+        var transaction = TransactionState.Of(db);
+        // A retrying strategy repeats the call together with any kind of change.
+        var followsChanges = ExecutionStrategy.Current is null ? transaction?.HasAcceptedChanges : transaction?.HasChanges;
+        _rows.Add(new Pending(row, followsChanges == true ? transaction : null, untracked));
     }
 
     /// <exception cref="InvalidOperationException">An entity in a row was added after the call, and gets a value only now.</exception>

@@ -20,6 +20,9 @@ internal sealed class TransactionState
     /// <summary>True once rows of the database were changed in it.</summary>
     public bool HasChanges { get; set; }
 
+    /// <summary>True once a context has taken entities for saved in it, and so will not save them again.</summary>
+    public bool HasAcceptedChanges { get; set; }
+
     public bool IsRolledBack => _isRolledBack;
 
     /// <summary>True where EF Core will tell how it ends. It does not for a transaction that ADO.NET has begun.</summary>

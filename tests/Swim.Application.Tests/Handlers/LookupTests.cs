@@ -55,7 +55,7 @@ public sealed class LookupTests : IDisposable
         await using var cluster = Start(static swim => swim.AddTasks<IExport>().Services.AddScoped<IExport>(_ => new Timed(new Csv())));
 
         await AssertRunsAsync<IExport>(cluster, "timed csv a", e => e.Run("a"));
-        await AssertRunsAsync<Timed>(cluster, "timed csv a", e => e.Run("a"));
+        await AssertRefusedAsync<Timed>(cluster, "Write the lambda for IExport", e => e.Run("a"));
         await AssertRefusedAsync<Csv>(cluster, "Write the lambda for IExport", e => e.Run("a"));
         Assert.Empty(Warnings);
     }
@@ -77,6 +77,35 @@ public sealed class LookupTests : IDisposable
 
         await AssertRunsAsync<IExport>(cluster, "csv a", e => e.Run("a"));
         await AssertRunsAsync<Both>(cluster, "own", e => e.Own());
+    }
+
+    [Fact]
+    public async Task A_class_with_marks_of_its_own_takes_no_work_of_its_interfaces()
+    {
+        await using var cluster = Start(static swim => swim.AddTasks<Both>().AddTasks<Renamed>().AddTask("export:run", () => "lambda"));
+
+        await AssertRunsAsync<IExport>(cluster, "lambda", e => e.Run("a"));
+        await AssertRefusedAsync<Both>(cluster, "Write the lambda for IExport", e => e.Run("a"));
+        Assert.Contains(Warnings, static text => text.Contains("'export:describe' is not served here", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_service_with_another_name_than_its_interface_runs_if_nothing_else_has_that_name()
+    {
+        await using var cluster = Start(static swim => swim.AddTasks<Renamed>().Services.AddScoped<IExport, Renamed>());
+
+        await AssertRunsAsync<IExport>(cluster, "renamed a", e => e.Run("a"));
+    }
+
+    [Fact]
+    public async Task A_key_survives_the_move_to_a_suffix()
+    {
+        await using var cluster = Start(static swim => swim.AddTasks<Logs>().AddTasks<Logs>("logs"));
+        var old = await cluster.Client.SubmitAsync(
+            new() { Document = "{ name: 'sweep:run', tasks: [{ id: t, tool: 'sweep:run' }] }", IdempotencyKey = "k" });
+
+        Assert.Equal(old.WorkflowId, (await cluster.Client.EnqueueAsync<Logs>(e => e.Run(), new() { Key = "k" })).Id);
+        Assert.Equal("sweep:run-logs", (await (await cluster.Client.EnqueueAsync<Logs>(e => e.Run())).StatusAsync()).Name);
     }
 
     [Fact]
@@ -164,6 +193,7 @@ public sealed class LookupTests : IDisposable
         await AssertRunsAsync<Base>(cluster, "old", e => e.Hidden());
         await AssertRunsAsync<Derived>(cluster, "narrow", e => e.Wide());
         await AssertRunsAsync<Derived>(cluster, "derived", e => e.Run());
+        Assert.Equal("sweep:run", StepOf<Derived>(e => e.Run()).Tool);
         await AssertRunsAsync<Derived>(cluster, "renamed x", e => e.Named("x"));
         await AssertRunsAsync<Base>(cluster, "renamed x", e => e.Named("x"));
     }
@@ -242,6 +272,12 @@ public sealed class LookupTests : IDisposable
     {
         [SwimTask("export:own")]
         public string Own() => "own";
+    }
+
+    private sealed class Renamed : IExport
+    {
+        [SwimTask("renamed:run")]
+        public string Run(string? table) => $"renamed {table}";
     }
 
     private sealed class Zip : IArchive

@@ -135,6 +135,30 @@ public sealed class ParameterTests
         Assert.Equal("null", await cluster.Client.RunAsync(step, null, new() { IdempotencyKey = "b", PassNullRecords = true }));
     }
 
+    [Fact]
+    public async Task A_step_passes_a_derived_value_with_its_discriminator()
+    {
+        await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Carrier<Pet>>());
+        var cat = new Cat(9);
+
+        Assert.Equal(Digest<Pet>(cat), await cluster.Client.RunAsync(Flow.Step((Carrier<Pet> c, Cat input) => c.Alone(input)), cat));
+        Assert.Equal(Digest<Pet>(cat), await cluster.Client.RunAsync(Flow.Step((Carrier<Pet> c, int one) => c.Beside(one, cat)), 1));
+    }
+
+    [Fact]
+    public async Task A_flow_in_a_batch_names_its_arguments_as_the_shared_options_do()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim =>
+            swim.Configure(static options => options.Json.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower).ShareJsonWithClient());
+        var batch = cluster.Client.NewBatch();
+
+        batch.Enqueue(Flow.Step((Mailer m, int order) => m.Send(order)), 7);
+        await batch.SubmitAsync();
+        await cluster.SettleAsync();
+
+        Assert.Equal(["send 7 en"], journal.Lines);
+    }
+
     private static Dictionary<string, bool> Map(params string[] keys) => keys.ToDictionary(static key => key, static _ => true);
 
     private static string Json<T>(T value) => JsonSerializer.Serialize(value, new FlowOptions().Json);

@@ -54,7 +54,7 @@ public sealed class GeneratedValueTests : IDisposable
         var copy = new { BillId = _db.Add(new Bill()).Entity.Id };
 
         AssertRefused("Bill.Id", () => _db.Enqueue<Mailer>(m => m.Any(1, copy)));
-        _db.Enqueue<Mailer>(m => m.Any(0, new { ParentId = 0, Text = "\"billId\":0," }));
+        _db.Enqueue<Mailer>(m => m.Any(1, new { ParentId = 0, Text = "\"billId\":0," }));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class GeneratedValueTests : IDisposable
         var line = new Line();
         var bill = _db.Add(new Bill { Net = 5, Created = DateTime.UnixEpoch, Lines = { line } }).Entity;
 
-        _db.Enqueue<Mailer>(m => m.Any(bill.Net, new { bill.Created, bill.IsPaid, bill.IsNew, line.Id, bill.Lines.Count }));
+        _db.Enqueue<Mailer>(m => m.Any(bill.Net, new { bill.Created, bill.IsPaid, bill.IsNew, bill.Label, line.Id, bill.Lines.Count }));
 
         Assert.Equal(3, _db.SaveChanges());
     }
@@ -93,6 +93,18 @@ public sealed class GeneratedValueTests : IDisposable
         AssertRefused("Line.", () => _db.Enqueue<Mailer>(m => m.Any(1, new { bill.Lines })));
     }
 
+    [Fact]
+    public void A_child_that_was_moved_to_a_new_parent_has_no_foreign_key_yet()
+    {
+        var line = new Line();
+        _db.Add(new Bill { Lines = { line } });
+        _db.SaveChanges();
+
+        _db.Add(new Bill()).Entity.Lines.Add(line);
+
+        AssertRefused("Line.BillId", () => _db.Enqueue<Mailer>(m => m.Any(1, line.BillId)));
+    }
+
     private static void AssertRefused(string member, Action act) =>
         Assert.StartsWith(member, Assert.Throws<InvalidOperationException>(act).Message);
 
@@ -119,6 +131,8 @@ public sealed class GeneratedValueTests : IDisposable
         public bool IsNew => Id == 0;
 
         public string Reference => $"B-{Id}";
+
+        public string Label => Net > 0 ? "priced" : Reference;
 
         public Summary Summarize() => new(this);
     }

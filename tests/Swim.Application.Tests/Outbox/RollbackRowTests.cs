@@ -63,9 +63,12 @@ public sealed class RollbackRowTests(Databases databases)
     public async Task A_row_stays_with_an_order_that_is_unsaved_too(string kind)
     {
         await using var db = await FailingOnceAsync(kind);
+        db.Add(new Shipment());
+        await db.SaveChangesAsync();
 
         await using (await db.Database.BeginTransactionAsync())
         {
+            await db.Shipments.ExecuteDeleteAsync();
             db.Add(new Order { Id = 7 });
             db.Enqueue<Shipping>(s => s.ShipAsync(7, default!));
             await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync());

@@ -20,10 +20,20 @@ internal sealed class Selector(LambdaExpression lambda)
     {
         var lambda = Expression.Lambda(argument, input);
         if (argument.Type == parameter) return Read(lambda);
-        if (Lambdas.Uses(argument, input)) return parameter.IsAbstract ? Upcast(Read(lambda), argument.Type, parameter) : Read(lambda);
+        if (Lambdas.Uses(argument, input)) return WithDiscriminator(Read(lambda), argument.Type, parameter);
         var value = Lambdas.Evaluate(argument);
         return (_, json) => Wire.Of(value, json.GetTypeInfo(parameter).PolymorphismOptions is null ? argument.Type : parameter, json);
     }
+
+    private static Shape WithDiscriminator(Shape shape, Type from, Type to) => (values, json) =>
+    {
+        var forms = json.GetTypeInfo(to).PolymorphismOptions;
+        var contract = new Contract(from, json);
+        var mark = forms?.DerivedTypes.FirstOrDefault(form => form.DerivedType == from).TypeDiscriminator;
+        if (mark is null || !contract.HasFixedProperties) return shape(values, json);
+        var members = ((Wire.Members)contract.AsArguments(shape(values, json), to.Name)).ByName;
+        return new Wire.Members(new(members) { [forms!.TypeDiscriminatorPropertyName] = Wire.Of(JsonSerializer.SerializeToNode(mark)) });
+    };
 
     private static Shape Constant(Expression part, Type type)
     {

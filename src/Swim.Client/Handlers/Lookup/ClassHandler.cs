@@ -20,13 +20,16 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
     /// <summary>True for a name from an inherited interface or a replaced mark. It yields to other handlers of that name.</summary>
     public required bool IsImplied { get; init; }
 
+    /// <summary>True for a name that only an interface has, in a class that marks its handlers itself. It is not served.</summary>
+    public required bool IsForeign { get; init; }
+
     /// <summary>Its names, and the settings that are known without creating the service.</summary>
     public SwimTaskAttribute Declared { get; } = mark.MergedWith([], owner.Suffix);
 
     /// <summary>The class of the object that the method is called on.</summary>
-    public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.ClassOf(owner.Type) ?? owner.Type;
+    public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.Noted(owner.Type) ?? owner.Type;
 
-    public SwimTaskAttribute Settings => field ??= mark.MergedWith(TaskMark.AllOf(Class, MethodDispatch.On(Class, method)), owner.Suffix);
+    public SwimTaskAttribute Settings => mark.MergedWith(TaskMark.AllOf(Class, MethodDispatch.On(Class, method)), owner.Suffix);
 
     /// <summary>The declarations through which a program without this class may call it.</summary>
     public IEnumerable<TaskMark> Contracts =>

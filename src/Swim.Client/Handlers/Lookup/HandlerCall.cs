@@ -7,9 +7,9 @@ namespace Swim.Client.Handlers.Lookup;
 /// <summary>What a lambda calls, as far as its types tell. There is one object for each type and method.</summary>
 internal sealed class HandlerCall
 {
-    private static readonly ConcurrentDictionary<(Type Type, MethodInfo Method), HandlerCall> Known = new();
+    private static readonly ConcurrentDictionary<(Type Type, MethodInfo Method, bool IsStep), HandlerCall> Known = new();
 
-    private HandlerCall(Type type, MethodInfo named)
+    private HandlerCall(Type type, MethodInfo named, bool isStep)
     {
         Type = type;
         Method = MethodDispatch.On(type, named);
@@ -17,6 +17,10 @@ internal sealed class HandlerCall
         var isContract = named.DeclaringType!.IsInterface && named.IsDefined(typeof(SwimTaskAttribute));
         var marks = isContract ? TaskMark.AllOf(named.DeclaringType, named) : TaskMark.AllOf(type, Method);
         Mark = TaskMark.Nearest(marks) is [var only] ? only : null;
+        // The document of a step names the base of an override that only adds a name, and IDs depend on that.
+        var ofBase = marks.FindAll(mark => MethodDispatch.AreSame(mark.Method, named));
+        if (isStep && Mark?.Task is not { HasSettings: true } && ofBase is [var inherited]) Mark = inherited;
+        BorrowsMark = !isContract && !type.IsInterface && Mark is { IsOnInterface: true };
         if (Mark is null && (marks.Count > 0 || !Method.IsVirtual || Method.IsFinal || type.IsSealed)) throw Unmarked();
         Task = Mark?.MergedWith(TaskMark.AllOf(type, Method));
         Inputs = new HandlerInputs((isContract || named.IsGenericMethod ? named : Method).GetParameters());
@@ -35,13 +39,16 @@ internal sealed class HandlerCall
     /// <summary>The name and the settings of <see cref="Mark"/>.</summary>
     public SwimTaskAttribute? Task { get; }
 
+    /// <summary>True for the method of a class whose mark is only on an interface.</summary>
+    public bool BorrowsMark { get; }
+
     /// <summary>True if other types have the same mark, because it is inherited or stands in a generic type.</summary>
     public bool SharesMark => Mark?.Method.DeclaringType != Type || Type.IsGenericType;
 
     /// <exception cref="ArgumentException">The method cannot be a handler.</exception>
-    public static HandlerCall Of(MethodCallExpression call) => Known.GetOrAdd(
-        (call.Object is { } target ? TypeOf(target) : call.Method.DeclaringType!, call.Method),
-        static key => new HandlerCall(key.Type, key.Method));
+    public static HandlerCall Of(MethodCallExpression call, bool isStep = false) => Known.GetOrAdd(
+        (call.Object is { } target ? TypeOf(target) : call.Method.DeclaringType!, call.Method, isStep),
+        static key => new HandlerCall(key.Type, key.Method, key.IsStep));
 
     public ArgumentException Unmarked() => new(
         $"{this} needs exactly one [SwimTask]: its name is what a job or a step stores."

@@ -22,7 +22,10 @@ internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRem
         {
             IsNearest = TaskMark.Nearest(marks).Contains(mark),
             IsImplied = mark.Method != marks[0].Method || !IsOwn(mark),
+            IsForeign = mark.IsOnInterface && !Type.IsInterface && Suffix is null && HasOwnMarks(),
         };
+
+    private bool HasOwnMarks() => Type.GetMethods(Any).Any(static method => method.IsDefined(typeof(SwimTaskAttribute), inherit: true));
 
     private bool IsOwn(TaskMark mark) => mark.Method.DeclaringType == Type || !(mark.IsOnInterface || mark.Method.IsPrivate);
 

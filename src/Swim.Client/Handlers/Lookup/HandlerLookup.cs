@@ -12,9 +12,13 @@ namespace Swim.Client.Handlers.Lookup;
 internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, ServiceClasses services, ILogger log)
 {
     private readonly ConcurrentDictionary<HandlerCall, HandlerBinding> _found = new();
+    private readonly ConcurrentDictionary<string, bool> _told = new();
 
     /// <summary>Knows no handler, and so goes by the marks alone.</summary>
     public static HandlerLookup None { get; } = Without(NullLogger.Instance);
+
+    /// <summary>All names that this program serves, also by lambdas.</summary>
+    public HashSet<string> ServedNames { get; init; } = [];
 
     public static HandlerLookup Without(ILogger log) => new([], new ServiceClasses(null), log);
 
@@ -30,7 +34,8 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
     public static ILogger LogOf(ILoggerFactory? loggers) => loggers?.CreateLogger("Swim.Tasks") ?? NullLogger.Instance;
 
     /// <exception cref="ArgumentException">Another method would run, or none; the message says what to write.</exception>
-    public HandlerBinding Find(HandlerCall call) => _found.GetOrAdd(call, static (call, self) => self.Search(call), this);
+    public HandlerBinding Find(HandlerCall call) =>
+        services.MayCreate ? _found.GetOrAdd(call, static (call, self) => self.Search(call), this) : Search(call);
 
     private static List<ClassHandler> Prefer(List<ClassHandler> all, Predicate<ClassHandler> isBetter) =>
         all.Count > 1 && all.FindAll(isBetter) is { Count: > 0 } better ? better : all;
@@ -45,7 +50,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
 
     private HandlerBinding Search(HandlerCall call)
     {
-        var fitting = handlers.Where(handler => handler.Runs(call)).ToList();
+        var fitting = handlers.Where(handler => handler.Runs(call) && MayServe(call, handler)).ToList();
         fitting = Prefer(fitting, handler => handler.Owner.Type == call.Type);
         fitting = Prefer(fitting, handler => handler.Class == services.ClassOf(call.Type));
         // A class that is registered with and without a suffix keeps its plain names only for the work that is stored under them.
@@ -64,6 +69,14 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         };
     }
 
+    private bool MayServe(HandlerCall call, ClassHandler handler)
+    {
+        if (handler.Owner.Type == call.Type || call.Task is not { Name: var name }) return true;
+        // The service of an interface may be another class tomorrow.
+        if (call.BorrowsMark && handler.Owner.Type.IsInterface) return false;
+        return handler.Mark.Task.Names.Contains(name) || (!ServedNames.Contains(name) && handler.Class == services.ClassOf(call.Type));
+    }
+
     private HandlerBinding Bind(HandlerCall call, ClassHandler handler)
     {
         var hasName = HasNameOf(call, handler);
@@ -74,13 +87,15 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
                 + $"AddTasks<{type}>(). Otherwise write the lambda for {handler.Owner.Name}.";
             // A class that has the name itself may be meant, for example behind a service that only enqueues.
             if (!hasName || (handler.IsImplied && handler.Mark.IsOnInterface)) throw new ArgumentException(message);
-            WorkerLog.Doubtful(log, message);
+            Warn(message);
         }
 
         // Where it reaches the handler, the lambda's own spelling stays, since the ID of a workflow depends on it.
         var inputs = new HandlerInputs(handler.Method.GetParameters());
+        var ownNames = handlers.Where(one => one.Owner.Type == handler.Owner.Type && one.Method == handler.Method)
+            .SelectMany(static one => one.Declared.Names);
         return new HandlerBinding(
-            hasName ? handler.Settings.Renamed(call.Task!.Name, call.Task.Names) : handler.Settings,
+            handler.Settings.Renamed(hasName ? call.Task!.Name : handler.Declared.Name, hasName ? call.Task!.Names : ownNames),
             inputs.HasNamesOf(call.Inputs) ? call.Inputs : inputs,
             !handler.Owner.IsRemote);
     }
@@ -106,13 +121,24 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
                 + $"Write the lambda for {sibling.Owner.Name}, or {OwnName(call)}.");
         }
 
+        if (call.BorrowsMark)
+        {
+            var contract = TypeNames.Of(mark.Method.DeclaringType!);
+            throw new ArgumentException($"{call} has no [SwimTask] of its own. Write the lambda for {contract}, or {OwnName(call)}.");
+        }
+
         if (rival is not null && (call.SharesMark || !call.Type.IsAbstract))
-            WorkerLog.Doubtful(log, $"{WrongClass(call, rival)} If that is not meant, {OwnName(call)}.");
+            Warn($"{WrongClass(call, rival)} If that is not meant, {OwnName(call)}.");
         else if (call.SharesMark) WarnOfSharedName(call);
         return new HandlerBinding(call.Task!, call.Inputs, IsLocal: false);
     }
 
-    private void WarnOfSharedName(HandlerCall call) => WorkerLog.Doubtful(
-        log, $"{call} is stored as '{call.Task!.Name}', a name that other types share, and runs in whichever is registered for it. "
+    private void Warn(string reason)
+    {
+        if (_told.TryAdd(reason, true)) WorkerLog.Doubtful(log, reason);
+    }
+
+    private void WarnOfSharedName(HandlerCall call) => Warn(
+        $"{call} is stored as '{call.Task!.Name}', a name that other types share, and runs in whichever is registered for it. "
         + $"Repeat the worker's registration here: AddRemoteTasks<{TypeNames.Of(call.Type)}>(), with its suffix if it has one.");
 }

@@ -12,14 +12,19 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
 
     private readonly ConcurrentDictionary<Type, Type?> _classes = new();
 
+    /// <summary>False until the handlers are checked. Before that, the caller may be the constructor of one of their services.</summary>
+    public bool MayCreate { get; set; } = true;
+
     /// <summary>Saves creating a service that the check at the start has created.</summary>
     public void Note(Type service, object instance) => _classes[service] = instance.GetType();
 
-    /// <summary>Gives null if the service is not registered, or cannot be created outside of a request.</summary>
+    public Type? Noted(Type service) => _classes.GetValueOrDefault(service);
+
+    /// <summary>Gives null if the service is not registered.</summary>
     public Type? ClassOf(Type service)
     {
         if (service.IsSealed) return service;
-        return _isCreating || scopes is null ? _classes.GetValueOrDefault(service) : _classes.GetOrAdd(service, Create);
+        return _isCreating || !MayCreate || scopes is null ? Noted(service) : _classes.GetOrAdd(service, Create);
     }
 
     // The caller cannot wait, and an exception here says nothing about the class.
@@ -36,8 +41,8 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            // A constructor may throw anything.
-            return null;
+            // A constructor may throw anything, for example outside of a request.
+            return typeof(ClassThatCannotBeCreated);
         }
         finally
         {
@@ -45,4 +50,6 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
             _ = CloseAsync(scope);
         }
     }
+
+    private sealed class ClassThatCannotBeCreated;
 }
