@@ -13,7 +13,7 @@ internal static class SettingsSchema
     public static (string, JsonObject, string)[] Shared =>
     [
         ("priority", Words<Priority>(), "Who gets a slot first. Default: normal."),
-        ("preemptible", Of("boolean"), "An attempt may be stopped for a more urgent task. It then runs again."),
+        ("preemptible", Truth, "An attempt may be stopped for a more urgent task. It then runs again."),
         ("fairness", Ref("fairness"), "A key, such as $INPUT.tenant. Different keys take turns at the slots."),
         ("placement", Ref("placement"), "Where a task runs."),
     ];
@@ -22,8 +22,8 @@ internal static class SettingsSchema
     [
         ("retry", Ref("retry"), "What happens after an attempt fails or times out."),
         ("timeout_ms", Milliseconds(1, WorkflowLimits.TimeoutMax), "How long one attempt may run. Default: the handler's, or 30s."),
-        ("at_most_once", Of("boolean"), "An attempt that is lost with its node fails the task instead of running again."),
-        ("strict_fencing", Of("boolean"), "Rejects the success of an attempt that a newer one has replaced."),
+        ("at_most_once", Truth, "An attempt that is lost with its node fails the task instead of running again."),
+        ("strict_fencing", Truth, "Rejects the success of an attempt that a newer one has replaced."),
         ("capabilities", Capabilities, "What the worker or node must have, such as [gpu]."),
         ("concurrency", OneOrMore("concurrency"), "Limits how many tasks with a key run at once, over all workflows."),
         ("rate", OneOrMore("rate"), "Limits how often tasks with a key start, such as 100/min."),
@@ -40,7 +40,7 @@ internal static class SettingsSchema
             ("policy", Words<BackoffGrowth>(), "How the wait grows. Default: exponential."),
             ("jitter", Share, "The part of each wait that may be left out, such as 20%; true is 50%."),
             ("non_retryable", List(Of("string")).Or(Of("string")), "Error codes that end the task at once."))),
-        ("circuit_breaker", Of("boolean").Or(Text("^false$")).Or(Fields(
+        ("circuit_breaker", Truth.Or(Fields(
             ("category", Key, "Tasks of one category share the breaker. Default: the pool, or the host of an HTTP task."),
             ("failures", Whole(1, BreakerRule.CountMax), "So many retryable failures in a row open it. Default: 5."),
             ("successes", Whole(1, BreakerRule.CountMax), "So many good probes close it. Default: 2."),
@@ -51,7 +51,7 @@ internal static class SettingsSchema
         ("concurrency", Text("[^0-9]").Length(KeyLengthMax).Or(Fields(
             LimitKey,
             ("max", Whole(1, Limit.CountMax), "How many may run at once. Default: 1."),
-            ("adaptive", Of("boolean"), "The limit is learned, up to max: it falls with retryable failures."),
+            ("adaptive", Truth, "The limit is learned, up to max: it falls with retryable failures."),
             ("on_limit", Words<OnLimit>(), "What happens at the limit. Default: queue.")))),
         ("rate", Rate.Or(Fields(
             LimitKey,
@@ -76,7 +76,7 @@ internal static class SettingsSchema
 
     private static (string, JsonObject, string) LimitKey => ("key", Key, "Tasks with the same key share the limit. Default: the tool.");
 
-    private static JsonObject Share => Of("boolean", "number").With("minimum", 0).With("maximum", 1)
+    private static JsonObject Share => Truth.Or(Of("number")).With("minimum", 0).With("maximum", 1)
         .Or(Text(@"^ *((100([.,]0*)?|[0-9]{1,2}([.,][0-9]*)?) *%|1([.,]0*)?|0|0?[.,][0-9]+) *$"));
 
     private static JsonObject Key => Of("string", "number").Length(KeyLengthMax);

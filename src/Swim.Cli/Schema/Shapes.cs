@@ -14,13 +14,17 @@ internal static class Shapes
     /// <summary>A whole string that may stand for a value of another type.</summary>
     public static JsonObject Reference => Text(@"^\$");
 
+    /// <summary>True or false, also in quotes.</summary>
+    public static JsonObject Truth => Of("boolean").Or(Text($@"^\s*({AnyCase("true")}|{AnyCase("false")})\s*$"));
+
     public static JsonObject Of(params string[] types) => new() { ["type"] = Array(types) };
 
     public static JsonObject Ref(string name) => new JsonObject().Rules(new JsonObject { ["$ref"] = $"#/definitions/{name}" });
 
     public static JsonObject Text(string pattern) => Of("string").With("pattern", pattern);
 
-    public static JsonObject Whole(long min, long max) => Of("integer").With("minimum", min).With("maximum", max);
+    public static JsonObject Whole(long min, long max) =>
+        Of("integer").With("minimum", min).With("maximum", max).Or(Text(@"^\s*[0-9]+\s*$"));
 
     public static JsonObject List(JsonObject items) => Of("array").With("items", items);
 
@@ -86,11 +90,17 @@ internal static class Shapes
 
     /// <summary>
     /// Joins shapes of different types. Each keyword holds only for its own type; editors explain this better than anyOf.
+    /// If both have a pattern, a string may match either.
     /// </summary>
     public static JsonObject Or(this JsonObject shape, JsonObject other)
     {
-        foreach (var type in other["type"]!.AsArray()) shape["type"]!.AsArray().Add(type!.DeepClone());
-        foreach (var (keyword, value) in other.Where(static member => member.Key != "type")) shape.Add(keyword, value!.DeepClone());
+        shape["type"] = Array(shape["type"]!.AsArray().GetValues<string>().Union(other["type"]!.AsArray().GetValues<string>()));
+        foreach (var (keyword, value) in other.Where(static member => member.Key != "type"))
+        {
+            if (keyword == "pattern" && shape[keyword] is { } first) shape[keyword] = $"{first}|{value}";
+            else shape.Add(keyword, value!.DeepClone());
+        }
+
         return shape;
     }
 

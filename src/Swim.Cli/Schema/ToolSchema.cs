@@ -54,7 +54,7 @@ internal static class ToolSchema
     {
         ArgumentType.Text => Of("string", "number", "boolean"),
         ArgumentType.Address => Text($@"^\s*{AnyCase("https")}?:|\$|^$"),
-        ArgumentType.Boolean => Of("boolean").Or(Reference),
+        ArgumentType.Boolean => Truth.Or(Reference),
         ArgumentType.Number => Of("number").Or(NumberAsText),
         ArgumentType.Milliseconds => Whole(0, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds).Or(NumberAsText),
         ArgumentType.List => Of("array").Or(Reference),

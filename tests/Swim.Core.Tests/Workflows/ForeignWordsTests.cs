@@ -40,7 +40,7 @@ public sealed class ForeignWordsTests
         Assert.Equal(milliseconds, ReadWell(Document($"\"timeout_ms\":{written}")).Tasks[0].Timeout.TotalMilliseconds);
 
     [Theory]
-    [InlineData("\"30\"")]
+    [InlineData("\"1.5\"")]
     [InlineData("\"8 days\"")]
     [InlineData("\"0s\"")]
     public void Other_times_are_refused_with_an_example(string written) =>

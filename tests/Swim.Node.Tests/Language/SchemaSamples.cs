@@ -50,7 +50,7 @@ internal static class SchemaSamples
 
     private static readonly JsonArray Values = Parse("""
         [null, true, 0, 1, -1, 1.5, 100, 101, 1000, 1001, 100000, 100001, 604800001, "", "5", two words, 5s, $INPUT, json, first, full,
-          majority, "shell:run", [], [1], [a], [null], [{}], {}, { a: 1 }]
+          majority, "True", "false", "shell:run", [], [1], [a], [null], [{}], {}, { a: 1 }]
         """)!.AsArray();
 
     public static JsonNode? Parse(string yaml) => YamlDocumentReader.Read(Encoding.UTF8.GetBytes(yaml)).Root?.ToJsonNode();

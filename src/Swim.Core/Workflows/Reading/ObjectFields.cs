@@ -138,8 +138,8 @@ internal sealed class ObjectFields
     public bool? Boolean(string name)
     {
         if (!TryGet(name, out var field)) return null;
-        if (field.Kind == DocumentKind.Boolean) return field.Node.IsTrue;
-        _context.Invalid(field, $"'{name}' must be true or false, and this is {field.Node.Describe()}: write true or false without quotes.");
+        if (Unquoted(field) is { Kind: DocumentKind.Boolean } truth) return truth.Node.IsTrue;
+        _context.Invalid(field, $"'{name}' must be true or false, and this is {field.Node.Describe()}: write one of the two.");
         return null;
     }
 
@@ -147,12 +147,13 @@ internal sealed class ObjectFields
     public long? Integer(string name, long min, long max)
     {
         if (!TryGet(name, out var field)) return null;
+        field = Unquoted(field);
         if (field.Kind == DocumentKind.Number && JsonNumber.TryParse(field.Node.Value, out var number)
             && number.TryGetInt64(out var value) && value >= min && value <= max) return value;
         var (found, advice) = field.Kind switch
         {
             DocumentKind.Number => (DocumentPath.Shorten(field.Node.Value), "correct it"),
-            DocumentKind.Text => ($"the text '{DocumentPath.Shorten(field.Node.Value)}'", "write a number, without quotes"),
+            DocumentKind.Text => ($"the text '{DocumentPath.Shorten(field.Node.Value)}'", "write only digits"),
             _ => (field.Node.Describe(), "correct it"),
         };
         _context.Invalid(field, $"'{name}' must be a whole number from {min} to {max}, and this is {found}: {advice}.");
@@ -162,11 +163,27 @@ internal sealed class ObjectFields
     /// <summary>A time: a number of milliseconds, or a text such as <c>30s</c>. Null when left out or wrong.</summary>
     public TimeSpan? Milliseconds(string name, long min, TimeSpan max)
     {
-        if (!TryGet(name, out var field) || field.Kind != DocumentKind.Text)
+        if (!TryGet(name, out var field) || Unquoted(field).Kind != DocumentKind.Text)
             return Integer(name, min, (long)max.TotalMilliseconds) is { } value ? TimeSpan.FromMilliseconds(value) : null;
         if (DurationText.TryParse(field.Node.Value, out var time) && time.Ticks % TimeSpan.TicksPerMillisecond == 0 && time.TotalMilliseconds >= min && time <= max) return time;
-        _context.Invalid(field, $"'{name}' must be from {min} to {(long)max.TotalMilliseconds} milliseconds, and this is '{DocumentPath.Shorten(field.Node.Value)}': write the number without quotes, or a time such as 30s.");
+        _context.Invalid(field, $"'{name}' must be from {min} to {(long)max.TotalMilliseconds} milliseconds, and this is "
+            + $"'{DocumentPath.Shorten(field.Node.Value)}': write a whole number, or a time such as 30s.");
         return null;
+    }
+
+    /// <summary>
+    /// The number or boolean that a setting has in quotes; else the setting as it is. The canonical form has no such quotes, so this
+    /// needs no language level, and all releases judge a stored document alike.
+    /// </summary>
+    public PlacedNode Unquoted(PlacedNode field)
+    {
+        var node = field.Node;
+        if (node.Kind != DocumentKind.Text || _context.Options.IsStored) return field;
+        if (bool.TryParse(node.Value, out var truth)) return field with { Node = DocumentNode.Boolean(truth, node.Line, node.Column) };
+        // Only digits count, since "1.000" is a thousand to many.
+        return long.TryParse(node.Value.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? field with { Node = DocumentNode.Number(number.ToString(CultureInfo.InvariantCulture), node.Line, node.Column) }
+            : field;
     }
 
     private void Add(DocumentMember member, string what, IReadOnlyList<string> known)

@@ -46,7 +46,7 @@ internal static class RetryReader
         var policy = plain with
         {
             Growth = fields.Choice<BackoffGrowth>("policy") ?? default,
-            JitterPercent = fields.TryGet("jitter", out var jitter) ? ReadJitter(context, jitter) : 0,
+            JitterPercent = fields.TryGet("jitter", out var jitter) ? ReadJitter(context, fields.Unquoted(jitter)) : 0,
             FinalCodes = fields.TryGet("non_retryable", out var codes) ? ReadCodes(context, codes) : "",
         };
         if (policy == plain || plain.MaxAttempts == 1) return plain;

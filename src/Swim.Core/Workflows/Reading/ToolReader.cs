@@ -92,6 +92,7 @@ internal sealed class ToolReader(ReadingContext context)
         var given = fields.TryGet("arguments", out var field);
         if (given && field.Kind != DocumentKind.Map) return;
         signature.ConvertLiterals(arguments);
+        if (!context.Options.IsStored) signature.Unquote(arguments);
         var faults = signature.Check(arguments, allowReferences: true);
         // A document that was accepted is run, whatever its addresses are.
         if (!context.Options.IsStored) faults = faults.Concat(signature.CheckAddresses(arguments));

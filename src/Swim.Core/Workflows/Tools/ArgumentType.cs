@@ -95,6 +95,10 @@ internal static class ArgumentTypes
     public static void ToNumbers(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
         type is ArgumentType.Number or ArgumentType.Milliseconds && IsText(value) && value!.GetValue<string>().Trim() is var text && JsonNumber.TryParse(text, out _) ? JsonNode.Parse(text) : null);
 
+    /// <summary>Where the type wants a boolean, text that is one becomes a boolean, in place.</summary>
+    public static void ToBooleans(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
+        type is ArgumentType.Boolean && IsText(value) && bool.TryParse(value!.GetValue<string>(), out var truth) ? truth : null);
+
     public static bool TryMilliseconds(JsonNode? value, out long milliseconds)
     {
         milliseconds = 0;

@@ -61,6 +61,16 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
         return Check(arguments, allowReferences: false, written).FirstOrDefault();
     }
 
+    /// <summary>Numbers and booleans that a document has in quotes lose them where the tool wants no text; in place.</summary>
+    internal void Unquote(JsonObject arguments)
+    {
+        foreach (var parameter in Parameters)
+        {
+            ArgumentTypes.ToNumbers(arguments, parameter);
+            ArgumentTypes.ToBooleans(arguments, parameter);
+        }
+    }
+
     private IEnumerable<ArgumentFault> Check(JsonObject arguments, bool allowReferences, JsonObject? written)
     {
         foreach (var (name, value) in arguments)
