@@ -98,9 +98,16 @@ internal sealed class OpenApi
         var parameter = new JsonObject { ["name"] = field.Name, ["in"] = isInPath ? "path" : "query" };
         if (isInPath) parameter["required"] = true;
         if (_schemas.MeaningOf(field) is { } text) parameter["description"] = text;
-        parameter["schema"] = _schemas.Of(field);
+        parameter["schema"] = field.IsMap ? MapInQuery() : _schemas.Of(field);
         return parameter;
     }
+
+    // Of an object, a generated client would send each member as a parameter of its own.
+    private static JsonObject MapInQuery() => new()
+    {
+        ["type"] = "array",
+        ["items"] = new JsonObject { ["type"] = "string", ["description"] = "NAME=VALUE" },
+    };
 
     private JsonObject BodyOf(MessageDescriptor request)
     {

@@ -44,7 +44,9 @@ internal sealed class RequestFields(IMessage message)
         }
         catch (InvalidProtocolBufferException)
         {
-            throw ApiErrors.Invalid($"{field.Name} must be {(field.IsRepeated ? "a list, each item " : "")}{KindOf(field)}, and this is {DocumentPath.Shorten(value?.ToJsonString() ?? "null")}: correct it.");
+            var kind = field.IsMap ? "an object of strings" : field.IsRepeated ? $"a list, each item {KindOf(field)}" : KindOf(field);
+            var found = DocumentPath.Shorten(value?.ToJsonString() ?? "null");
+            throw ApiErrors.Invalid($"{field.Name} must be {kind}, and this is {found}: correct it.");
         }
     }
 
@@ -52,7 +54,8 @@ internal sealed class RequestFields(IMessage message)
     public void SetText(string name, IReadOnlyList<string?> values)
     {
         var field = FieldOf(name);
-        if (field.IsRepeated) Set(name, new JsonArray([.. values.Select(value => ValueOf(field, value ?? ""))]));
+        if (field.IsMap) Set(name, MapOf(field, values));
+        else if (field.IsRepeated) Set(name, new JsonArray([.. values.Select(value => ValueOf(field, value ?? ""))]));
         else if (values is [var value]) Set(name, ValueOf(field, value ?? ""));
         else throw ApiErrors.Invalid($"{field.Name} is given {values.Count} times.");
     }
@@ -60,6 +63,20 @@ internal sealed class RequestFields(IMessage message)
     private FieldDescriptor FieldOf(string name) =>
         message.Descriptor.Fields.InDeclarationOrder().FirstOrDefault(field => field.Name == name || field.JsonName == name)
         ?? throw ApiErrors.Invalid($"There is no field '{DocumentPath.Shorten(name)}' here.{NearestName.Suggest(name, message.Descriptor.Fields.InDeclarationOrder().Select(static field => field.Name))}");
+
+    private static JsonObject MapOf(FieldDescriptor field, IReadOnlyList<string?> entries)
+    {
+        var map = new JsonObject();
+        foreach (var entry in entries.Distinct())
+        {
+            if (entry?.Split('=', 2) is not [var name, var value])
+                throw ApiErrors.Invalid($"{field.Name} '{DocumentPath.Shorten(entry ?? "")}' has no value: write {field.Name}=NAME=VALUE.");
+            if (!map.TryAdd(name, value))
+                throw ApiErrors.Invalid($"{field.Name} has '{DocumentPath.Shorten(name)}' twice, with different values.");
+        }
+
+        return map;
+    }
 
     private static string KindOf(FieldDescriptor field) => field.FieldType switch
     {

@@ -61,6 +61,30 @@ public sealed class OperatingRoutesTests : IAsyncLifetime
         Assert.InRange(refused.Headers.RetryAfter!.Delta!.Value.TotalMinutes, 50, 61);
     }
 
+    [Fact]
+    public async Task Labels_and_documents_can_stand_in_the_query()
+    {
+        const string Document = "tasks: [{ id: a, run: child.yaml }]";
+        var query = $"labels=team=billing&labels=rule%3Da%3Db&documents=child.yaml={Uri.EscapeDataString(LiveNode.Document("x", 1))}";
+
+        var submitted = await PostAsync($"/v1/workflows?{query}", Document, HttpStatusCode.Created);
+        var schedule = await PostAsync($"/v1/schedules/s?cron=@yearly&{query}", Document);
+
+        foreach (var owner in new[] { await _node.GetAsync($"/v1/workflows/{submitted["workflow_id"]}"), schedule })
+            Assert.Equal(("billing", "a=b"), ((string?)owner["labels"]!["team"], (string?)owner["labels"]!["rule"]));
+        var parameters = (await _node.GetAsync("/openapi.json"))["paths"]!["/v1/workflows"]!["post"]!["parameters"]!.AsArray();
+        Assert.Equal("array", (string?)parameters.Single(static one => (string?)one!["name"] == "labels")!["schema"]!["type"]);
+    }
+
+    [Theory]
+    [InlineData("labels=team", "write labels=NAME=VALUE")]
+    [InlineData("labels=team=a&labels=team=b", "'team' twice")]
+    public async Task A_label_needs_exactly_one_value(string query, string message)
+    {
+        var problem = await PostAsync($"/v1/workflows?{query}", LiveNode.Document("x", 1), HttpStatusCode.BadRequest);
+        Assert.Contains(message, (string?)problem["message"]);
+    }
+
     private async Task<string> NamespaceAsync(string prefix, params (string, string)[] headers)
     {
         using var answer = await _node.PostAsync($"{prefix}/v1/workflows", LiveNode.Document("x", 1), headers: headers);
