@@ -62,8 +62,9 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
     // Relative, as every address of the page: a proxy may serve it below any path.
     private static Task GoHomeAsync(HttpContext http, string cookie, TimeSpan life)
     {
+        // A strict cookie would be withheld on a link from a mail or a chat. No GET changes anything, and each POST checks its origin.
         http.Response.Cookies.Append(
-            CallerCheck.Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Strict, MaxAge = life });
+            CallerCheck.Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Lax, MaxAge = life });
         (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"./{AskedFor(http)}".TrimEnd('?'));
         return Task.CompletedTask;
     }

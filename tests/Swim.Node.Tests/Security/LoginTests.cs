@@ -80,7 +80,7 @@ public sealed class LoginTests
         Assert.Equal(HttpStatusCode.Forbidden, (await LoginAsync(Second.Sign(token))).StatusCode);
         Assert.Equal(HttpStatusCode.RequestEntityTooLarge, (await LoginAsync(new string('a', 5_000))).StatusCode);
         var cookie = (await LoginAsync(First.Sign(token))).Headers.GetValues("Set-Cookie").Single();
-        Assert.Matches("^__Host-swim=.*; path=/; secure; samesite=strict; httponly$", cookie);
+        Assert.Matches("^__Host-swim=.*; path=/; secure; samesite=lax; httponly$", cookie);
         var copy = ClusterToken.Read(cookie.Split('=', ';')[1])!;
         Assert.True(copy.Id == token.Id && copy.Expires <= DateTimeOffset.UtcNow.AddHours(12));
         Assert.Contains($"?run={id}", await browser.GetStringAsync("/"));
