@@ -123,9 +123,11 @@ await_pods() {
   done
 }
 
-# terminate_pod POD: does not wait.
+# terminate_pod POD: does not wait. It begins where the sleep of preStop ends, which counts towards the grace period.
 terminate_pod() {
-  POD_DEADLINE[$1]=$((SECONDS + $(sed -nE 's/.*terminationGracePeriodSeconds: //p' "$MANIFEST")))
+  local slept
+  slept="$(sed -nE 's/.*preStop: .*seconds: ([0-9]+).*/\1/p' "$MANIFEST")"
+  POD_DEADLINE[$1]=$((SECONDS + $(sed -nE 's/.*terminationGracePeriodSeconds: //p' "$MANIFEST") - slept))
   kill -TERM "${NODE_PID[$1]}"
 }
 

@@ -9,7 +9,8 @@ spec:
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: shop }
   ports:
-    - { name: grpc, port: 7400 }
+    # Without appProtocol, a service mesh goes by the name and expects clear text.
+    - { name: grpc, port: 7400, appProtocol: tcp }
 ---
 apiVersion: v1
 kind: Service
@@ -48,8 +49,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Longer than the host's shutdown timeout below.
-      terminationGracePeriodSeconds: 60
+      # Longer than preStop and the host's shutdown timeout together.
+      terminationGracePeriodSeconds: 65
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
@@ -101,6 +102,9 @@ spec:
             httpGet: { path: /health, port: web, scheme: HTTP }
             periodSeconds: 2
             timeoutSeconds: 5
+          # Requests still arrive until every proxy has learnt that the pod stops.
+          lifecycle:
+            preStop: { sleep: { seconds: 5 } }
           resources:
             requests: { cpu: 500m, memory: 1Gi }
             limits: { memory: 1Gi }

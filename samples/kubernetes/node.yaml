@@ -9,7 +9,8 @@ spec:
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: swim }
   ports:
-    - { name: grpc, port: 7400 }
+    # Without appProtocol, a service mesh goes by the name and expects clear text.
+    - { name: grpc, port: 7400, appProtocol: tcp }
 ---
 apiVersion: v1
 kind: Service
@@ -18,8 +19,8 @@ metadata:
 spec:
   selector: { app.kubernetes.io/name: swim }
   ports:
-    - { name: grpc, port: 7400 }
-    - { name: http, port: 7401 }
+    - { name: grpc, port: 7400, appProtocol: tcp }
+    - { name: http, port: 7401, appProtocol: tcp }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -49,7 +50,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 35
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
@@ -98,6 +99,9 @@ spec:
             httpGet: { path: /settledz, port: http, scheme: HTTPS }
             periodSeconds: 2
             timeoutSeconds: 5
+          # Requests still arrive until every proxy has learnt that the pod stops.
+          lifecycle:
+            preStop: { sleep: { seconds: 5 } }
           resources:
             requests: { cpu: 500m, memory: 1Gi }
             limits: { memory: 1Gi }

@@ -38,6 +38,21 @@ internal static class KeysFile
         return TryRead(path, faults) ?? throw new IOException(string.Join(' ', faults));
     }
 
+    /// <summary>Takes back the group's right to write, which Kubernetes adds to each file of a volume under <c>fsGroup</c>.</summary>
+    public static void RepairMode(string path)
+    {
+        if (OperatingSystem.IsWindows()) return;
+        try
+        {
+            var mode = File.GetUnixFileMode(path);
+            if ((mode & Forbidden) == UnixFileMode.GroupWrite) File.SetUnixFileMode(path, mode & ~UnixFileMode.GroupWrite);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Reading the file reports what is wrong with it.
+        }
+    }
+
     /// <summary>Writes it anew, at once or not at all. Throws <see cref="IOException"/>, <see cref="DiskException"/> or <see cref="UnauthorizedAccessException"/> when it cannot.</summary>
     public static void Write(string path, KeyRing ring)
     {

@@ -24,6 +24,7 @@ internal static class Enrolment
         var files = new SecurityFiles(options.DataDirectory);
         options = options with { Tls = TlsOptions.ModeOf(options) };
         if (options.HasTls) await PrepareAsync(options, files, cancel).ConfigureAwait(false);
+        if (options.KeysFile is null && File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
         options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
         return Contact.Read(files.Joined) is { } joined ? With(options, joined) : options;
     }
