@@ -15,6 +15,9 @@ internal sealed class ChoreService(IServiceProvider services) : BackgroundServic
         services.AddHostedService<ChoreService>().AddHealthChecks().AddCheck<T>(healthCheck);
     }
 
+    public override Task StartAsync(CancellationToken cancellationToken) =>
+        BuildTime.IsNow ? Task.CompletedTask : base.StartAsync(cancellationToken);
+
     // They are made only now: a chore needs the client, and making that may start the program's node.
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(services.GetServices<Chore>().Select(chore => chore.RepeatAsync(stoppingToken)));

@@ -66,6 +66,7 @@ internal sealed class AttemptRunner(
 
         if (!isStopped || fault is not OperationCanceledException) WorkerLog.AttemptFailed(_log, task.Attempt, task.Tool, fault);
         if (isStopped && own is null) return new WorkerMessage { Stopped = true };
+        logs.HintIfBypassed(_log, LogLevel.Warning);
         var failure = new AttemptFailure
         {
             Code = AttemptOutbox.Cut(own?.Code ?? fault.GetType().Name),

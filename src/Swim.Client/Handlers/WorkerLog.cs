@@ -5,6 +5,9 @@ namespace Swim.Client.Handlers;
 /// <summary>What a worker tells its program's operator.</summary>
 internal static partial class WorkerLog
 {
+    public const string HowToKeepLogs = "What handlers log is not kept with their jobs, because it does not reach the logging provider "
+        + "Swim. With Serilog, pass writeToProviders: true. Call ClearProviders() before AddSwimNode or AddSwimWorker, not after";
+
     [LoggerMessage(2010, LogLevel.Information, "Worker {Worker} handles {Tasks}")]
     public static partial void Serving(ILogger log, string worker, IEnumerable<string> tasks);
 
@@ -43,4 +46,7 @@ internal static partial class WorkerLog
         "Attempt {Attempt} of {Tool} returned after its token was cancelled. It has succeeded, and does not run again. "
         + "A handler that is not finished must throw")]
     public static partial void ReturnedDuringStop(ILogger log, int attempt, string tool);
+
+    [LoggerMessage(2050, LogLevel.Warning, HowToKeepLogs)]
+    public static partial void LogsNotKept(ILogger log);
 }

@@ -8,7 +8,8 @@ namespace Swim.Client.Handlers;
 
 /// <summary>Keeps the worker connected while its program runs, and drains it when that stops.</summary>
 internal sealed class WorkerService(
-    HandlerTable handlers, DeclaredSchedules schedules, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options)
+    HandlerTable handlers, DeclaredSchedules schedules, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options,
+    AttemptLogs logs)
     : BackgroundService, IHostedLifecycleService
 {
     private const int TickMs = 250;
@@ -30,6 +31,7 @@ internal sealed class WorkerService(
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (BuildTime.IsNow) return;
         // A node has checked them before it joined.
         if (link.IsRemote) await handlers.CheckAsync().ConfigureAwait(false);
         if (link.IsRemote) schedules.Check();
@@ -37,6 +39,7 @@ internal sealed class WorkerService(
             throw new InvalidOperationException("The worker has no handlers. Call AddTasks or AddTask.");
         if (handlers.Count == 0) return;
         WorkerLog.Serving(state.Log, state.Id, handlers.Names);
+        logs.HintIfBypassed(state.Log, LogLevel.Information);
         await base.StartAsync(CancellationToken.None).ConfigureAwait(false);
     }
 

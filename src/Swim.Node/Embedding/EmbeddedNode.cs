@@ -31,6 +31,7 @@ internal sealed class EmbeddedNode(
     private readonly TaskCompletionSource<NodeParts> _parts = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
+    private readonly bool _isBuild = BuildTime.IsNow;
     private Task<NodeHost>? _starting;
     private Task? _stopping;
     private long _stoppingSince;
@@ -64,6 +65,13 @@ internal sealed class EmbeddedNode(
     /// <summary>Leads a client to this node, then to its seeds. Starts the node if only that tells its address or token.</summary>
     public void Configure(SwimClientOptions client)
     {
+        if (_isBuild)
+        {
+            // A background service whose call failed at once would stop the host before the document is written.
+            client.RoundsMax = int.MaxValue;
+            return;
+        }
+
         var node = Options.GrpcPort == 0 || TlsOptions.ModeOf(Options) is not null ? StartOnceAsync().GetAwaiter().GetResult() : null;
         var settled = node?.Parts.Options ?? Options;
         var bind = IPAddress.Parse(settled.Bind);
@@ -78,6 +86,7 @@ internal sealed class EmbeddedNode(
     // A client that was given another token is judged by that, at the port.
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions client, CancellationToken closed)
     {
+        if (_isBuild) return new NoNodeInvoker();
         if (server != _address || Running is not { } node) return null;
         var isOwn = node.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
         return isOwn ? new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall } : null;
@@ -95,13 +104,19 @@ internal sealed class EmbeddedNode(
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
+        if (_isBuild) return;
         await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
         await StartOnceAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    // OpenTelemetry may have begun to listen only after the node had started.
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        Running?.Metrics.BeginAtZero();
+        return Task.CompletedTask;
+    }
 
     // It does not drain yet: requests that the application still serves may wait for their workflows.
     public Task StoppingAsync(CancellationToken cancellationToken)

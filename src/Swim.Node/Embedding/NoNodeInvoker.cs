@@ -1,0 +1,27 @@
+using Grpc.Core;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Fails each call as if no node listened. During a build, the node's port may be that of the running application.</summary>
+internal sealed class NoNodeInvoker : CallInvoker
+{
+    private const string Advice = "The build runs this application to write its OpenAPI document, and starts no node. "
+        + "If the start of the application waits for this call, move the call into a BackgroundService.";
+
+    public override TResponse BlockingUnaryCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw Unavailable();
+
+    public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw Unavailable();
+
+    public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw Unavailable();
+
+    public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options) => throw Unavailable();
+
+    public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, string? host, CallOptions options) => throw Unavailable();
+
+    private static RpcException Unavailable() => new(new Status(StatusCode.Unavailable, Advice));
+}
