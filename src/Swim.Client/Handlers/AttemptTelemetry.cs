@@ -9,6 +9,9 @@ internal sealed class AttemptTelemetry : IDisposable
 {
     public const string Name = "Swim";
 
+    private static readonly double[] Bounds =
+        [0.001, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400, 259_200, 604_800];
+
     private readonly ActivitySource _source = new(Name);
     private readonly Histogram<double> _duration;
     private readonly UpDownCounter<long> _running;
@@ -16,7 +19,7 @@ internal sealed class AttemptTelemetry : IDisposable
     public AttemptTelemetry(IMeterFactory meters)
     {
         var meter = meters.Create(Name);
-        var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.01, 0.05, 0.1, 0.5, 1, 5, 30, 300, 3_600] };
+        var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = Bounds };
         _duration = meter.CreateHistogram("swim.handler.duration", "s", "How long attempts took.", advice: advice);
         _running = meter.CreateUpDownCounter<long>("swim.handler.running", "{attempt}", "Attempts that run.");
     }

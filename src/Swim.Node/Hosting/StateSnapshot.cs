@@ -33,6 +33,9 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// <summary>Attempts of this node's workers.</summary>
     public int WorkerAttempts { get; init; }
 
+    /// <summary>The slots of those workers that take tasks, over all pools.</summary>
+    public long WorkerSlots { get; init; }
+
     /// <summary>All attempts here: those of built-in tools and those of workers.</summary>
     public int TasksRunning => SlotsBusy + WorkerAttempts;
 
@@ -132,6 +135,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
         TasksQueued = replica.BacklogCount,
         TasksUnserved = replica.UnservedCount,
         WorkerAttempts = scheduler.WorkerAttempts,
+        WorkerSlots = scheduler.WorkerGroups.Sum(static group => (long)group.Slots),
         OnOtherRings = replica.OnOtherRings.Count,
         RingsAlone = replica.Keeper.RoundsAlone,
         HeldBytes = replica.HeldBytes,

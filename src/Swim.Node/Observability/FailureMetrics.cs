@@ -9,11 +9,11 @@ internal sealed class FailureMetrics(Meter meter)
 {
     private const string Other = "other";
 
-    private readonly Histogram<double> _stages = meter.CreateHistogram<double>(
-        "swim_stage_seconds", description: "Duration of stages, by their ID.");
+    private readonly Histogram<double> _stages = Durations.Create(
+        meter, "swim_stage_seconds", "Duration of stages, by their ID.");
 
-    private readonly Histogram<double> _workflows = meter.CreateHistogram<double>(
-        "swim_workflow_seconds", description: "Duration of workflows, by the length of their longest chain of stages or tasks.");
+    private readonly Histogram<double> _workflows = Durations.Create(
+        meter, "swim_workflow_seconds", "Duration of workflows, by the length of their longest chain of stages or tasks.");
 
     private readonly Counter<long> _failures = meter.CreateCounter<long>(
         "swim_task_failures_total", description: "Attempts that failed, by tool and error code.");

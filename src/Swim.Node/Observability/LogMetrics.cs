@@ -21,8 +21,8 @@ internal sealed class LogMetrics
     {
         _records = meter.CreateCounter<long>("swim_log_records_total", description: "Log records written to disk.");
         _bytes = meter.CreateCounter<long>("swim_log_written_bytes_total", description: "Bytes of log records written to disk.");
-        _flush = meter.CreateHistogram<double>("swim_log_flush_seconds", description: "Time to write and sync a batch of records.");
-        _sync = meter.CreateHistogram<double>("swim_disk_sync_seconds", description: "Time of the disk to sync a file.");
+        _flush = Durations.Create(meter, "swim_log_flush_seconds", "Time to write and sync a batch of records.");
+        _sync = Durations.Create(meter, "swim_disk_sync_seconds", "Time of the disk to sync a file.");
         _checkpoints = meter.CreateCounter<long>("swim_checkpoints_total", description: "Checkpoints that ended, by result.");
         _damaged =
             meter.CreateCounter<long>("swim_damaged_buckets_total", description: "Damaged buckets found in the checkpoint at start.");

@@ -12,7 +12,7 @@ internal sealed class MetricSeries(Instrument instrument)
     public const int SeriesMax = 256;
 
     private const int LabelsMax = 2;
-    private static readonly double[] Bounds = [.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10, 30, 60];
+    private static readonly double[] Bounds = Durations.Bounds;
     private readonly bool _isHistogram = instrument.GetType().GetGenericTypeDefinition() == typeof(Histogram<>);
     private readonly bool _isSum = instrument.GetType().GetGenericTypeDefinition() == typeof(Counter<>);
     private readonly Lock _gate = new();

@@ -10,18 +10,21 @@ internal static class NodeSpans
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    /// <summary>True where somebody listens. A node asks when it starts.</summary>
+    /// <summary>True where somebody listens.</summary>
     public static bool AreWanted => Source.HasListeners();
 
     public static void Record(SpanEnded ended)
     {
+        if (!AreWanted) return;
         var isAttempt = ended.Task.Length > 0;
         var (name, start) = (isAttempt ? ended.Name : $"workflow {ended.Name}", TimeOf(ended.StartedUnixMs));
-        using var span = Source.StartActivity(name, ActivityKind.Internal, ParentOf(ended), startTime: start);
+        using var span = Start(name, ended, start);
         if (span is null) return;
         span.SetTag("swim.workflow.id", ended.Workflow.ToString());
         span.SetEndTime(TimeOf(Math.Max(ended.StartedUnixMs, ended.EndedUnixMs)).UtcDateTime);
         if (isAttempt) span.SetTag("swim.task", ended.Task).SetTag("swim.attempt", ended.Attempt).SetTag("swim.node", $"{ended.Executor}");
+        // The span of a handler has this too. It knows only the last part of the task's path.
+        if (isAttempt) span.SetTag("swim.task.id", ended.Task[(ended.Task.LastIndexOf('/') + 1)..]);
         if (ended.Failure is { Code.Length: > 0 } failure)
             span.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
     }
@@ -30,10 +33,10 @@ internal static class NodeSpans
     private static DateTimeOffset TimeOf(long unixMs) =>
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
-    // Without a trace of the submitter, the ID of the workflow is that of the trace.
-    private static ActivityContext ParentOf(SpanEnded ended) =>
+    // Without a trace of the submitter, the ID of the workflow is that of the trace. So a ratio keeps all its spans, or none.
+    private static Activity? Start(string name, SpanEnded ended, DateTimeOffset start) =>
         ended.Trace.Split(' ', 2) is var parts
         && ActivityContext.TryParse(parts[0], parts.ElementAtOrDefault(1), isRemote: true, out var parent)
-            ? parent
-            : new ActivityContext(ActivityTraceId.CreateFromString(ended.Workflow.ToString()), default, ActivityTraceFlags.Recorded);
+            ? Source.StartActivity(name, ActivityKind.Internal, parent, startTime: start)
+            : RootSpans.Start(Source, name, ActivityTraceId.CreateFromString(ended.Workflow.ToString()), start);
 }

@@ -10,10 +10,12 @@ internal sealed class TaskMetrics(Meter meter)
 {
     private const string Busy = nameof(Busy);
     private const string OtherTool = "other";
-    private readonly Histogram<double> _submits = meter.CreateHistogram<double>("swim_submit_seconds", description: "Time from a submission to its answer, by acknowledgement level.");
+    private readonly Histogram<double> _submits =
+        Durations.Create(meter, "swim_submit_seconds", "Time from a submission to its answer, by acknowledgement level.");
     private readonly Counter<long> _refusals = meter.CreateCounter<long>("swim_refusals_total", description: "Valid requests that were rejected, by reason.");
     private readonly Counter<long> _claims = meter.CreateCounter<long>("swim_claims_total", description: "Attempts that this node assigned to executors.");
-    private readonly Histogram<double> _queue = meter.CreateHistogram<double>("swim_task_queue_seconds", description: "Time that ready tasks waited for a slot.");
+    private readonly Histogram<double> _queue =
+        Durations.Create(meter, "swim_task_queue_seconds", "Time that ready tasks waited for a slot.");
     private readonly Counter<long> _retries = meter.CreateCounter<long>("swim_task_retries_total", description: "Failed attempts that are retried, planned here.");
     private readonly Counter<long> _lost = meter.CreateCounter<long>("swim_attempts_lost_total", description: "Attempts lost with their executor, planned here.");
     private readonly Counter<long> _stolen =
@@ -24,7 +26,8 @@ internal sealed class TaskMetrics(Meter meter)
     private readonly Counter<long> _workflowsEnded = meter.CreateCounter<long>("swim_workflows_ended_total", description: "Workflows that ended while this node planned them, by state.");
     private readonly Counter<long> _started = meter.CreateCounter<long>("swim_tasks_started_total", description: "Attempts started on this node.");
     private readonly Counter<long> _ended = meter.CreateCounter<long>("swim_tasks_ended_total", description: "Attempts ended on this node, by outcome and tool.");
-    private readonly Histogram<double> _run = meter.CreateHistogram<double>("swim_task_run_seconds", description: "Duration of attempts, by outcome and tool.");
+    private readonly Histogram<double> _run =
+        Durations.Create(meter, "swim_task_run_seconds", "Duration of attempts, by outcome and tool.");
 
     private readonly FailureMetrics _failures = new(meter);
 

@@ -177,7 +177,9 @@ public sealed class NodeHost : IAsyncDisposable
         _channels.Tls = _security?.Tls;
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
         var incidents = new Incidents(_disk, _log.Limits);
-        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders, TellsOfSpans = NodeSpans.AreWanted };
+        // In an application, OpenTelemetry begins to listen only after the node has started.
+        var mayBeTraced = _loggers is not null || NodeSpans.AreWanted;
+        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders, TellsOfSpans = mayBeTraced };
         settings = OriginMembers.Recall(_disk, identity, settings);
         var replica = new ReplicaCore(settings, NewPrng());
         var scheduler = new SchedulerCore(_options.Slots) { HasWorkerBreakers = _options.WorkerBreaker };

@@ -9,12 +9,13 @@ namespace Swim.Node.Api.Pages;
 internal sealed class MembershipGauges
 {
     private readonly Func<NodeParts?> _parts;
-    private volatile MembershipSnapshot? _look;
+    private readonly RecentSnapshot<MembershipSnapshot?> _look;
 
     /// <summary>Of the node of which <paramref name="parts"/> gives the parts once it has begun.</summary>
     public MembershipGauges(Meter meter, Func<NodeParts?> parts)
     {
         _parts = parts;
+        _look = new(() => parts()?.Membership.LookAsync(static (core, _) => core.Look), TimeProvider.System);
         meter.CreateObservableGauge("swim_members", Members, "{member}", "Members, as this node sees them, by state.");
         meter.CreateObservableCounter("swim_membership_rejects_total", Rejects, "{reject}", "Rejected membership input, by reason.");
         meter.CreateObservableGauge("swim_health_score", () => OfLook(static look => look.HealthScore), "1", "How unreliable this node considers itself: 0 (healthy) to 8.");
@@ -33,19 +34,7 @@ internal sealed class MembershipGauges
     }
 
     /// <summary>Looks into the membership loop for the scrape to come.</summary>
-    public async Task LookAsync(TimeSpan patience)
-    {
-        _look = null;
-        if (_parts() is not { } parts) return;
-        try
-        {
-            _look = await parts.Membership.LookAsync(static (core, _) => core.Look).WaitAsync(patience).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            // The missing gauges say it.
-        }
-    }
+    public Task LookAsync() => _look.RefreshAsync();
 
     private IEnumerable<Measurement<long>> Members()
     {
@@ -63,7 +52,7 @@ internal sealed class MembershipGauges
             name, () => _parts() is { } parts ? side(parts.Membership.Packets).Select(count => NodeMetrics.Labelled(read(count), "kind", count.Kind.ToString())) : [], unit, description);
 
     private IEnumerable<Measurement<T>> OfLook<T>(Func<MembershipSnapshot, T> read)
-        where T : struct => _look is { } look ? [new(read(look))] : [];
+        where T : struct => _look.Read() is { } look ? [new(read(look))] : [];
 
     private IEnumerable<Measurement<long>> OfParts(Func<NodeParts, long> read) => _parts() is { } parts ? [new(read(parts))] : [];
 }

@@ -31,7 +31,7 @@ internal sealed class MetricsPage : IDisposable
         new("GetMetrics", Audience.Users, Role.Read),
         ScrapeAsync);
 
-    /// <summary>The page as it is now. One at a time: a second would take away what the first has looked up.</summary>
+    /// <summary>The page as it is now. One at a time, so that many requests do not fill the queues of the loops.</summary>
     public async Task<string> WriteAsync(CancellationToken cancellation)
     {
         await _turn.WaitAsync(cancellation).ConfigureAwait(false);

@@ -9,15 +9,15 @@ namespace Swim.Node.Api.Pages;
 /// <summary>What a scrape reads off the node: its members and its state, each as it is at that moment.</summary>
 internal sealed class NodeGauges
 {
-    private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(2);
     private readonly Func<NodeParts?> _parts;
     private readonly MembershipGauges _membership;
-    private volatile StateSnapshot? _look;
+    private readonly RecentSnapshot<StateSnapshot> _look;
 
     /// <summary>Of the node of which <paramref name="parts"/> gives the parts once it has begun.</summary>
     public NodeGauges(Meter meter, Func<NodeParts?> parts, int slots)
     {
         _parts = parts;
+        _look = new(() => parts()?.State.LookAsync(), TimeProvider.System);
         _membership = new MembershipGauges(meter, parts);
         meter.CreateObservableGauge("swim_ready", () => _parts() is { IsReady: true } ? 1 : 0, description: "1 while the node has joined, its clock is correct and its disk is not full.");
         meter.CreateObservableGauge("swim_open", () => OfParts(static parts => Openness.IsOpen(parts.Options) ? 1 : 0),
@@ -28,13 +28,15 @@ internal sealed class NodeGauges
         meter.CreateObservableCounter("swim_cells_rejected_total", RejectedCells, description: "Rejected cells and frames of other nodes, by reason.");
         meter.CreateObservableCounter("swim_repair_unexplained_total", UnexplainedRepairs, description: "Buckets that differed although both nodes had seen the same writes.");
         OfState(meter, "swim_frames_held", static look => look.FramesHeld, "Frames held back until this node's clock has reached their timestamps.");
-        meter.CreateObservableGauge("swim_clock_off_seconds", () => _look is { } look ? [new Measurement<double>(look.ClockOffMs / 1_000.0)] : Enumerable.Empty<Measurement<double>>(), description: "Clock skew while it is too large: positive if this node's clock is ahead, negative if behind; otherwise 0.");
+        meter.CreateObservableGauge("swim_clock_off_seconds", ClockSkew,
+            description: "Clock skew while it is too large: positive if this node's clock is ahead, negative if behind; otherwise 0.");
         OfState(
             meter, "swim_stamps_ahead_seconds", static look => look.StampsAheadMs / 1_000, "How far this node's timestamps are in the future.");
         OfState(meter, "swim_clock_refused_by", static look => look.ClockRefusedBy, "Members that rejected this node's timestamps in the last minute.");
         OfState(meter, "swim_slots_busy", static look => look.SlotsBusy, "Tasks running here.");
         OfState(
             meter, "swim_worker_attempts", static look => look.WorkerAttempts, "Tasks running in the handlers and workers of this node.");
+        OfState(meter, "swim_worker_slots", static look => look.WorkerSlots, "Slots that the handlers and workers of this node offer.");
         OfState(meter, "swim_draining", static look => look.IsDraining ? 1 : 0, "1 while the node accepts no new tasks.");
         OfState(meter, "swim_tasks_waiting", static look => look.TasksWaiting, "Tasks planned here that wait for a free slot.");
         OfState(meter, "swim_tasks_queued", static look => look.TasksQueued, "Tasks planned here that have not started, ready or not.");
@@ -78,21 +80,8 @@ internal sealed class NodeGauges
         AddHistory(meter);
     }
 
-    /// <summary>Looks into both loops for the scrape to come. One that does not answer in 2 s leaves its gauges out: an old value would lie.</summary>
-    public async Task LookAsync()
-    {
-        await _membership.LookAsync(LookPatience).ConfigureAwait(false);
-        _look = null;
-        if (_parts() is not { } parts) return;
-        try
-        {
-            _look = await parts.State.LookAsync().WaitAsync(LookPatience).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            // The missing gauges say it.
-        }
-    }
+    /// <summary>Looks into both loops for the scrape to come.</summary>
+    public Task LookAsync() => Task.WhenAll(_membership.LookAsync(), _look.RefreshAsync());
 
     private void AddHistory(Meter meter)
     {
@@ -115,19 +104,21 @@ internal sealed class NodeGauges
         NodeMetrics.Labelled(parts.Membership.InputsWaiting, "loop", "membership"),
     ];
 
-    private IEnumerable<Measurement<long>> RejectedCells() => _look is not { } look ? [] :
+    private IEnumerable<Measurement<long>> RejectedCells() => _look.Read() is not { } look ? [] :
     [
         NodeMetrics.Labelled(look.CellsMalformed, "reason", "malformed"),
         NodeMetrics.Labelled(look.FramesTooFarAhead, "reason", "too_far_ahead"),
         NodeMetrics.Labelled(look.FramesWithoutRoom, "reason", "no_room"),
     ];
 
+    private IEnumerable<Measurement<double>> ClockSkew() => _look.Read() is { } look ? [new(look.ClockOffMs / 1_000.0)] : [];
+
     private IEnumerable<Measurement<long>> UnexplainedRepairs() => OfLook(static look => look.RepairsUnexplained);
 
-    private IEnumerable<Measurement<long>> OfLook(Func<StateSnapshot, long> read) => _look is { } look ? [new(read(look))] : [];
+    private IEnumerable<Measurement<long>> OfLook(Func<StateSnapshot, long> read) => _look.Read() is { } look ? [new(read(look))] : [];
 
     private IEnumerable<Measurement<long>> OfParts(Func<NodeParts, long> read) => _parts() is { } parts ? [new(read(parts))] : [];
 
     private void OfState(Meter meter, string name, Func<StateSnapshot, long> read, string description) =>
-        meter.CreateObservableGauge(name, () => _look is { } look ? [new Measurement<long>(read(look))] : Enumerable.Empty<Measurement<long>>(), description: description);
+        meter.CreateObservableGauge(name, () => OfLook(read), description: description);
 }
