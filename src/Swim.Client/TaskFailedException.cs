@@ -14,6 +14,8 @@ public sealed class TaskFailedException(string code, string message, Exception? 
     /// <summary>False: no further attempt is made, however many are allowed. Default true.</summary>
     public bool Retryable { get; init; } = true;
 
-    /// <summary>The shortest wait before the next attempt, up to the task's longest backoff. Default: as its retry policy says.</summary>
+    /// <summary>
+    /// The shortest wait before the next attempt, up to 366 days. It may exceed the longest backoff. Default: as the retry policy says.
+    /// </summary>
     public TimeSpan RetryAfter { get; init; }
 }

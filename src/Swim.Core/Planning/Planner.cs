@@ -278,6 +278,9 @@ internal sealed class Planner
     private TimeSpan RetryWaitOf(TaskDefinition task, TaskStatus status)
     {
         var longestMs = (long)(status.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
+        // A handler may have asked for more than the longest backoff, which can even be zero.
+        if (task.Need.IsForHandler && status.Detail.Failure.Retryable)
+            longestMs = Math.Max(longestMs, (long)_call.Settings.SleepMax.TotalMilliseconds);
         return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
     }
 

@@ -83,7 +83,10 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.Stops(task)) return null;
         if (task.Retry.IsFinal(report.Outcome.Failure.Code)) return null;
         var key = task.Retry.JitterPercent == 0 ? 0 : TaskKeys.Of(cells, task.Index, report.Attempt.Generation);
-        return task.Retry.WaitAfter(failures, (long)report.Outcome.Failure.RetryAfter.TotalMilliseconds, key);
+        var asked = new TimeSpan(Math.Min(report.Outcome.Failure.RetryAfter.Ticks, WorkflowLimits.RetryAfterMax.Ticks));
+        var capped = task.Retry.WaitAfter(failures, (long)asked.TotalMilliseconds, key);
+        // The cap keeps a foreign server from parking a task. A handler is the user's own code.
+        return task.Need.IsForHandler && asked > capped ? asked : capped;
     }
 
     // What the attempt was given is found by its token.

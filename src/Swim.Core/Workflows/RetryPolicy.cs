@@ -5,7 +5,7 @@ namespace Swim.Core.Workflows;
 /// <summary>Retries of a task after a failure its tool reported, or a timeout. Lost attempts do not count.</summary>
 /// <param name="MaxAttempts">Failures after which the task is FAILED; 1 (the default) means no retry, 0 leaves it to the handler.</param>
 /// <param name="Backoff">Wait before the first retry.</param>
-/// <param name="MaxBackoff">The wait never exceeds this.</param>
+/// <param name="MaxBackoff">The wait exceeds this only where a handler asks for more.</param>
 public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan MaxBackoff)
 {
     /// <summary>How the wait grows.</summary>

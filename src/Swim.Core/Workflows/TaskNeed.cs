@@ -16,6 +16,9 @@ public sealed record TaskNeed(string Tool, string Capabilities = "")
     /// <summary>True where a worker runs it; false for the tools of the nodes themselves.</summary>
     public bool IsForWorker { get; } = WorkerTool.Is(Tool);
 
+    /// <summary>True where the user's own code runs the task, and not a built-in tool or an MCP server.</summary>
+    internal bool IsForHandler => IsForWorker && !WorkerTool.IsMcp(Tool);
+
     /// <summary>The language level that its node must understand, beyond that of the tool.</summary>
     internal int Level { get; init; }
 

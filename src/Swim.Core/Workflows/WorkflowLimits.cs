@@ -48,6 +48,9 @@ public static class WorkflowLimits
     /// <summary>Longest wait before a retry: 1 day.</summary>
     public static readonly TimeSpan BackoffMax = TimeSpan.FromDays(1);
 
+    /// <summary>The longest wait that a handler can ask for before its next attempt.</summary>
+    internal static readonly TimeSpan RetryAfterMax = TimeSpan.FromDays(366);
+
     /// <summary>Longest wait of <c>wait_for</c>, and longest <c>timeout</c> of a workflow: 3,650 days.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromDays(3_650);
 }

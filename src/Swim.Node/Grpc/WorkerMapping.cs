@@ -109,7 +109,10 @@ internal static class WorkerMapping
     private static ToolOutcome OutcomeOf(V1.AttemptFailure failure) => ToolOutcome.Failed(
         failure.Code.Length == 0
             ? "TASK_FAILED"
-            : failure.Code, failure.Message, !failure.Permanent, TimeOf(Math.Max(0, failure.RetryAfterMs)));
+            : failure.Code, failure.Message, !failure.Permanent, RetryAfterOf(failure));
+
+    private static TimeSpan RetryAfterOf(V1.AttemptFailure failure) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(failure.RetryAfterMs, 0, (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));
 
     private static ToolOutcome OutcomeOf(string json) =>
         JsonDocumentReader.Read(Encoding.UTF8.GetBytes(json.Length == 0 ? "null" : json)).TryGet(out var root, out var error)

@@ -38,6 +38,26 @@ public sealed class McpRefusalTests
         Assert.Equal((1, 0), (cluster.Logged(1313, $"{status}"), cluster.Logged(1311)));
     }
 
+    [Fact]
+    public async Task A_server_cannot_ask_for_more_than_the_longest_backoff()
+    {
+        await using var mock = await StartAsync();
+        var calls = new ConcurrentQueue<long>();
+        mock.Tools = Tool("t");
+        mock.OnCall = (http, _) =>
+        {
+            var answer = RefuseFirst(http, calls, 429);
+            http.Response.Headers.RetryAfter = "86400";
+            return Task.FromResult(answer);
+        };
+        await using var cluster = await mock.ConnectAsync();
+
+        var retried = await cluster.RunAsync("mcp/s:t", "arguments: {}, retry: { max_attempts: 2, backoff_ms: 1, max_backoff_ms: 50 }");
+
+        Assert.Null(retried.Error);
+        Assert.Equal(2, calls.Count);
+    }
+
     [Theory]
     [InlineData(404)]
     [InlineData(400)]

@@ -206,5 +206,5 @@ internal static class AttemptCodec
     private static long RetryAfterMs(AttemptOutcome outcome) => Math.Max(0, (long)outcome.Failure.RetryAfter.TotalMilliseconds);
 
     private static TimeSpan ReadWait(ref MessagePackReader reader) =>
-        TimeSpan.FromMilliseconds(Math.Min(reader.ReadCount(long.MaxValue), int.MaxValue));
+        TimeSpan.FromMilliseconds(Math.Min(reader.ReadCount(long.MaxValue), (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));
 }
