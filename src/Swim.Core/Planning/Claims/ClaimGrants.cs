@@ -85,26 +85,26 @@ internal sealed class ClaimGrants(
         if (HoldsBack(cells, task) || WaitsForLarge(cells, task) || (next.NeedsVotes && !MayAskForVotes(next))) return null;
         var terms = new TaskTerms(cells, task, call.Now);
         if (terms.Failure == FlowCodes.NotHereYet || Generations.LacksKey(cells, task, generation)) Pause(cells, task, Agenda.Patience);
-        else if (terms.Failure is null && !waiting.Breakers.Lets(terms)) WaitForBreaker(terms);
+        else if (terms.Failure is null && !waiting.Breakers.Lets(terms, number)) WaitForBreaker(terms, number);
         else if (terms.Failure is null && !waiting.Gates.Lets(cells, terms, generation, number)) waiting.Queue.Leave(terms.Ref);
         else return terms;
         return null;
     }
 
     // Asked when it enters the queue and again at its turn, or queued tasks would still fail. It must hold no key that others need.
-    private void WaitForBreaker(TaskTerms terms)
+    private void WaitForBreaker(TaskTerms terms, int attempt)
     {
         waiting.Leave(terms.Ref);
         majority.Forget(terms.Ref.Workflow, terms.Ref.Task);
-        waiting.Breakers.Hold(terms);
+        waiting.Breakers.Hold(terms, attempt);
     }
 
     // Who learns from the end of the attempt; null for nobody.
     private Action<AttemptHealth>? LearnersOf(NextAttempt next, SlotSource slot)
     {
-        var (cells, task, _, _) = next;
+        var (cells, task, _, number) = next;
         if (cells.Level < LanguageLevel.OfFailures) return null;
-        var learners = task.Scheduling.Breaker is null ? null : waiting.Breakers.OnClaimed(new TaskTerms(cells, task, call.Now));
+        var learners = task.Scheduling.Breaker is null ? null : waiting.Breakers.OnClaimed(new TaskTerms(cells, task, call.Now), number);
         if (task.Scheduling.Limits.Any(static limit => limit.IsAdaptive))
             learners += health => waiting.Gates.OnEnded(new TaskRef(cells.Id, task.Index), health);
         if (task.Scheduling.Placement.Strategy != Strategy.Learned) return learners;

@@ -15,17 +15,24 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<BreakerName, Entry> _all = [];
-    private readonly Dictionary<TaskRef, (Entry Entry, LinkedListNode<TaskRef> Place)> _held = [];
+    private readonly Dictionary<TaskRef, (Entry Entry, HeldTask Place)> _held = [];
+
+    /// <summary>The times at which tasks that are held back become probes.</summary>
+    public IEnumerable<long> ProbeTicks => _all.Values.Where(static entry => entry.Waiting.Count > 0)
+        .Select(static entry => entry.Breaker.ProbeTicks(entry.Waiting.First!.IsRetry));
+
+    /// <summary>The tasks that are held back.</summary>
+    public IEnumerable<TaskRef> Held => _held.Keys;
 
     /// <summary>True where the task may go on. If not, it is looked at again once it may.</summary>
-    public bool Lets(TaskTerms terms) => Find(terms.Breaker)?.Breaker.Lets(call.Now) != false;
+    public bool Lets(TaskTerms terms, int attempt) => Find(terms.Breaker)?.Breaker.Lets(call.Now, isRetry: attempt > 1) != false;
 
     /// <summary>The task waits for its breaker, and holds nothing else.</summary>
-    public void Hold(TaskTerms terms)
+    public void Hold(TaskTerms terms, int attempt)
     {
         var entry = Find(terms.Breaker)!;
         Leave(terms.Ref);
-        _held[terms.Ref] = (entry, entry.Waiting.AddLast(terms.Ref));
+        _held[terms.Ref] = (entry, entry.Waiting.Add(terms.Ref, attempt));
     }
 
     public void Leave(TaskRef task)
@@ -40,7 +47,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
     }
 
     /// <summary>An attempt is claimed. Gives who is to be told of its end; null without a breaker.</summary>
-    public Action<AttemptHealth>? OnClaimed(TaskTerms terms)
+    public Action<AttemptHealth>? OnClaimed(TaskTerms terms, int attempt)
     {
         if (Find(terms.Breaker) is not { } first) return null;
         var era = first.Breaker.OnClaimed(call.Now);
@@ -48,7 +55,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         {
             // An attempt that hangs may outlast its breaker, and must open the next.
             if (Find(first.Name) is not { } entry) return;
-            entry.Breaker.OnEnded(call.Now, entry == first ? era : 0, health);
+            entry.Breaker.OnEnded(call.Now, entry == first ? era : 0, health, isRetry: attempt > 1);
             Wake(entry);
         };
     }
@@ -57,7 +64,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
     public string? WhyHeld(TaskRef task) => !_held.TryGetValue(task, out var held) ? null : held.Entry switch
     {
         { Breaker.State: BreakerState.Open } open =>
-            $"the circuit breaker '{open.Name.Rule.Category}', which is open for {(long)open.Breaker.Left(call.Now).TotalSeconds} s more.",
+            $"the circuit breaker '{open.Name.Rule.Category}', which is open for {SecondsLeft(open.Breaker, held.Place)} s more.",
         var probing => $"the circuit breaker '{probing.Name.Rule.Category}', which is half-open: one attempt goes at a time.",
     };
 
@@ -75,12 +82,21 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         }
     }
 
+    private long SecondsLeft(Breaker breaker, HeldTask task) =>
+        Math.Max(0, breaker.ProbeTicks(task.IsRetry) - call.Now.Ticks) / TimeSpan.TicksPerSecond;
+
+    private void OnMoved(BreakerName name, BreakerState state)
+    {
+        if (state == BreakerState.Open) _all[name].Waiting.OnOpened();
+        call.Outbox.Notify(new BreakerMoved(name.Namespace, name.Rule.Category, state));
+    }
+
     private Entry? Find(BreakerName? name)
     {
         if (name is null) return null;
         if (!_all.TryGetValue(name, out var entry) && _all.Count < CountMax)
         {
-            var breaker = new Breaker(name.Rule, state => call.Outbox.Notify(new BreakerMoved(name.Namespace, name.Rule.Category, state)));
+            var breaker = new Breaker(name.Rule, state => OnMoved(name, state));
             _all[name] = entry = new Entry(name, breaker);
         }
 
@@ -92,8 +108,9 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
     private void Wake(Entry entry)
     {
         entry.UsedTicks = call.Now.Ticks;
-        while (entry.Waiting.First is { Value: var task } && entry.Breaker.Lets(call.Now))
+        while (entry.Waiting.First is { } first && entry.Breaker.Lets(call.Now, first.IsRetry))
         {
+            var task = (entry.Breaker.State == BreakerState.Closed ? first : entry.Waiting.NextProbe).Task;
             Leave(task);
             retries.Add(task, TimeSpan.Zero);
             if (entry.Breaker.State != BreakerState.Closed) return;
@@ -106,7 +123,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
 
         public Breaker Breaker => breaker;
 
-        public LinkedList<TaskRef> Waiting { get; } = [];
+        public ProbeQueue Waiting { get; } = new();
 
         public long UsedTicks { get; set; }
     }
