@@ -36,7 +36,7 @@ internal sealed class CommandParts
         Changes = new WorkflowChanges(call, store, writes, Finder, _writesAwaited, parts.Due);
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks);
-        Schedules = new ScheduleClock(call, store, writes, parts.Duties, _relay.AskForPart);
+        Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, _relay.AskForPart);
         ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
         Backups = new BackupServer(call, store, replicator);
         var history = new SealedCommands(call, replicator.Loads);

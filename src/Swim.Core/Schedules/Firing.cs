@@ -1,3 +1,4 @@
+using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -26,6 +27,9 @@ internal sealed class Firing(
     private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
     private long _version = schedule.Cells.Version;
     private WorkflowId _last = schedule.Progress.Run;
+
+    /// <summary>False for a tool that needs a worker and has none.</summary>
+    public required Predicate<string> IsServed { get; init; }
 
     // Somebody may have paused or replaced it meanwhile.
     private bool IsCurrent => store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
@@ -72,7 +76,7 @@ internal sealed class Firing(
         else if (IsUnreadable(reply)) PassOver(run, reply);
         else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || call.IsDiskFull))
             done($"The last run cannot be seen. {refusal.Message}");
-        else if (reply is Shown { View.State: var shown } && !shown.IsTerminal()) OnOverlap(run);
+        else if (reply is Shown { View: var view } shown && !view.State.IsTerminal()) OnOpen(run, shown);
         else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
         else PassOver(run, reply);
     }
@@ -92,10 +96,30 @@ internal sealed class Firing(
         LookAtNext();
     }
 
-    private void OnOverlap(WorkflowId open)
+    // A run of an earlier version may wait for a handler that went with that version. It stays, but must not hold the schedule for ever.
+    // While the present version has no workers either, they may all be restarting.
+    private void OnOpen(WorkflowId run, Shown shown)
+    {
+        var isInLine = due.IsInLine || (!IsTriggered(run) && schedule.IsCatchingUp(due, shown.View.CreatedUnixMs));
+        var mustCancel = _overlap == OverlapPolicy.CancelRunning && !isInLine && shown.View.State != WorkflowState.RollingBack;
+        if (mustCancel || !IsOfEarlierVersion(run) || !schedule.Stored.Tools.All(IsServed.Invoke)) OnOverlap(run, isInLine);
+        else new StrandedRunCheck(ask, _namespace, IsServed, OnChecked).LookAt(run);
+
+        void OnChecked(bool isStranded)
+        {
+            if (!IsCurrent) done(null);
+            else if (call.IsDiskFull) done(DiskFull.CannotSay.Message);
+            else if (isStranded) PassOver(run, shown);
+            else OnOverlap(run, isInLine);
+        }
+    }
+
+    private bool IsOfEarlierVersion(WorkflowId run) => schedule.Submission(_tick) is { } own && own.Id.Content != run.Content;
+
+    private void OnOverlap(WorkflowId open, bool isInLine)
     {
         if (!IsTriggered(open)) _last = open;
-        if (due.IsInLine || _overlap == OverlapPolicy.Queue) WaitFor(open);
+        if (isInLine || _overlap == OverlapPolicy.Queue) WaitFor(open);
         else if (_overlap == OverlapPolicy.Skip) Finish(null);
         else ask(new CancelCommand(_namespace, open), _ => WaitFor(open));
     }

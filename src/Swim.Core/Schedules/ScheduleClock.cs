@@ -2,15 +2,17 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
+using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Schedules;
 
 /// <summary>
 /// Fires the schedules that this node plans. The others cost nothing until it takes them over. Design: docs/internals/execution.md.
 /// </summary>
-internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Asking ask)
+internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Offers offers, Asking ask)
 {
     // Ticks under way. One with a large document counts as several.
     private const int FiringMax = 512;
@@ -29,6 +31,10 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
 
     /// <summary>When it next looks at one, in milliseconds since 1970.</summary>
     public long NextMs => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.AtMs;
+
+    /// <summary>The same without the ticks that are due already and wait.</summary>
+    public long NextTickMs => _ordered.Where(one => _entries[one.Id].Problem is null).Select(static one => one.AtMs)
+        .FirstOrDefault(long.MaxValue);
 
     public static bool Has(WorkflowId id) => id.Content == ScheduleCommand.Content;
 
@@ -59,7 +65,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         if (_jumps.Take(call.Now) < -HybridLogicalClock.HoldAheadMs) _entries.Keys.ToList().ForEach(Note);
         for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
         {
-            if (IsOfOthers(id)) _ofOthers.Add(id);
+            if (IsOfOthers(id)) LeaveToOthers(id);
             else if (ScheduleState.Of(call, store, id) is { } schedule) Look(id, _entries[id], schedule);
             else _entries.Remove(id);
         }
@@ -74,10 +80,22 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
 
     private bool IsOfOthers(WorkflowId id) => !duties.Plans(id) && store.Find(id) is not null;
 
+    private void LeaveToOthers(WorkflowId id)
+    {
+        _ofOthers.Add(id);
+        _entries[id].PlannedSinceMs = null;
+    }
+
+    private bool IsServed(string tool) =>
+        !WorkerTool.Is(tool) || offers.Directory.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Has(tool));
+
     private void Look(WorkflowId id, Entry entry, ScheduleState schedule)
     {
         using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
         var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
+        entry.PlannedSinceMs = Math.Min(entry.PlannedSinceMs ?? long.MaxValue, call.Now.WallMs);
+        // A tick that passed before this node took over was missed, however short the stop was.
+        if (schedule.Stored.Timing.CatchUp == CatchUpPolicy.All && due.AtMs < entry.PlannedSinceMs) due = due with { IsInLine = true };
         if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
         // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
         else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
@@ -88,13 +106,16 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     {
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
         (entry.IsFiring, _firing) = (true, _firing + weight);
-        new Firing(call, store, writes, ask, schedule, due, problem =>
+        if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = call.Now.WallMs;
+        new Firing(call, store, writes, ask, schedule, due, OnDone) { IsServed = IsServed }.Begin();
+
+        void OnDone(string? problem)
         {
             (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
-            // One that waits for long is looked at less often.
-            Set(id, entry,
-                problem is null ? 0 : call.Now.WallMs + Math.Clamp((call.Now.WallMs - due.AtMs) / 10, AgainMs / 2, 10 * AgainMs));
-        }).Begin();
+            // One that waits for long is looked at less often. Its age must not count, or a short period would never be caught up.
+            var againMs = Math.Clamp((call.Now.WallMs - entry.TriedSinceMs) / 10, AgainMs / 2, 10 * AgainMs);
+            Set(id, entry, problem is null ? 0 : call.Now.WallMs + againMs);
+        }
     }
 
     private Entry Set(WorkflowId id, Entry entry, long atMs)
@@ -107,6 +128,12 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
     private sealed class Entry
     {
         public long AtMs { get; set; }
+
+        /// <summary>Since when this node has fired it without a break.</summary>
+        public long? PlannedSinceMs { get; set; }
+
+        /// <summary>When the tick that is in turn was first tried.</summary>
+        public long TriedSinceMs { get; set; }
 
         public bool IsFiring { get; set; }
 

@@ -17,6 +17,9 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     /// <summary>A tick that is later than this after its longest jitter was missed. A takeover is quicker.</summary>
     public const long LateMs = 30_000;
 
+    // A tick that need not wait has its run within this time after its jitter.
+    private const long PromptMs = 1_000;
+
     // So many ticks are looked at one by one for their jitter. Of a tick each second with a jitter of an hour, about 75 are needed.
     private const int JitteredMax = 512;
 
@@ -72,6 +75,13 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
             ? regular.Value with { IsInLine = true }
             : new DueTick(Ticks!.Next(past.AfterMs)!.Value, NowMs, true, true);
     }
+
+    /// <summary>
+    /// True where all ticks are to be caught up, and this one meets an open run only because that run began late. The run gets the time
+    /// between the two ticks, as it would have had otherwise. So a slow job builds up no backlog.
+    /// </summary>
+    public bool IsCatchingUp(DueTick due, long runCreatedMs) => stored.Timing.CatchUp == CatchUpPolicy.All
+        && runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs && NowMs - runCreatedMs < due.TickMs - Progress.TickMs;
 
     /// <summary>The progress once a tick is handled, with a run or without.</summary>
     public ScheduleProgress After(DueTick due, WorkflowId? run)

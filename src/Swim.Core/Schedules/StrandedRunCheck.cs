@@ -1,0 +1,49 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>
+/// Finds out whether a run is stranded: nothing runs in it or its children, and all that is left waits for handlers that no worker has.
+/// In any doubt, <paramref name="then"/> is told that it is not.
+/// </summary>
+internal sealed class StrandedRunCheck(Asking ask, string @namespace, Predicate<string> isServed, Action<bool> then)
+{
+    private const int WorkflowsMax = 1_000;
+
+    private readonly Queue<WorkflowId> _children = [];
+    private int _workflows;
+    private bool _lacksHandler;
+
+    public void LookAt(WorkflowId workflow) => ask(new ExplainCommand(@namespace, workflow, ""), OnExplained);
+
+    private static bool IsBlocked(TaskExplanation task) =>
+        task.Reason is WaitReason.NoMember or WaitReason.Dependencies or WaitReason.Child;
+
+    private static bool IsActive(TaskView task) => task is { State: TaskState.Claimed or TaskState.Running, Child: null };
+
+    // An explanation leaves out the tasks that run, and names neither tools nor children.
+    private void OnExplained(Reply reply)
+    {
+        if (reply is Explained { Tasks.Count: > 0 } explained && explained.Tasks.All(IsBlocked) && ++_workflows <= WorkflowsMax)
+            ask(new GetCommand(@namespace, explained.Id, TimeSpan.Zero), shown => OnShown(explained, shown));
+        else then(false);
+    }
+
+    private void OnShown(Explained explained, Reply reply)
+    {
+        var lacking = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task).ToHashSet();
+        // The run's planner may not have heard yet of a worker that this node knows.
+        if (reply is not Shown { View.Tasks: var tasks }
+            || tasks.Any(task => IsActive(task) || (lacking.Contains(task.Id) && isServed(task.Tool))))
+        {
+            then(false);
+            return;
+        }
+
+        _lacksHandler |= lacking.Count > 0;
+        foreach (var task in tasks.Where(static task => task.State == TaskState.Running)) _children.Enqueue(task.Child!.Value);
+        if (_children.TryDequeue(out var child)) LookAt(child);
+        else then(_lacksHandler);
+    }
+}

@@ -1,0 +1,47 @@
+using System.Globalization;
+
+namespace Swim.Application.Tests.Schedules;
+
+[Trait("Speed", "Slow")]
+public sealed class CatchUpTests
+{
+    [Theory]
+    [InlineData(1, 5, 15, ScheduleOverlap.Skip), InlineData(1, 5, 15, ScheduleOverlap.CancelRunning)]
+    [InlineData(1, 1, 5, ScheduleOverlap.Skip), InlineData(1, 1, 100, ScheduleOverlap.Skip), InlineData(3, 2, 1, ScheduleOverlap.Skip)]
+    public async Task Each_tick_of_a_stop_runs_and_the_schedule_is_on_time_again(int nodes, int period, int stop, ScheduleOverlap overlap)
+    {
+        var options = new ScheduleOptions { CatchUp = ScheduleCatchUp.All, Overlap = overlap };
+        await using var cluster = Clusters.Mailing(
+            out var journal, swim => swim.AddSchedule<Mailer>("meter", $"@every {period}s", m => m.Digest(SwimJob.Tick), options),
+            new() { Nodes = nodes });
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(11));
+
+        for (var node = 0; node < nodes; node++)
+        {
+            await cluster.KillAsync(node);
+            await cluster.AdvanceAsync(TimeSpan.FromSeconds(stop));
+            await cluster.RestartAsync(node);
+            await cluster.AdvanceAsync(TimeSpan.FromSeconds(90));
+        }
+
+        var ticks = journal.Lines.Distinct().Select(static line => DateTimeOffset.Parse(line[7..], CultureInfo.InvariantCulture)).ToList();
+        Assert.Equal(ticks.Select((_, at) => Clusters.Start.AddSeconds(period * (at + 1))), ticks);
+        Assert.InRange((cluster.Time.GetUtcNow() - ticks[^1]).TotalSeconds, 0, period + 1);
+    }
+
+    [Fact]
+    public async Task A_job_that_is_slower_than_its_period_skips_ticks_again_after_a_short_stop()
+    {
+        var slow = Flow.Identity<int>().Delay(TimeSpan.FromSeconds(12));
+        await using var cluster = Clusters.Mailing(
+            out _, swim => swim.AddSchedule("slow", "@every 10s", slow, 1, new() { CatchUp = ScheduleCatchUp.All }));
+        await cluster.KillAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(22));
+        await cluster.RestartAsync();
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(10));
+
+        var stored = await cluster.Client.GetScheduleAsync(new() { Name = "slow" });
+        Assert.Equal((31, Clusters.Start.AddSeconds(620).ToUnixTimeMilliseconds()), (stored.Skipped, stored.LastTickUnixMs));
+    }
+}
