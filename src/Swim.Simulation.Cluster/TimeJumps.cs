@@ -22,11 +22,25 @@ internal sealed class TimeJumps
     /// <summary>True while a task waits for a limit or a slot, or runs.</summary>
     public bool HasOpenTasks => _cluster.UpNodes.Any(static node => node.Replica!.Outlook.HasOpenTasks);
 
-    /// <summary>Until the first wait, timeout, retry or tick of a schedule; null if there is none.</summary>
-    public TimeSpan? UntilDeadline => _cluster.UpNodes.Min(static node => node.Replica!.Outlook.UntilDeadline(node.Process!.Now));
+    /// <summary>The same without the tasks whose handler is missing.</summary>
+    public bool HasLiveTasks => _cluster.UpNodes.Any(static node => node.Replica!.Outlook.HasLiveTasks);
+
+    /// <summary>Until time alone moves a task or a schedule; null if it never does.</summary>
+    public TimeSpan? UntilDeadline => _cluster.UpNodes.Select(static node => node.Replica!.Outlook.UntilDeadline(node.Process!.Now))
+        .Concat(_cluster.UpNodes.Select(static node => node.Process!.State.UntilTaskEnd)).Min();
+
+    /// <summary>Until the next tick of a schedule; null if there is none.</summary>
+    public TimeSpan? UntilTick => _cluster.UpNodes.Min(static node => node.Replica!.Outlook.UntilTick(node.Process!.Now));
 
     /// <summary>True where the command changes nothing.</summary>
     public static bool IsRead(Command command) => command.IsRead;
+
+    /// <summary>Until the first delay, timeout or pause of a breaker that ends after that time; null if there is none.</summary>
+    public TimeSpan? UntilTimer(TimeSpan after) => _cluster.UpNodes.Min(node => node.Replica!.Outlook.UntilTimer(node.Process!.Now, after));
+
+    /// <summary>True if the workflow has a task that is ready, runs, or is retried within that time.</summary>
+    public bool IsAtWork(WorkflowId workflow, TimeSpan time) =>
+        _cluster.UpNodes.Any(node => node.Replica!.Outlook.IsAtWork(workflow, node.Process!.Now, time));
 
     public bool HasRetryWithin(TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.Outlook.HasRetryWithin(node.Process!.Now, time));

@@ -9,7 +9,8 @@ namespace Swim.Testing;
 
 /// <summary>
 /// The real engine on a virtual clock, with the application's handlers. It runs by itself until it rests: until no task is ready, runs,
-/// or is retried within ten minutes. Each method here waits for that, before and after it acts. Manual: docs/guide/testing.md.
+/// or is retried within ten minutes and before the next timer. The methods here wait for that, before and after they act.
+/// Manual: docs/guide/testing.md.
 /// </summary>
 public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
 {
@@ -80,7 +81,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     /// <summary>A new client that asks only this node, from 0: for one side of a partition.</summary>
     public SwimClient ClientOf(int node) => _nodes.ClientOf(Checked(node));
 
-    /// <summary>Waits until the cluster rests. Delays and timeouts of workflows do not pass.</summary>
+    /// <summary>Waits until the cluster rests. Delays, timeouts and ticks do not pass.</summary>
     /// <exception cref="TimeoutException">A handler has not returned in time.</exception>
     public Task SettleAsync() => _nodes.Driver.RestAsync(null);
 
@@ -90,7 +91,19 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(time, AdvanceMax);
-        return ActAsync(driver => driver.Pace.Advance(time));
+        return SettleAndAdvanceAsync(time);
+    }
+
+    /// <summary>
+    /// Moves <see cref="Time"/> by exactly that much, and does not settle before or after. What falls due at the very end may not have run
+    /// yet. The clock then stands until the test changes something, or waits for a workflow or the cluster.
+    /// </summary>
+    /// <exception cref="TimeoutException">A handler has not returned in time.</exception>
+    public Task AdvanceExactlyAsync(TimeSpan time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(time, AdvanceMax);
+        return _nodes.Driver.RestAsync(driver => driver.Pace.AdvanceExactly(time));
     }
 
     /// <summary>Ends a node as <c>kill -9</c> does. It keeps its disk.</summary>
@@ -152,6 +165,14 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     {
         Checked(node);
         return ActAsync(driver => act(driver.Machines, node));
+    }
+
+    // What was just submitted sets its timers first.
+    private async Task SettleAndAdvanceAsync(TimeSpan time)
+    {
+        await _nodes.Driver.RestAsync(static driver => driver.Pace.HoldRetries()).ConfigureAwait(false);
+        await _nodes.Driver.RestAsync(driver => driver.Pace.PlanAdvance(time)).ConfigureAwait(false);
+        await _nodes.Driver.RestAsync(driver => driver.Pace.Advance(time)).ConfigureAwait(false);
     }
 
     private async Task ActAsync(Action<Driver> act)

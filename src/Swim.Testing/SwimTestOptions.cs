@@ -20,6 +20,11 @@ public sealed record SwimTestOptions
     /// </summary>
     public bool RandomFaults { get; init; }
 
+    /// <summary>
+    /// True, the default: the clock moves by itself to retries due within ten minutes. False: they wait until the test advances it.
+    /// </summary>
+    public bool AutoAdvance { get; init; } = true;
+
     /// <summary>A handler that takes longer than this in real time fails the test, unless a debugger is attached. Default 30 s.</summary>
     public TimeSpan HandlerPatience { get; init; } = TimeSpan.FromSeconds(30);
 

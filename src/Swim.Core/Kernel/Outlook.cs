@@ -1,6 +1,10 @@
+using Swim.Core.Planning;
+using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Kernel;
 
@@ -11,17 +15,63 @@ internal sealed class Outlook(ReplicaParts parts)
     public bool HasOpenTasks => parts.Planner is var planner
         && (planner.Waiting.Queue.Tasks.Count > 0 || planner.Waiting.Gates.Count > 0 || planner.Claims.Workflows.Any());
 
-    /// <summary>From <paramref name="now"/> until the first wait, timeout, retry or tick of a schedule; null if there is none.</summary>
+    /// <summary>The same without the tasks that wait for a handler which no worker has, since time does not help those.</summary>
+    public bool HasLiveTasks => parts.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
+        || Waiting.Queue.Tasks.Lines.Any(line => line.Count > 0 && IsServed(line.Key.Need))
+        || Waiting.Gates.Tasks.Any(task => Waiting.Queue.Tasks.Find(task) is null);
+
+    private WaitingRoom Waiting => parts.Planner.Waiting;
+
+    /// <summary>From <paramref name="now"/> until the first moment at which time alone moves a task or a schedule; null for none.</summary>
     public TimeSpan? UntilDeadline(Now now)
     {
-        var (ticks, atMs) = (parts.Planner.Waiting.Retries.NextTicks, parts.Commands.Schedules.NextMs);
-        TimeSpan? planned = ticks == long.MaxValue ? null : new TimeSpan(ticks - now.Ticks);
-        TimeSpan? scheduled = atMs == long.MaxValue ? null : TimeSpan.FromMilliseconds(Math.Clamp(atMs - now.WallMs, 0, int.MaxValue));
-        return planned is null || scheduled < planned ? scheduled : planned;
+        long[] all =
+        [
+            Waiting.Retries.NextTicks, Waiting.Queue.NextTicks, Waiting.Limits.NextRateTicks, .. Waiting.Breakers.ProbeTicks,
+            TicksOf(now, parts.Commands.Schedules.NextMs),
+        ];
+        return Until(now, all.Min());
+    }
+
+    /// <summary>Until the next tick of a schedule.</summary>
+    public TimeSpan? UntilTick(Now now) => Until(now, TicksOf(now, parts.Commands.Schedules.NextTickMs));
+
+    /// <summary>Until the first delay, timeout of a wait or workflow, or pause of a breaker that ends after that time.</summary>
+    public TimeSpan? UntilTimer(Now now, TimeSpan after)
+    {
+        var from = now.After(after);
+        var first = Waiting.Retries.All.Where(due => due.Ticks > from && IsTimer(due.Task)).Select(static due => due.Ticks)
+            .FirstOrDefault(long.MaxValue);
+        return Until(now, Waiting.Breakers.ProbeTicks.Where(ticks => ticks > from).Append(first).Min());
     }
 
     /// <summary>True if a task's next attempt is due within that time.</summary>
-    public bool HasRetryWithin(Now now, TimeSpan time) => parts.Planner.Waiting.Retries.DueBy(now.After(time)).Any(IsRetry);
+    public bool HasRetryWithin(Now now, TimeSpan time) => RetriesWithin(now, time).Any();
+
+    /// <summary>True if the tree of that workflow has a task that is ready, runs, or is retried within that time.</summary>
+    public bool IsAtWork(WorkflowId workflow, Now now, TimeSpan time)
+    {
+        var ready = Waiting.Queue.Tasks.Entries.Select(static entry => entry.Item).Concat(Waiting.Gates.Tasks);
+        return RetriesWithin(now, time).Concat(ready).Concat(Waiting.Breakers.Held).Select(static task => task.Workflow)
+            .Concat(parts.Planner.Claims.Workflows).Select(RootOf).Contains(RootOf(workflow));
+    }
+
+    private static TimeSpan? Until(Now now, long ticks) => ticks == long.MaxValue ? null : new TimeSpan(ticks - now.Ticks);
+
+    private static long TicksOf(Now now, long wallMs) =>
+        wallMs == long.MaxValue ? long.MaxValue : now.After(TimeSpan.FromMilliseconds(Math.Clamp(wallMs - now.WallMs, 0, int.MaxValue)));
+
+    private WorkflowId RootOf(WorkflowId workflow) => parts.Store.Find(workflow)?.RootId ?? workflow;
+
+    private bool IsServed(TaskNeed need) =>
+        !need.IsForWorker || Waiting.Offers.Directory.GroupsOn(static _ => true).Any(group => group.Meets(need));
+
+    private IEnumerable<TaskRef> RetriesWithin(Now now, TimeSpan time) =>
+        Waiting.Retries.All.TakeWhile(due => due.Ticks <= now.After(time)).Select(static due => due.Task).Where(IsRetry);
 
     private bool IsRetry(TaskRef due) => due.Task >= 0 && parts.Store.Find(due.Workflow)?.Run?[due.Task] == TaskState.RetryWait;
+
+    private bool IsTimer(TaskRef due) => parts.Store.Find(due.Workflow) is { IsOpen: true, Run: { } run } && (Agenda.IsWhole(due)
+        ? Agenda.IsTimeout(due)
+        : run[due.Task] == TaskState.Running && run.Definition.Tasks[due.Task].Tool == ControlTools.Wait);
 }

@@ -90,6 +90,9 @@ internal sealed class StateHost
     /// <summary>Null where work takes no time.</summary>
     public Processor? Processor { get; }
 
+    /// <summary>Until the first attempt of a built-in tool ends; null if none runs.</summary>
+    public TimeSpan? UntilTaskEnd => _tasks.UntilEnd;
+
     /// <summary>How many frames were no messages.</summary>
     public long Malformed { get; private set; }
 

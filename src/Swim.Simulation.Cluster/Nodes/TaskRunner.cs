@@ -15,7 +15,13 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
 
     private readonly SortedDictionary<AttemptId, Running> _running = [];
 
-    private sealed record Running(StartTask Task, long StartedUnixMs);
+    private sealed record Running(StartTask Task, long StartedUnixMs)
+    {
+        public long EndTicks { get; set; }
+    }
+
+    /// <summary>Until the first attempt ends or times out; null if none runs.</summary>
+    public TimeSpan? UntilEnd => _running.Values.Min(running => (TimeSpan?)new TimeSpan(running.EndTicks - world.Timeline.Ticks));
 
     /// <summary>Begins an attempt.</summary>
     public void Start(StartTask task)
@@ -29,6 +35,7 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
         var isLate = result.Delay > task.Timeout;
         var wait = isLate ? task.Timeout : result.Delay + work;
         if (isLate) result = ToolOutcome.Failed(ToolFailureCode.Timeout, $"The attempt ran longer than {task.Timeout}.", retryable: true);
+        running.EndTicks = world.Timeline.Ticks + wait.Ticks;
         End(running, wait, result);
     }
 

@@ -35,6 +35,10 @@ internal sealed class Calls
     /// <summary>True if there are answers that their callers do not have yet.</summary>
     public bool HasAnswers => _answers.Count > 0;
 
+    /// <summary>The workflows that the test waits for.</summary>
+    public IEnumerable<WorkflowId> Awaited =>
+        _polls.Where(static poll => poll.Turn is null).Select(static poll => ((GetCommand)poll.Command).Id);
+
     public void Add(Call call)
     {
         if (!call.IsPoll)

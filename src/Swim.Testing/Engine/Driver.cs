@@ -126,7 +126,7 @@ internal sealed class Driver : IDisposable
         else if (_turns.TimeToWait() is { } time) Await(time);
         else if (GraceLeft() is { } left) Await(left);
         else if (_turns.HasNext) StartNextTurn();
-        else if (!TryWork() && !_calls.TryLookFor(isOfTurns: false)) Rest();
+        else if (!TryWork() && !_calls.TryLookFor(isOfTurns: false) && !Pace.TryFinishAwaited(_calls.Awaited, _chores.NextTicks)) Rest();
     }
 
     // A handler that waits for a workflow goes on before any time is spent on work that may be stuck.
@@ -170,10 +170,16 @@ internal sealed class Driver : IDisposable
 
     private void OnCall(Call call)
     {
-        if (call.Turn is null && call.IsPoll) _isRestWanted = true;
+        if (call.Turn is null && call.IsPoll) OnAwaited();
         if (call.Turn is null && !call.IsRead) OnNewWork();
         if (call.Turn is null) _chores.OnOutsideRan(null);
         _calls.Add(call);
+    }
+
+    private void OnAwaited()
+    {
+        _isRestWanted = true;
+        Pace.OnAwaited();
     }
 
     private void OnWoken(Chore chore)

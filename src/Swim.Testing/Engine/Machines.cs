@@ -34,7 +34,10 @@ internal sealed class Machines
         // The clock shows the start of the test when the nodes have booted.
         var ahead = setting.Test.Start - DateTimeOffset.FromUnixTimeMilliseconds(_cluster.TrueMs) - _settling;
         foreach (var node in Nodes) node.ClockAhead = ahead;
-        Pace = new Pace(_cluster, jumps, ticks => setting.Time.Elapsed = new TimeSpan(Math.Max(0, ticks - _settling.Ticks)));
+        Pace = new Pace(_cluster, jumps, ticks => setting.Time.Elapsed = new TimeSpan(Math.Max(0, ticks - _settling.Ticks)))
+        {
+            AutoAdvance = setting.Test.AutoAdvance,
+        };
         LogTo(setting.Services.GetRequiredService<ILoggerFactory>());
     }
 

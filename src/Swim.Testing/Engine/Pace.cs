@@ -16,6 +16,9 @@ internal sealed class Pace : IObserver
     // A planner looks at its deadlines twice within it.
     private static readonly TimeSpan AfterDeadline = TimeSpan.FromMilliseconds(200);
 
+    // Work that begins this long before a timer has come to rest by then.
+    private static readonly TimeSpan BeforeTimer = AfterDeadline + AfterWrite;
+
     // Longer than any lease, and than the wait for the node of an 'at_most_once' task.
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan WorkMax = TimeSpan.FromMinutes(10);
@@ -32,12 +35,24 @@ internal sealed class Pace : IObserver
     private long _workUntil;
     private long _target;
 
+    // Settling before an advance takes time, so the target may lie beyond what the test has asked for. The fence is the next timer there.
+    private long _asked;
+    private long _fence;
+
+    // The clock stands at this time after an exact advance, even if answering a call takes the nodes a little further.
+    private long? _stopsAt;
+    private long _shown;
+    private bool _finishesWork;
+
     public Pace(SimCluster cluster, TimeJumps jumps, Action<long> onMoved)
     {
         (_cluster, _jumps, _onMoved) = (cluster, jumps, onMoved);
         _lead = TimeSpan.FromSeconds(cluster.Nodes.Count > 1 ? 15 : 1);
         cluster.World.Observers.Add(this);
     }
+
+    /// <summary>False: time does not move by itself for retries and open tasks.</summary>
+    public required bool AutoAdvance { get; init; }
 
     public long Ticks => _cluster.Timeline.Ticks;
 
@@ -47,12 +62,40 @@ internal sealed class Pace : IObserver
     public bool IsAdvancing => Ticks < _target;
 
     /// <summary>The test has given the cluster something to do.</summary>
-    public void OnNewWork() => _workUntil = Ticks + WorkMax.Ticks;
+    public void OnNewWork()
+    {
+        if (IsAdvancing) return;
+        _workUntil = Ticks + WorkMax.Ticks;
+        _finishesWork = AutoAdvance;
+        _stopsAt = null;
+    }
+
+    /// <summary>The test waits for a workflow, so a clock that was stopped goes on.</summary>
+    public void OnAwaited()
+    {
+        if (_stopsAt is not null) OnNewWork();
+    }
+
+    /// <summary>Until there is new work, only what is under way goes on.</summary>
+    public void HoldRetries() => _finishesWork = false;
+
+    /// <summary>Notes which timers an advance may pass, before the cluster settles for it.</summary>
+    public void PlanAdvance(TimeSpan time)
+    {
+        _asked = Ticks + time.Ticks;
+        _fence = TicksAfter(_jumps.UntilTimer(time));
+    }
 
     public void Advance(TimeSpan time)
     {
         _target = Ticks + time.Ticks;
         _workUntil = _target + WorkMax.Ticks;
+    }
+
+    public void AdvanceExactly(TimeSpan time)
+    {
+        _stopsAt = _workUntil = _asked = _target = _shown + time.Ticks;
+        ShowTime();
     }
 
     /// <summary>Something is under way that shows within this time.</summary>
@@ -73,44 +116,66 @@ internal sealed class Pace : IObserver
     public void RunUntil(long ticks)
     {
         _cluster.Timeline.RunUntil(ticks);
-        _onMoved(Ticks);
+        ShowTime();
     }
 
     /// <summary>Goes on with what is under way.</summary>
     public bool TryRunOn()
     {
         if (Ticks >= Math.Min(_runUntil, _workUntil)) return false;
-        RunUntil(Math.Min(_cluster.Timeline.NextTicks, _runUntil));
+        RunUntil(Math.Min(_cluster.Timeline.NextTicks, Math.Min(_runUntil, _workUntil)));
         return true;
     }
 
     /// <summary>Goes towards the time that the test has asked for.</summary>
     public bool TryAdvance(long choreTicks)
     {
-        if (IsAdvancing) JumpToNext(Math.Min(_target, choreTicks));
+        if (IsAdvancing && Ticks >= _asked && IsTimerInTheWay()) _target = Ticks;
+        if (IsAdvancing) JumpToNext(Math.Min(Ticks < _asked ? _asked : _target, choreTicks));
         return IsAdvancing || Ticks < Math.Min(_runUntil, _workUntil);
     }
 
-    /// <summary>Waits for open tasks unless they are stuck, and for retries that come soon.</summary>
+    /// <summary>Waits for open tasks unless they are stuck, and for retries that come soon. It stops short of the next timer.</summary>
     public bool TryFinishWork(long choreTicks)
     {
-        var left = new TimeSpan(_workUntil - Ticks);
-        var stuckAt = _activeAt + StuckAfter.Ticks;
-        if (left <= TimeSpan.Zero) return false;
-        if (Ticks < stuckAt && _jumps.HasOpenTasks) _runUntil = Ticks + AfterDeadline.Ticks;
-        else if (_jumps.HasRetryWithin(left)) JumpToNext(Math.Min(_workUntil, choreTicks));
+        if (!_finishesWork) return false;
+        var timer = Math.Min(TicksAfter(_jumps.UntilTimer(TimeSpan.Zero)), TicksAfter(_jumps.UntilTick));
+        return TryWorkUntil(Math.Min(_workUntil, timer - BeforeTimer.Ticks), choreTicks, _jumps.HasLiveTasks);
+    }
+
+    /// <summary>A test that waits for a workflow asks for the time that its tasks and retries take, with all timers on the way.</summary>
+    public bool TryFinishAwaited(IEnumerable<WorkflowId> awaited, long choreTicks) =>
+        _finishesWork && awaited.Any(workflow => _jumps.IsAtWork(workflow, new TimeSpan(_workUntil - Ticks)))
+        && TryWorkUntil(_workUntil, choreTicks, _jumps.HasOpenTasks);
+
+    private bool TryWorkUntil(long limit, long choreTicks, bool hasTasks)
+    {
+        if (limit <= Ticks) return false;
+        if (hasTasks && Ticks < _activeAt + StuckAfter.Ticks) _runUntil = Ticks + AfterDeadline.Ticks;
+        else if (_jumps.HasRetryWithin(new TimeSpan(limit - Ticks))) JumpToNext(Math.Min(limit, choreTicks));
         else return false;
         return true;
     }
 
-    // Nobody knows when an open task goes on: it may wait for a rate. So it is looked at ever less often, and is at most a tenth late.
+    private bool IsTimerInTheWay() =>
+        Math.Min(_fence, TicksAfter(_jumps.UntilTick)) - BeforeTimer.Ticks < Math.Min(_target, TicksAfter(_jumps.UntilDeadline));
+
+    private long TicksAfter(TimeSpan? time) => Ticks + time?.Ticks ?? long.MaxValue;
+
+    private void ShowTime()
+    {
+        _shown = Math.Min(Ticks, _stopsAt ?? long.MaxValue);
+        _onMoved(_shown);
+    }
+
+    // An open task may also wait for something that has no deadline, such as a lease. So it is looked at, though ever less often.
     private void JumpToNext(long limit)
     {
-        var deadline = Ticks + _jumps.UntilDeadline?.Ticks ?? long.MaxValue;
+        var deadline = TicksAfter(_jumps.UntilDeadline);
         if (_jumps.HasOpenTasks) deadline = Math.Min(deadline, Ticks + ((Ticks - _activeAt) / 10));
         var next = Math.Max(Ticks, Math.Min(deadline, limit));
         if (next - Ticks > 2 * _lead.Ticks) _jumps.Skip(new TimeSpan(next - Ticks) - _lead);
         _runUntil = next + (deadline <= limit ? AfterDeadline.Ticks : 0);
-        _onMoved(Ticks);
+        ShowTime();
     }
 }

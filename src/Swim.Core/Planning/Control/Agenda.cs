@@ -19,6 +19,8 @@ internal sealed class Agenda(Deadlines deadlines, TimeSpan sleepMax)
 
     public static bool IsWhole(TaskRef due) => due.Task < 0;
 
+    public static bool IsTimeout(TaskRef due) => due.Task == Timeout;
+
     /// <summary>In this call if its budget allows, else in the next.</summary>
     public void Soon(WorkflowId workflow) => deadlines.Add(new TaskRef(workflow, Work), TimeSpan.Zero);
 

@@ -27,6 +27,9 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
     private readonly Trials _trials = new(call);
     private readonly Queue<TaskRef> _moved = [];
 
+    /// <summary>The tasks that wait for limits, or hold them.</summary>
+    public IEnumerable<TaskRef> Tasks => _passages.Keys.Concat(_trials.Tasks);
+
     /// <summary>How many tasks wait for limits, or hold them.</summary>
     public int Count => _passages.Count + _trials.Tasks.Count;
 

@@ -25,6 +25,11 @@ internal sealed class LimitOwner(ReplicaCall call)
     private readonly HashSet<PermitLease> _toAnswer = [];
     private long _forgetTicks;
 
+    /// <summary>When the first rate that a task waits for has room again.</summary>
+    public long NextRateTicks => _limits.Values.Where(static limit => limit.Leases.Count > limit.Holders.Count)
+        .SelectMany(static limit => limit.Holders).Where(static lease => lease.IsSpent).Select(static lease => lease.UntilTicks)
+        .DefaultIfEmpty(long.MaxValue).Min();
+
     public void OnAsks(NodeId planner, PermitAsks asks)
     {
         FollowOwners();

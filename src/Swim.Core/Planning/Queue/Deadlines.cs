@@ -21,9 +21,9 @@ internal sealed class Deadlines(ReplicaCall call)
     /// <summary>When the first is due.</summary>
     public long NextTicks => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.Ticks - SkippedTicks();
 
-    /// <summary>Those that are due by then, in their order.</summary>
-    public IEnumerable<TaskRef> DueBy(long ticks) =>
-        _ordered.TakeWhile(one => one.Ticks - SkippedTicks() <= ticks).Select(static one => new TaskRef(one.Workflow, one.Task));
+    /// <summary>All with their times, the earliest first.</summary>
+    public IEnumerable<(long Ticks, TaskRef Task)> All =>
+        _ordered.Select(one => (one.Ticks - SkippedTicks(), new TaskRef(one.Workflow, one.Task)));
 
     public void Add(TaskRef task, TimeSpan after)
     {

@@ -15,6 +15,9 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
 
     public SlotQueue Tasks { get; } = new(call.Settings.Aging, static wish => wish.Pool);
 
+    /// <summary>When the first task has waited too long for a slot.</summary>
+    public long NextTicks => _deadlines.NextTicks;
+
     /// <summary>Takes in a task; one that waits already keeps its place.</summary>
     public void Enter(TaskTerms terms)
     {
