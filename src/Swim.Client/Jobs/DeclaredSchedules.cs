@@ -1,3 +1,4 @@
+using System.Linq.Expressions;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,7 +14,11 @@ using Swim.V1;
 namespace Swim.Client.Jobs;
 
 /// <summary>One call of <c>AddSchedule</c>, or without <paramref name="Write"/> of <c>RemoveSchedule</c>.</summary>
-internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJson, HandlerLookup, CreateScheduleRequest>? Write);
+internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJson, HandlerLookup, CreateScheduleRequest>? Write)
+{
+    /// <summary>The lambda of a job; null for a flow.</summary>
+    public LambdaExpression? Call { get; init; }
+}
 
 /// <summary>What other instances are told of a schedule, and the request that saves it; null for one that is to be removed.</summary>
 internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateScheduleRequest? Request);
@@ -29,6 +34,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     public const int CountMax = 1_000;
 
     private readonly List<string> _faults = [];
+    private readonly ILogger _log = loggers.CreateLogger(ScheduleLog.Category);
 
     public string Application { get; } = services.GetRequiredService<IOptions<SwimWorkerOptions>>().Value.Application
         ?? services.GetService<IHostEnvironment>()?.ApplicationName ?? AppDomain.CurrentDomain.FriendlyName;
@@ -88,7 +94,10 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             _faults.Add($"'{schedule.Name}' cannot be the name of a schedule: use {WorkerTool.NameRule}.");
         try
         {
-            return Complete(declaration, schedule.Write?.Invoke(json, handlers.Lookup));
+            var request = schedule.Write?.Invoke(json, handlers.Lookup);
+            if ((VaryingArguments.FindIn(schedule.Call) ?? VaryingArguments.FindIn(request?.InputJson ?? "")) is { } source)
+                ScheduleLog.Varies(_log, schedule.Name, source);
+            return Complete(declaration, request);
         }
         catch (Exception fault) when (fault is ArgumentException or InvalidOperationException or NotSupportedException)
         {

@@ -11,12 +11,20 @@ namespace Swim.Client.Jobs;
 /// </summary>
 internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client, ILogger log)
 {
+    private const string Disagreement = "Another instance of this application declares it differently. Finish the rollout, and check "
+        + "that no argument or option differs between instances, as a time or a new Guid does.";
+
+    private const string MembersAdvice = "Start or upgrade those members, or remove them with 'swim remove'.";
+
     private readonly ScheduleDeclaration _own = declared.Declaration;
     private readonly ScheduleRequest _named = new() { Namespace = declared.Declaration.Namespace, Name = declared.Declaration.Name };
+    private readonly ScheduleStall _stall = new(declared.Declaration.Namespace, client, log);
     private DateTimeOffset? _waitsSince;
+    private string? _failure;
+    private string? _longWait;
 
-    /// <summary>Why it is not as declared; null if it is, or waits for a rollout to end.</summary>
-    public string? Problem { get; private set; }
+    /// <summary>Why it is not as declared, or starts no runs; null if all is well, or a rollout may still be under way.</summary>
+    public string? Problem => _failure ?? _longWait ?? _stall.Problem;
 
     /// <summary>False after a failure that may pass soon.</summary>
     public async Task<bool> TryKeepAsync(CancellationToken cancel)
@@ -39,10 +47,11 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         var stored = await FindAsync(cancel).ConfigureAwait(false);
         if (stored?.Labels.GetValueOrDefault(DeclaredSchedules.Label) is { } owner && owner != _own.Application)
             return $"It belongs to the application '{owner}'. Choose another name, or delete that schedule.";
+        await _stall.WatchAsync(stored, cancel).ConfigureAwait(false);
         var isAsDeclared = declared.Request is { } request
             ? await TryCreateAsync(request, cancel).ConfigureAwait(false)
             : stored is null or { Paused: true };
-        if (isAsDeclared) _waitsSince = null;
+        if (isAsDeclared) EndWait();
         else await ChangeIfAgreedAsync(cancel).ConfigureAwait(false);
         if (isAsDeclared && stored is null && !_own.Removes) ScheduleLog.Changed(log, _own.Name, "created");
         return null;
@@ -81,7 +90,7 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         var differs = all.Schedules.Any(other => (other.Application, other.Name) == (_own.Application, _own.Name) && !other.Equals(_own));
         if (differs || all.Incomplete.Length > 0)
         {
-            Wait(differs ? "Another instance of this application declares it differently." : all.Incomplete);
+            Wait(differs ? Disagreement : $"{all.Incomplete} {MembersAdvice}");
             return;
         }
 
@@ -89,7 +98,13 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
             await client.CreateScheduleAsync(new(request) { Replace = true }, cancel).ConfigureAwait(false);
         else await client.DeleteScheduleAsync(_named, cancel).ConfigureAwait(false);
         ScheduleLog.Changed(log, _own.Name, _own.Removes ? "deleted" : "replaced");
+        EndWait();
+    }
+
+    private void EndWait()
+    {
         _waitsSince = null;
+        _longWait = null;
     }
 
     private void Wait(string why)
@@ -98,13 +113,14 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         var isLong = now - _waitsSince >= ScheduleKeeper.Patience;
         if (_waitsSince is not null && !isLong) return;
         ScheduleLog.Waits(log, isLong ? LogLevel.Warning : LogLevel.Information, _own.Name, why);
+        if (isLong) _longWait = $"The schedule '{_own.Name}' could not be changed for over an hour. {why}";
         _waitsSince = now;
     }
 
     private void Report(string? why, LogLevel level)
     {
         var problem = why is null ? null : $"The schedule '{_own.Name}' is not as declared. {why}";
-        if (why is not null && problem != Problem) ScheduleLog.Failed(log, level, _own.Name, why);
-        Problem = problem;
+        if (why is not null && problem != _failure) ScheduleLog.Failed(log, level, _own.Name, why);
+        _failure = problem;
     }
 }

@@ -44,8 +44,9 @@ public static class ScheduleCalls
         if (options.Attempts is not null)
             throw new ArgumentException("Attempts is for jobs. In a flow, give the steps WithRetry.", nameof(options));
         var ofFlow = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
-        return Add(
-            swim, name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json, lookup));
+        var schedule = InCode(
+            name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json, lookup));
+        return Declare(swim, schedule);
     }
 
     /// <summary>
@@ -59,15 +60,15 @@ public static class ScheduleCalls
     {
         var call = JobCall.ReadScheduled(lambda);
         var job = new JobOptions { Attempts = options.Attempts, Timeout = options.Timeout, Priority = options.Priority };
-        return Add(swim, name, cron, options, (json, lookup) => JobDocument.Write(call, job, json, lookup, JobDocument.ScheduledAttempts));
+        var schedule = InCode(
+            name, cron, options, (json, lookup) => JobDocument.Write(call, job, json, lookup, JobDocument.ScheduledAttempts));
+        return Declare(swim, schedule with { Call = lambda });
     }
 
-    private static SwimBuilder Add(
-        SwimBuilder swim, string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> run)
+    private static ScheduleInCode InCode(string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> run)
     {
         ArgumentNullException.ThrowIfNull(cron);
-        return Declare(
-            swim, new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(cron, options, run(json, lookup).Request)));
+        return new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(cron, options, run(json, lookup).Request));
     }
 
     private static SwimBuilder Declare(SwimBuilder swim, ScheduleInCode schedule)

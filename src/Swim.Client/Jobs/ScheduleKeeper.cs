@@ -22,7 +22,7 @@ internal sealed class ScheduleKeeper : Chore
 
     public ScheduleKeeper(DeclaredSchedules declared, SwimClient client, ILoggerFactory loggers)
     {
-        var log = loggers.CreateLogger("Swim.Schedules");
+        var log = loggers.CreateLogger(ScheduleLog.Category);
         _schedules = [.. declared.All.Select(schedule => new KeptSchedule(schedule, client, log))];
         _orphans = new OrphanSearch(declared, client, log);
     }

@@ -5,6 +5,8 @@ namespace Swim.Client.Jobs;
 /// <summary>What an application tells its operator about the schedules in its code.</summary>
 internal static partial class ScheduleLog
 {
+    public const string Category = "Swim.Schedules";
+
     public const string OrphanAdvice = "Declare it with AddSchedule, or delete it with RemoveSchedule";
 
     [LoggerMessage(2020, LogLevel.Information, "Schedule {Schedule} is {Change} as the code declares")]
@@ -21,4 +23,15 @@ internal static partial class ScheduleLog
 
     [LoggerMessage(2024, LogLevel.Debug, "The search for schedules that are no longer declared failed: {Reason}")]
     public static partial void NotSearched(ILogger log, string reason);
+
+    [LoggerMessage(2025, LogLevel.Warning, "Schedule {Schedule} has started no run for its ticks for over an hour. {Reason}")]
+    public static partial void Stalled(ILogger log, string schedule, string reason);
+
+    [LoggerMessage(2026, LogLevel.Warning,
+        "Schedule {Schedule} has an argument that seems to differ at each start: {Source}. It is evaluated only once, and instances that "
+        + "declare different values cannot change the schedule. Pass SwimJob.Tick, or compute the value in the handler")]
+    public static partial void Varies(ILogger log, string schedule, string source);
+
+    [LoggerMessage(2027, LogLevel.Debug, "The last run of schedule {Schedule} could not be read: {Reason}")]
+    public static partial void NotWatched(ILogger log, string schedule, string reason);
 }

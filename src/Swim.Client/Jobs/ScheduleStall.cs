@@ -1,0 +1,77 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Jobs;
+
+/// <summary>Notices that the ticks of one schedule have been skipped or kept waiting for an hour, and says why.</summary>
+internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogger log)
+{
+    private Schedule? _seen;
+    private DateTimeOffset? _warnsAt;
+
+    /// <summary>Null while the schedule starts its runs, or has not been held for long.</summary>
+    public string? Problem { get; private set; }
+
+    public async Task WatchAsync(Schedule? stored, CancellationToken cancel)
+    {
+        if (stored?.LastWorkflowId != _seen?.LastWorkflowId) Clear();
+        try
+        {
+            if (stored is { Paused: false } && await WhyHeldAsync(stored, cancel).ConfigureAwait(false) is { } why) Note(stored.Name, why);
+            else Clear();
+            _seen = stored;
+        }
+        catch (SwimException failure)
+        {
+            ScheduleLog.NotWatched(log, stored!.Name, failure.Message);
+        }
+    }
+
+    private void Clear()
+    {
+        _warnsAt = null;
+        Problem = null;
+    }
+
+    private void Note(string name, string why)
+    {
+        var now = client.Surroundings.Time.GetUtcNow();
+        _warnsAt ??= now + ScheduleKeeper.Patience;
+        if (now < _warnsAt) return;
+        _warnsAt = now + ScheduleKeeper.Patience;
+        Problem = $"The schedule '{name}' has started no run for its ticks for over an hour. {why}";
+        ScheduleLog.Stalled(log, name, why);
+    }
+
+    private async Task<string?> WhyHeldAsync(Schedule stored, CancellationToken cancel)
+    {
+        if (stored.Problem.Length > 0) return $"{stored.Problem} Remove that cause; 'swim cancel' ends a run that is in the way.";
+        if (_warnsAt is null && stored.Skipped == (_seen?.Skipped ?? 0)) return null;
+        var last = await FindAsync(stored.LastWorkflowId, cancel).ConfigureAwait(false);
+        if (!HasSkippedAfter(last, stored)) return null;
+        if (last is not { FinishedUnixMs: 0, WorkflowId: var id })
+            return $"A run that was triggered by hand is in the way. Find it with 'swim list --label schedule={stored.Name}', and end it.";
+        var explained = await client.ExplainAsync(id, "", @namespace, cancel).ConfigureAwait(false);
+        var cause = explained.Tasks.FirstOrDefault(static task => task.Reason != WaitReason.Dependencies)?.Text ?? "It is running.";
+        return $"Its run {id} has not ended: {cause} Let it finish, end it with 'swim cancel {id}', or choose another Overlap.";
+    }
+
+    // A run that has ended since the last tick is no longer in the way. Where the last run has expired, only a rising count tells.
+    private bool HasSkippedAfter(Workflow? last, Schedule stored) => last is null
+        ? stored.LastWorkflowId == _seen?.LastWorkflowId
+        : stored.LastTickUnixMs > Math.Max(last.CreatedUnixMs, last.FinishedUnixMs);
+
+    private async Task<Workflow?> FindAsync(string id, CancellationToken cancel)
+    {
+        try
+        {
+            return id.Length == 0 ? null : await client.GetAsync(id, @namespace, cancel: cancel).ConfigureAwait(false);
+        }
+        catch (SwimException unknown) when (unknown.Status == StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+}
