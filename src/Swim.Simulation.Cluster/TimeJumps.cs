@@ -45,6 +45,12 @@ internal sealed class TimeJumps
     public bool HasRetryWithin(TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.Outlook.HasRetryWithin(node.Process!.Now, time));
 
+    /// <summary>True: many jumps follow, and deleting what has expired may wait for some of them.</summary>
+    public void ExpectJumps(bool areMany)
+    {
+        foreach (var node in _cluster.UpNodes) node.Replica!.Outlook.ExpectJumps(areMany);
+    }
+
     /// <summary>Nothing happens on any node for so long. They notice it as they would after SIGSTOP.</summary>
     public void Skip(TimeSpan time)
     {

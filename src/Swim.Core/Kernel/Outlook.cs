@@ -56,6 +56,9 @@ internal sealed class Outlook(ReplicaParts parts)
             .Concat(parts.Planner.Claims.Workflows).Select(RootOf).Contains(RootOf(workflow));
     }
 
+    /// <summary>True: many jumps follow, and deleting what has expired may wait for some of them.</summary>
+    public void ExpectJumps(bool areMany) => parts.Replicator.SweepsRarely = areMany;
+
     private static TimeSpan? Until(Now now, long ticks) => ticks == long.MaxValue ? null : new TimeSpan(ticks - now.Ticks);
 
     private static long TicksOf(Now now, long wallMs) =>

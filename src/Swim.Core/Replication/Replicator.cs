@@ -16,6 +16,8 @@ namespace Swim.Core.Replication;
 /// <summary>Puts the parts together that keep this node's buckets equal to the other owners', and takes their messages.</summary>
 internal sealed class Replicator
 {
+    private const int RareSweepsPerGrace = 2;
+
     private readonly SortedSet<NodeId> _copiedFrom = [];
     private readonly ReplicaCall _call;
     private readonly CellStore _store;
@@ -27,6 +29,7 @@ internal sealed class Replicator
     private readonly GossipHandler _gossip;
     private readonly LackedBuckets _lacked;
     private readonly SeenPeers _peers = new();
+    private long _rareSweepTicks;
 
     public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener, IPackUser packUser)
     {
@@ -96,6 +99,9 @@ internal sealed class Replicator
     public Handoff.Handoff Handoff { get; }
 
     public UnreplicatedData Lost { get; }
+
+    /// <summary>Set by a host whose clock jumps, where each jump would be followed by a sweep over all buckets.</summary>
+    public bool SweepsRarely { get; set; }
 
     /// <summary>The placement with what members have said of their clocks, disks and buckets.</summary>
     public Placement Adjust(Placement placement) => placement.WithOff(Clock.Off).WithLacking(_lacked.All);
@@ -188,9 +194,7 @@ internal sealed class Replicator
     {
         Lost.Tend();
         _memory.Tend();
-        Collector.Tend(isComplete);
-        Cap.Tend();
-        Handoff.Tend();
+        if (!SweepsRarely || Collector.IsHastened || _call.Now.Ticks >= _rareSweepTicks) Sweep(isComplete);
         _rounds.Tend();
         Settling.Tend();
     }
@@ -208,6 +212,17 @@ internal sealed class Replicator
         var gossip = Acks.Push(_store.Commit(_call.Outbox));
         for (var at = 0; at < gossip.Count; at++) _gossip.OnWritten(gossip[at]);
         _gossip.Settle();
+    }
+
+    private void Sweep(Func<int, bool> isComplete)
+    {
+        Collector.Tend(isComplete);
+        Cap.Tend();
+        Handoff.Tend();
+        if (_call.Now.Ticks < _rareSweepTicks) return;
+        // A sweep that has found more than it can delete at once is soon followed by another.
+        var pause = Collector.IsHastened ? Collector.RoundTime : _call.Settings.Forgetting.Grace / RareSweepsPerGrace;
+        _rareSweepTicks = _call.Now.After(pause);
     }
 
     private void Take(NodeId from, PeerMessage message)

@@ -29,11 +29,12 @@ internal sealed class ChoreTurns(Turns turns, Pace pace)
 
     public bool TryQueueDue() => TryQueue(entry => entry.AgainTicks <= pace.Ticks);
 
-    /// <summary>Also those whose period is over. While time jumps that is an hour, or each tick would be followed by a round.</summary>
+    /// <summary>Also those whose period is over.</summary>
     public bool TryQueuePolls() => TryQueue(
         entry => entry.MayHaveWork || (!entry.Chore.Polls && pace.Ticks - entry.RanTicks >= PeriodOf(entry.Chore).Ticks));
 
-    private TimeSpan PeriodOf(Chore chore) => pace.IsAdvancing ? TimeSpan.FromHours(1) : chore.Period;
+    // Otherwise each tick would be followed by a round. Rounds matter most just after the test has acted, and just before it looks.
+    private TimeSpan PeriodOf(Chore chore) => pace.IsAdvancing ? TimeSpan.FromHours(Math.Max(1, pace.Depth.TotalHours / 2)) : chore.Period;
 
     private bool TryQueue(Predicate<Entry> isDue)
     {

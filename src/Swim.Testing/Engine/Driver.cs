@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,7 +17,7 @@ internal sealed class Driver : IDisposable
     // A test's next call usually follows within this real time. Holding still for it lets a seed repeat the run.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(250);
 
-    private readonly BlockingCollection<Action<Driver>> _inbox = [];
+    private readonly Mailbox<Action<Driver>> _inbox = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<TaskCompletionSource> _resting = [];
@@ -99,7 +98,11 @@ internal sealed class Driver : IDisposable
         throw ApiErrors.Of(StatusCode.FailedPrecondition, "TEST_CLUSTER_STOPPED", _ended.Task.Exception!.InnerException!.Message);
     }
 
-    public void Dispose() => _stopping.Cancel();
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        _inbox.Close();
+    }
 
     private void Run()
     {
@@ -107,7 +110,7 @@ internal sealed class Driver : IDisposable
         {
             while (true)
             {
-                while (_inbox.TryTake(out var act, 0, Stopping)) act(this);
+                while (Take(0) is { } act) act(this);
                 GoOn();
             }
         }
@@ -158,9 +161,16 @@ internal sealed class Driver : IDisposable
     private bool Await(TimeSpan time)
     {
         _sights = Machines.Look();
-        if (!_inbox.TryTake(out var act, (int)Math.Min(Math.Ceiling(time.TotalMilliseconds), int.MaxValue), Stopping)) return false;
+        if (Take((int)Math.Min(Math.Ceiling(time.TotalMilliseconds), int.MaxValue)) is not { } act) return false;
         act(this);
         return true;
+    }
+
+    private Action<Driver>? Take(int waitMs)
+    {
+        var act = _inbox.Take(waitMs);
+        Stopping.ThrowIfCancellationRequested();
+        return act;
     }
 
     private TimeSpan? GraceLeft() =>

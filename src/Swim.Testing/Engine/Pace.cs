@@ -23,6 +23,12 @@ internal sealed class Pace : IObserver
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan WorkMax = TimeSpan.FromMinutes(10);
 
+    // Nodes take a shorter standstill for no pause, and make no allowance for it.
+    private static readonly TimeSpan JumpMin = TimeSpan.FromSeconds(2.5);
+
+    // A node goes round all buckets within this time. So what has expired is gone when an advance ends.
+    private static readonly TimeSpan SweepTime = TimeSpan.FromMinutes(10);
+
     private readonly SimCluster _cluster;
     private readonly TimeJumps _jumps;
     private readonly Action<long> _onMoved;
@@ -33,6 +39,7 @@ internal sealed class Pace : IObserver
     private long _runUntil;
     private long _activeAt;
     private long _workUntil;
+    private long _origin;
     private long _target;
 
     // Settling before an advance takes time, so the target may lie beyond what the test has asked for. The fence is the next timer there.
@@ -47,7 +54,7 @@ internal sealed class Pace : IObserver
     public Pace(SimCluster cluster, TimeJumps jumps, Action<long> onMoved)
     {
         (_cluster, _jumps, _onMoved) = (cluster, jumps, onMoved);
-        _lead = TimeSpan.FromSeconds(cluster.Nodes.Count > 1 ? 15 : 1);
+        _lead = TimeSpan.FromSeconds(cluster.Nodes.Count > 1 ? 15 : 0.05);
         cluster.World.Observers.Add(this);
     }
 
@@ -60,6 +67,9 @@ internal sealed class Pace : IObserver
     public long Changes { get; private set; }
 
     public bool IsAdvancing => Ticks < _target;
+
+    /// <summary>During an advance, the time to its start or to its end, whichever is nearer.</summary>
+    public TimeSpan Depth => new(Math.Min(Ticks - _origin, _target - Ticks));
 
     /// <summary>The test has given the cluster something to do.</summary>
     public void OnNewWork()
@@ -88,12 +98,14 @@ internal sealed class Pace : IObserver
 
     public void Advance(TimeSpan time)
     {
+        _origin = Ticks;
         _target = Ticks + time.Ticks;
         _workUntil = _target + WorkMax.Ticks;
     }
 
     public void AdvanceExactly(TimeSpan time)
     {
+        _origin = Ticks;
         _stopsAt = _workUntil = _asked = _target = _shown + time.Ticks;
         ShowTime();
     }
@@ -174,7 +186,8 @@ internal sealed class Pace : IObserver
         var deadline = TicksAfter(_jumps.UntilDeadline);
         if (_jumps.HasOpenTasks) deadline = Math.Min(deadline, Ticks + ((Ticks - _activeAt) / 10));
         var next = Math.Max(Ticks, Math.Min(deadline, limit));
-        if (next - Ticks > 2 * _lead.Ticks) _jumps.Skip(new TimeSpan(next - Ticks) - _lead);
+        _jumps.ExpectJumps(IsAdvancing && _asked - next > SweepTime.Ticks);
+        if (next - Ticks > Math.Max(2 * _lead.Ticks, JumpMin.Ticks)) _jumps.Skip(new TimeSpan(next - Ticks) - _lead);
         _runUntil = next + (deadline <= limit ? AfterDeadline.Ticks : 0);
         ShowTime();
     }

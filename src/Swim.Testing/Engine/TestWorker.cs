@@ -80,7 +80,7 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
         });
     }
 
-    // On a thread of the pool.
+    // This does not run on the driver's thread.
     private async Task<Action> RunAsync(string token, V1.Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         var end = await setting.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);

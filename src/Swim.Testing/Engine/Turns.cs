@@ -11,6 +11,8 @@ internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
 {
     private readonly Queue<Turn> _waiting = new();
     private readonly List<Turn> _running = [];
+    private readonly Mailbox<Turn> _starting = new();
+    private Thread? _thread;
 
     public bool HasNext => _waiting.Count > 0;
 
@@ -23,7 +25,9 @@ internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
         var turn = _waiting.Dequeue();
         _running.Add(turn);
         turn.Renew();
-        _ = Task.Run(turn.RunAsync).ContinueWith(run => post(_ => End(turn, run)), TaskScheduler.Default);
+        // Another turn may be blocking the own thread while it waits for a workflow.
+        if (_running.Count > 1) _ = Task.Run(() => Run(turn));
+        else StartOnOwnThread(turn);
         return turn;
     }
 
@@ -39,7 +43,28 @@ internal sealed class Turns(Action<Action<Driver>> post, TimeSpan patience)
             + "and its clock stands still meanwhile: a handler cannot wait for another handler, for the test, or for virtual time.");
     }
 
-    public void StopAll() => _running.ForEach(static turn => turn.Stop());
+    public void StopAll()
+    {
+        _starting.Close();
+        _running.ForEach(static turn => turn.Stop());
+    }
+
+    // The threads of the pool would spin after each turn.
+    private void StartOnOwnThread(Turn turn)
+    {
+        _starting.Add(turn);
+        if (_thread is not null) return;
+        _thread = new Thread(RunAll) { IsBackground = true, Name = "Swim test handlers" };
+        _thread.UnsafeStart();
+    }
+
+    private void RunAll()
+    {
+        while (_starting.Take(Timeout.Infinite) is { } turn) Run(turn);
+    }
+
+    private void Run(Turn turn) => _ = turn.RunAsync().ContinueWith(
+        run => post(_ => End(turn, run)), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
     private void End(Turn turn, Task<Action> run)
     {

@@ -137,6 +137,42 @@ public sealed class TestClockTests
         Assert.Equal(7, (await job.ResultAsync()).Order);
     }
 
+    [Fact]
+    public async Task After_days_of_frequent_ticks_each_has_run_on_time_and_old_runs_have_expired()
+    {
+        const int TicksPerDay = 288;
+        await using var cluster = Clusters.Mailing(
+            out var journal, static swim => swim.AddSchedule<Mailer>("digest", "*/5 * * * *", m => m.Send(1)));
+
+        await cluster.AdvanceAsync(FromDays(8.4));
+
+        Assert.Equal((int)(8.4 * TicksPerDay), journal.Times.Count);
+        Assert.All(journal.Times, static (time, at) => Clusters.AssertSoonAfter(Clusters.Start.AddMinutes(5 * (at + 1)), time));
+        var (kept, request) = (0, new V1.ListWorkflowsRequest { PageSize = 1_000 });
+        do
+        {
+            var page = await cluster.Client.ListAsync(request);
+            kept += page.Workflows.Count;
+            request.PageToken = page.NextPageToken;
+        }
+        while (request.PageToken.Length > 0);
+        // A node takes ten minutes, or two ticks, to go round its buckets.
+        Assert.InRange(kept, 7 * TicksPerDay, (7 * TicksPerDay) + 2);
+    }
+
+    [Fact]
+    public async Task A_handler_that_blocks_its_thread_for_a_job_lets_that_job_run()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTask("a:outer", Block));
+
+        await (await cluster.Client.StartAsync("tasks: [{ id: t, tool: 'a:outer' }]")).ResultAsync();
+
+        Assert.Equal(["send 7 en"], journal.Lines);
+    }
+
+    private static Task<Receipt> Block(TaskContext task) =>
+        Task.FromResult(task.Services.GetRequiredService<SwimClient>().EnqueueAsync((Mailer m) => m.Send(7)).Result.ResultAsync().Result);
+
     private static async Task<DateTimeOffset> EndOfAsync(WorkflowHandle run) =>
         DateTimeOffset.FromUnixTimeMilliseconds((await run.StatusAsync()).FinishedUnixMs);
 }

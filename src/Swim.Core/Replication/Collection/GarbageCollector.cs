@@ -159,12 +159,16 @@ internal sealed class GarbageCollector(
     {
         if (cells.Lineage is { } lineage && !InjectedBugs.Is(Mutant.ChildCollectedAlone)) return IsOrphan(cells, lineage.Parent);
         var nowMs = InjectedBugs.Is(Mutant.CollectedUnheard) ? call.Now.WallMs : _horizon.SlowestMs;
-        if (cells.Submission is null || nowMs - cells.Created.PhysicalMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds) return false;
+        var ageMs = nowMs - cells.Created.PhysicalMs;
+        if (ageMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
+        // Most are too young, and that shows without deriving their states.
+        var retentionMs = (cells.Definition?.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds;
+        if (ageMs <= retentionMs) return false;
         if (cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // It is the only record of a debt.
         if (run.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires)) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
-        if (nowMs - last.PhysicalMs <= (run.Definition.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds) return false;
+        if (nowMs - last.PhysicalMs <= retentionMs) return false;
         return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));
     }
 
