@@ -94,12 +94,10 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
         var due = schedule.Next() ?? new DueTick(0, long.MaxValue, false);
         entry.PlannedSinceMs = Math.Min(entry.PlannedSinceMs ?? long.MaxValue, call.Now.WallMs);
-        // A tick that passed before this node took over was missed, however short the stop was.
-        if (schedule.Stored.Timing.CatchUp == CatchUpPolicy.All && due.AtMs < entry.PlannedSinceMs) due = due with { IsInLine = true };
         if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
         // Those that had to wait may wait again, for owners that are cut off: they leave room for the others.
         else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
-        else Fire(id, entry, schedule, due);
+        else Fire(id, entry, schedule, due with { PlannedSinceMs = entry.PlannedSinceMs.Value });
     }
 
     private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)

@@ -9,7 +9,11 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Schedules;
 
 /// <summary>The next tick of a schedule, when to handle it, and whether it waits for the last run whatever the policy is.</summary>
-internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, bool IsBackfill = false);
+internal readonly record struct DueTick(long TickMs, long AtMs, bool IsInLine, bool IsBackfill = false)
+{
+    /// <summary>Since when this node has fired the schedule without a break. An earlier tick fell into a stop or a takeover.</summary>
+    public long PlannedSinceMs { get; init; }
+}
 
 /// <summary>What follows from the cells of a schedule at one moment.</summary>
 internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, StoredSchedule stored)
@@ -19,6 +23,9 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
 
     // A tick that need not wait has its run within this time after its jitter.
     private const long PromptMs = 1_000;
+
+    // This is well below LateMs, since a tick that counts as missed waits for any run.
+    private const long HeldUpRunMs = 10_000;
 
     // So many ticks are looked at one by one for their jitter. Of a tick each second with a jitter of an hour, about 75 are needed.
     private const int JitteredMax = 512;
@@ -77,11 +84,16 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     }
 
     /// <summary>
-    /// True where all ticks are to be caught up, and this one meets an open run only because that run began late. The run gets the time
-    /// between the two ticks, as it would have had otherwise. So a slow job builds up no backlog.
+    /// True where all ticks are to be caught up, and this one may meet an open run only because of a stop. The ticks of that stop wait for
+    /// each other. Any other run that was held up gets a moment to end, so that one which is slow or hangs still meets the overlap policy.
     /// </summary>
-    public bool IsCatchingUp(DueTick due, long runCreatedMs) => stored.Timing.CatchUp == CatchUpPolicy.All
-        && runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs && NowMs - runCreatedMs < due.TickMs - Progress.TickMs;
+    public bool IsCatchingUp(DueTick due, long runCreatedMs)
+    {
+        if (stored.Timing.CatchUp != CatchUpPolicy.All) return false;
+        if (due.AtMs < due.PlannedSinceMs) return runCreatedMs >= due.AtMs || NowMs - due.PlannedSinceMs < HeldUpRunMs;
+        var beganLate = runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs;
+        return beganLate && NowMs - runCreatedMs < Math.Min(HeldUpRunMs, due.TickMs - Progress.TickMs);
+    }
 
     /// <summary>The progress once a tick is handled, with a run or without.</summary>
     public ScheduleProgress After(DueTick due, WorkflowId? run)

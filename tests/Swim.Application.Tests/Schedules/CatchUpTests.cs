@@ -29,6 +29,22 @@ public sealed class CatchUpTests
         Assert.InRange((cluster.Time.GetUtcNow() - ticks[^1]).TotalSeconds, 0, period + 1);
     }
 
+    [Theory, InlineData(55, 10), InlineData(115, 10), InlineData(55, 45)]
+    public async Task A_run_that_hangs_is_still_cancelled_by_each_tick_after_a_stop(int stopAt, int stop)
+    {
+        var hanging = Flow.Step((Mailer m, int order) => m.Send(order)).Delay(TimeSpan.FromDays(1));
+        var options = new ScheduleOptions { CatchUp = ScheduleCatchUp.All, Overlap = ScheduleOverlap.CancelRunning };
+        await using var cluster = Clusters.Mailing(out var journal, swim => swim.AddSchedule("hanging", "* * * * *", hanging, 1, options));
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(stopAt));
+        await cluster.KillAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(stop));
+        await cluster.RestartAsync();
+
+        await cluster.AdvanceAsync(Clusters.Start.AddMinutes(5.5) - cluster.Time.GetUtcNow());
+
+        Assert.Equal(5, journal.Lines.Count);
+    }
+
     [Fact]
     public async Task A_job_that_is_slower_than_its_period_skips_ticks_again_after_a_short_stop()
     {

@@ -93,7 +93,8 @@ public sealed class StalledScheduleTests : IDisposable
     public async Task A_change_that_cannot_be_made_for_an_hour_is_reported()
     {
         await using var cluster = Logging(static swim => swim.AddSchedule("stock", "@yearly", Endless, 1), nodes: 3);
-        await cluster.Client.CreateScheduleAsync(new() { Name = "stock", Cron = "@monthly", Document = $"tasks: [{Send}]", Replace = true });
+        await cluster.Client.CreateScheduleAsync(
+            new() { Name = "stock", Cron = "@monthly", Document = $"tasks: [{Send}]", Replace = true });
         await cluster.PartitionAsync(0);
 
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(5));
