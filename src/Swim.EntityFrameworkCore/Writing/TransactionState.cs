@@ -62,7 +62,7 @@ internal sealed class TransactionState
     {
         try
         {
-            return db.Database.GetEnlistedTransaction() ?? Transaction.Current;
+            return db.Database.GetEnlistedTransaction() ?? (Transaction.Current is { } current && Enlists(db) ? current : null);
         }
         catch (InvalidOperationException)
         {
@@ -70,6 +70,10 @@ internal sealed class TransactionState
             return null;
         }
     }
+
+    // What a connection saves outside of the scope stays when that is aborted.
+    private static bool Enlists(DbContext db) => db.Database.ProviderName != "Microsoft.EntityFrameworkCore.Sqlite"
+        && db.Database.GetConnectionString()?.Replace(" ", "").Contains("Enlist=false", StringComparison.OrdinalIgnoreCase) != true;
 
     private static TransactionState Follow(Transaction ambient)
     {

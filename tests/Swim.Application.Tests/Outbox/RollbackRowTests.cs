@@ -97,6 +97,19 @@ public sealed class RollbackRowTests(Databases databases)
         await AssertOneOrderWithItsRowAsync(db);
     }
 
+    [Theory, PostgreSqlData]
+    public async Task A_row_stays_if_its_connection_never_joined_the_scope(string kind)
+    {
+        await using var db = await FailingOnceAsync(kind);
+        db.Database.SetConnectionString($"{db.Database.GetConnectionString()};Enlist=False");
+
+        using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+            await Assert.ThrowsAsync<DbUpdateException>(() => db.OrderAsync());
+
+        await db.SaveChangesAsync();
+        await AssertOneOrderWithItsRowAsync(db);
+    }
+
     private static Task InTransactionAsync(ShopDb db, Func<Task> work) => new Retrying(db).ExecuteAsync(async () =>
     {
         await using var transaction = await db.Database.BeginTransactionAsync();

@@ -21,8 +21,10 @@ public sealed class OpenTelemetryMetricsTests
         await app.RunAsync("shop:work");
         await app.RunAsync("builtin:fail", "arguments: { message: no }");
 
-        Collect(app);
+        var beforePage = Collect(app).Keys.ToList();
         var page = await PageAsync(app);
+        // A counter or a histogram may have got its first sample in between.
+        Collect(app);
 
         var names = page.Where(static line => line.StartsWith("# TYPE ", StringComparison.Ordinal))
             .Select(static line => line.Split(' ')[2]);
@@ -30,6 +32,7 @@ public sealed class OpenTelemetryMetricsTests
         var shown = names.Where(name => sampled.Contains(name) || sampled.Contains($"{name}_count")).ToList();
         Assert.True(shown.Count > 100);
         Assert.Empty(shown.Except(_metrics.Keys));
+        Assert.Empty(shown.Where(name => page.Contains($"# TYPE {name} gauge")).Except(beforePage));
         var bounds = page.Where(static line => line.StartsWith("swim_task_queue_seconds_bucket", StringComparison.Ordinal))
             .SkipLast(1).Select(static line => double.Parse(line.Split('"')[1], CultureInfo.InvariantCulture)).ToList();
         Assert.All(shown.Where(name => !sampled.Contains(name)), name => Assert.Equal(bounds, _metrics[name].Bounds));
