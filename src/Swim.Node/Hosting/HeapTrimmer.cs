@@ -22,6 +22,7 @@ internal sealed class HeapTrimmer
         // The runtime reports the committed bytes only as of its last collection.
         var last = GC.GetGCMemoryInfo();
         var grownBytes = Math.Max(0, GC.GetTotalMemory(forceFullCollection: false) - last.HeapSizeBytes + last.FragmentedBytes);
+        _committedAfterTrim = Math.Min(_committedAfterTrim, last.TotalCommittedBytes);
         // Where the last trim freed little, the next waits until half of the remaining room is used.
         var threshold = Math.Max(_limit / 4 * 3, (_committedAfterTrim + _limit) / 2);
         if (last.TotalCommittedBytes + grownBytes < threshold) return;

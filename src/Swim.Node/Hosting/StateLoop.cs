@@ -48,6 +48,7 @@ internal sealed class StateLoop : IDisposable
     private readonly Counters _counters;
     private readonly NodeMetrics _metrics;
     private readonly NodeLog _log;
+    private readonly SpanQueue _spans;
     private readonly HistoryWatch _historyWatch;
     private readonly Func<IDisk, HistoryThreads> _newHistoryThreads;
     private HistoryThreads? _history;
@@ -77,6 +78,7 @@ internal sealed class StateLoop : IDisposable
     {
         _kernel = new StateKernel(self, replica, scheduler) { HasLongTurns = true };
         (_counters, _metrics, _log) = (counters, metrics, log);
+        _spans = new SpanQueue(log.Faults);
         (_replica, _scheduler) = (replica, scheduler);
         _whyUnsettled = replica.WhyUnsettled;
         _isDebugged = options.IsDebugged;
@@ -376,6 +378,7 @@ internal sealed class StateLoop : IDisposable
         _tools.Dispose();
         _history?.Dispose();
         _swap?.Dispose();
+        _spans.Dispose();
     }
 
     // Nothing is begun for callers that gave up while their command waited.
@@ -509,7 +512,7 @@ internal sealed class StateLoop : IDisposable
                     waiting.Answer.TrySetResult(waiting.Lease is null ? answer.Reply : _largeAnswers.Admit(answer.Reply, waiting.Lease));
                 break;
             case SpanEnded span:
-                NodeSpans.Record(span);
+                _spans.Add(span);
                 break;
             case Notice notice:
                 _metrics.Tasks.On(notice);

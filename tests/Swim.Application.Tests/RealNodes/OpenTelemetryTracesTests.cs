@@ -71,6 +71,24 @@ public sealed class OpenTelemetryTracesTests
         }
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_listener_that_throws_or_blocks_holds_up_no_work(bool throws)
+    {
+        var released = new TaskCompletionSource();
+        await using var app = await TestApp.NodeAsync(static swim => swim.AddTask("shop:work", static () => 1));
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = static source => source.Name == "Swim.Orchestrator",
+            Sample = static (ref _) => ActivitySamplingResult.AllData,
+            ActivityStopped = _ => (throws ? throw new IOException("The collector is away.") : released.Task).Wait(2 * TestApp.Patience),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        for (var job = 0; job < 3; job++) Assert.Equal("1", (await app.RunAsync("shop:work")).OutputJson);
+
+        released.SetResult();
+    }
+
     private static bool Keeps(Sampler sampler, string trace) =>
         sampler.ShouldSample(new(default, ActivityTraceId.CreateFromString(trace), "", default)).Decision != SamplingDecision.Drop;
 
