@@ -25,6 +25,9 @@ public sealed record SwimTestOptions
     /// </summary>
     public bool AutoAdvance { get; init; } = true;
 
+    /// <summary>True: on its way to a retry, the clock also passes delays, timeouts and ticks. Default false.</summary>
+    public bool RetriesPassTimers { get; init; }
+
     /// <summary>A handler that takes longer than this in real time fails the test, unless a debugger is attached. Default 30 s.</summary>
     public TimeSpan HandlerPatience { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -24,6 +24,8 @@ internal sealed class Faults(SwimTestOptions options, Machines machines)
         if (_aimedAt.Remove(task.Tool)) machines.Restart(node, RestartAfter);
         // Only once for each task: one that loses three nodes is taken for their killer.
         else if (options.RandomFaults && _prng.Chance(StruckPerMille) && _struck.Add(task.IdempotencyKey)) Strike(node, task);
+        else return;
+        machines.Pace.OnFault();
     }
 
     private void Strike(int node, Assignment task)

@@ -37,6 +37,7 @@ internal sealed class Machines
         Pace = new Pace(_cluster, jumps, ticks => setting.Time.Elapsed = new TimeSpan(Math.Max(0, ticks - _settling.Ticks)))
         {
             AutoAdvance = setting.Test.AutoAdvance,
+            PassesTimers = setting.Test.RetriesPassTimers,
         };
         LogTo(setting.Services.GetRequiredService<ILoggerFactory>());
     }

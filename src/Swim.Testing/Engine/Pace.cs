@@ -39,6 +39,7 @@ internal sealed class Pace : IObserver
     private long _runUntil;
     private long _activeAt;
     private long _workUntil;
+    private long _recoversUntil;
     private long _origin;
     private long _target;
 
@@ -60,6 +61,9 @@ internal sealed class Pace : IObserver
 
     /// <summary>False: time does not move by itself for retries and open tasks.</summary>
     public required bool AutoAdvance { get; init; }
+
+    /// <summary>True: time that moves by itself does not stop for timers.</summary>
+    public required bool PassesTimers { get; init; }
 
     public long Ticks => _cluster.Timeline.Ticks;
 
@@ -85,6 +89,9 @@ internal sealed class Pace : IObserver
     {
         if (_stopsAt is not null) OnNewWork();
     }
+
+    /// <summary>A fault has struck an attempt. The test has not asked for the time of its recovery, so no timer cuts that short.</summary>
+    public void OnFault() => _recoversUntil = Ticks + StuckAfter.Ticks;
 
     /// <summary>Until there is new work, only what is under way goes on.</summary>
     public void HoldRetries() => _finishesWork = false;
@@ -142,7 +149,7 @@ internal sealed class Pace : IObserver
     /// <summary>Goes towards the time that the test has asked for.</summary>
     public bool TryAdvance(long choreTicks)
     {
-        if (IsAdvancing && Ticks >= _asked && IsTimerInTheWay()) _target = Ticks;
+        if (IsAdvancing && Ticks >= _asked && !PassesTimers && IsTimerInTheWay()) _target = Ticks;
         if (IsAdvancing) JumpToNext(Math.Min(Ticks < _asked ? _asked : _target, choreTicks));
         return IsAdvancing || Ticks < Math.Min(_runUntil, _workUntil);
     }
@@ -151,6 +158,8 @@ internal sealed class Pace : IObserver
     public bool TryFinishWork(long choreTicks)
     {
         if (!_finishesWork) return false;
+        if (PassesTimers || (Ticks < _recoversUntil && _jumps.HasLiveTasks))
+            return TryWorkUntil(_workUntil, choreTicks, _jumps.HasOpenTasks);
         var timer = Math.Min(TicksAfter(_jumps.UntilTimer(TimeSpan.Zero)), TicksAfter(_jumps.UntilTick));
         return TryWorkUntil(Math.Min(_workUntil, timer - BeforeTimer.Ticks), choreTicks, _jumps.HasLiveTasks);
     }

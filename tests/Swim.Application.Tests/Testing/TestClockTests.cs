@@ -170,6 +170,31 @@ public sealed class TestClockTests
         Assert.Equal(["send 7 en"], journal.Lines);
     }
 
+    [Fact]
+    public async Task Retries_pass_ticks_if_the_options_say_so()
+    {
+        await using var cluster = Clusters.Mailing(
+            out _, static swim => swim.AddSchedule<Mailer>("digest", "* * * * *", m => m.Send(1)), new() { RetriesPassTimers = true });
+        var job = await cluster.Client.EnqueueAsync<Mailer>(m => m.Bounce(), new() { Attempts = 7 });
+
+        await cluster.SettleAsync();
+
+        Assert.Equal(WorkflowState.Failed, await job.StateAsync());
+    }
+
+    [Fact]
+    public Task A_tick_does_not_cut_the_recovery_from_a_fault_short() => SwimTestCluster.ExploreAsync(10, static async options =>
+    {
+        await using var cluster = Clusters.Mailing(
+            out _, static swim => swim.AddSchedule<Mailer>("digest", "@every 10s", m => m.Send(1)), options);
+        var step = Flow.Step((Mailer m, Letter letter) => m.Write(letter));
+        var run = await cluster.Client.StartAsync(step.Then(step).Then(step), new Letter("ada", "hello"));
+
+        await cluster.SettleAsync();
+
+        Assert.Equal(WorkflowState.Succeeded, await run.Workflow.StateAsync());
+    });
+
     private static Task<Receipt> Block(TaskContext task) =>
         Task.FromResult(task.Services.GetRequiredService<SwimClient>().EnqueueAsync((Mailer m) => m.Send(7)).Result.ResultAsync().Result);
 
