@@ -52,10 +52,24 @@ internal sealed class ScheduleStall(string @namespace, SwimClient client, ILogge
         var last = await FindAsync(stored.LastWorkflowId, cancel).ConfigureAwait(false);
         if (!HasSkippedAfter(last, stored)) return null;
         if (last is not { FinishedUnixMs: 0, WorkflowId: var id })
-            return $"A run that was triggered by hand is in the way. Find it with 'swim list --label schedule={stored.Name}', and end it.";
+            return await WhyTriggeredAsync(stored.Name, cancel).ConfigureAwait(false);
         var explained = await client.ExplainAsync(id, "", @namespace, cancel).ConfigureAwait(false);
         var cause = explained.Tasks.FirstOrDefault(static task => task.Reason != WaitReason.Dependencies)?.Text ?? "It is running.";
         return $"Its run {id} has not ended: {cause} Let it finish, end it with 'swim cancel {id}', or choose another Overlap.";
+    }
+
+    private async Task<string?> WhyTriggeredAsync(string name, CancellationToken cancel)
+    {
+        var request = new ListWorkflowsRequest
+        {
+            Namespace = @namespace,
+            Labels = { $"schedule={name}" },
+            States = { WorkflowState.Running, WorkflowState.Cancelling, WorkflowState.RollingBack },
+            PageSize = 1,
+        };
+        return (await client.ListAsync(request, cancel).ConfigureAwait(false)).Workflows is [{ WorkflowId: var id }]
+            ? $"A run that was triggered by hand is in the way. Let it finish, or end it with 'swim cancel {id}'."
+            : null;
     }
 
     // A run that has ended since the last tick is no longer in the way. Where the last run has expired, only a rising count tells.

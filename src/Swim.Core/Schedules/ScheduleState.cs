@@ -90,9 +90,15 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     public bool IsCatchingUp(DueTick due, long runCreatedMs)
     {
         if (stored.Timing.CatchUp != CatchUpPolicy.All) return false;
+        var cancels = stored.Timing.Overlap == OverlapPolicy.CancelRunning;
+        // A tick that counts as missed would wait for a run that hangs, so that run has to be cancelled before.
+        var isNearlyMissed = NowMs - due.TickMs - stored.Timing.JitterMs >= LateMs - (3 * PromptMs);
+        if (cancels && isNearlyMissed && NowMs - runCreatedMs >= PromptMs) return false;
         if (due.AtMs < due.PlannedSinceMs) return runCreatedMs >= due.AtMs || NowMs - due.PlannedSinceMs < HeldUpRunMs;
         var beganLate = runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs;
-        return beganLate && NowMs - runCreatedMs < Math.Min(HeldUpRunMs, due.TickMs - Progress.TickMs);
+        // With a whole period for each run that hangs, the ticks that cancel them would stay late for ever.
+        var graceMs = (due.TickMs - Progress.TickMs) / (cancels ? 2 : 1);
+        return beganLate && NowMs - runCreatedMs < Math.Min(HeldUpRunMs, graceMs);
     }
 
     /// <summary>The progress once a tick is handled, with a run or without.</summary>

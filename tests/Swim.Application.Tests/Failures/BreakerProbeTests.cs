@@ -35,8 +35,9 @@ public sealed class BreakerProbeTests
         Assert.Contains("ship 2", journal.Lines);
     }
 
-    [Theory, InlineData(1), InlineData(20)]
-    public async Task In_an_outage_each_bad_probe_doubles_the_pause(int later)
+    // While new tasks wait, every third probe is a retry, which leaves their pause as it is.
+    [Theory, InlineData(1, "30 60 120 240 480 600 600"), InlineData(20, "30 60 120 120 240 480 480 600")]
+    public async Task In_an_outage_bad_probes_double_the_pause(int later, string expected)
     {
         await using var cluster = Failing(out var journal);
         await StartBadAsync(cluster, 5);
@@ -45,7 +46,22 @@ public sealed class BreakerProbeTests
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(40));
 
         var pauses = journal.Times.Skip(4).Zip(journal.Times.Skip(5), static (before, after) => (int)(after - before).TotalSeconds);
-        Assert.Equal([30, 60, 120, 240, 480, 600, 600], pauses);
+        Assert.Equal(expected, string.Join(' ', pauses));
+    }
+
+    [Fact]
+    public async Task A_good_input_that_failed_in_an_outage_does_not_starve_behind_new_bad_ones()
+    {
+        await using var cluster = Billing.Cluster(out _, out var outages);
+        outages["ship 1"] = outages["ship 2"] = "DOWN";
+        var good = await cluster.Client.StartAsync(Guarded, 2);
+        await cluster.SettleAsync();
+        Assert.True(outages.Remove("ship 2", out _));
+
+        await StartBadAsync(cluster, 20);
+        await cluster.AdvanceExactlyAsync(TimeSpan.FromSeconds(30 + 60 + 120 + 5));
+
+        Assert.Equal(WorkflowState.Succeeded, await good.Workflow.StateAsync());
     }
 
     private static SwimTestCluster Failing(out Journal journal)

@@ -46,6 +46,22 @@ public sealed class CatchUpTests
     }
 
     [Fact]
+    public async Task That_also_holds_where_the_stop_covers_several_ticks()
+    {
+        var hanging = Flow.Step((Mailer m, int order) => m.Send(order)).Delay(TimeSpan.FromDays(1));
+        var options = new ScheduleOptions { CatchUp = ScheduleCatchUp.All, Overlap = ScheduleOverlap.CancelRunning };
+        await using var cluster = Clusters.Mailing(out var journal, swim => swim.AddSchedule("hanging", "@every 10s", hanging, 1, options));
+
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(18));
+        await cluster.KillAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(12));
+        await cluster.RestartAsync();
+        await cluster.AdvanceAsync(Clusters.Start.AddSeconds(605) - cluster.Time.GetUtcNow());
+
+        Assert.Equal(60, journal.Lines.Count);
+    }
+
+    [Fact]
     public async Task A_job_that_is_slower_than_its_period_skips_ticks_again_after_a_short_stop()
     {
         var slow = Flow.Identity<int>().Delay(TimeSpan.FromSeconds(12));

@@ -90,6 +90,18 @@ public sealed class StalledScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_tick_that_was_skipped_for_a_triggered_run_is_not_reported_once_that_has_ended()
+    {
+        var slow = Flow.Identity<int>().Delay(TimeSpan.FromMinutes(25));
+        await using var cluster = Logging(swim => swim.AddSchedule("stock", "10 0 * * *", slow, 1));
+
+        await cluster.Client.TriggerScheduleAsync(new() { Name = "stock", CountForOverlap = true });
+        await cluster.AdvanceAsync(TimeSpan.FromHours(6));
+
+        Assert.Equal((1, null), ((await cluster.Client.GetScheduleAsync(Stock)).Skipped, await ProblemAsync(cluster)));
+    }
+
+    [Fact]
     public async Task A_change_that_cannot_be_made_for_an_hour_is_reported()
     {
         await using var cluster = Logging(static swim => swim.AddSchedule("stock", "@yearly", Endless, 1), nodes: 3);

@@ -167,7 +167,8 @@ public sealed class BadInputTests
     [InlineData("builtin:delay", """{"mss":1,"ms":1}""", "Did you mean 'ms'?", "$.tasks[0].arguments.mss")]
     [InlineData("builtin:echo", "{}", "needs the argument 'value'", "$.tasks[0].arguments")]
     [InlineData("builtin:fail", """{"message":[1]}""", "must be a string", "$.tasks[0].arguments.message")]
-    [InlineData("builtin:sum", """{"values":[1,"two"]}""", "'values[1]' must be a number, and this is a string", "$.tasks[0].arguments.values[1]")]
+    [InlineData("builtin:sum", """{"values":[1,"two"]}""", "'values[1]' must be a number, and this is a string",
+        "$.tasks[0].arguments.values[1]")]
     [InlineData("builtin:sum", """{"values":["a$OUTPUT[a]"]}""", "'values[0]' must be a number", "$.tasks[0].arguments.values[0]")]
     [InlineData("builtin:concat", """{"values":"ab"}""", "must be a list", "$.tasks[0].arguments.values")]
     public void Arguments_that_cannot_fit_are_refused_before_anything_runs(string tool, string arguments, string says, string path)

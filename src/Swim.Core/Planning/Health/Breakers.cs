@@ -25,7 +25,8 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
     public IEnumerable<TaskRef> Held => _held.Keys;
 
     /// <summary>True where the task may go on. If not, it is looked at again once it may.</summary>
-    public bool Lets(TaskTerms terms, int attempt) => Find(terms.Breaker)?.Breaker.Lets(call.Now, isRetry: attempt > 1) != false;
+    public bool Lets(TaskTerms terms, int attempt) =>
+        Find(terms.Breaker) is not { } entry || entry.Breaker.Lets(call.Now, isRetry: attempt > 1 && entry.Probe != terms.Ref);
 
     /// <summary>The task waits for its breaker, and holds nothing else.</summary>
     public void Hold(TaskTerms terms, int attempt)
@@ -50,6 +51,7 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
     public Action<AttemptHealth>? OnClaimed(TaskTerms terms, int attempt)
     {
         if (Find(terms.Breaker) is not { } first) return null;
+        first.Probe = null;
         var era = first.Breaker.OnClaimed(call.Now);
         return health =>
         {
@@ -110,7 +112,8 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         entry.UsedTicks = call.Now.Ticks;
         while (entry.Waiting.First is { } first && entry.Breaker.Lets(call.Now, first.IsRetry))
         {
-            var task = (entry.Breaker.State == BreakerState.Closed ? first : entry.Waiting.NextProbe).Task;
+            var task = (entry.Breaker.State == BreakerState.Closed ? first : entry.Waiting.ChooseProbe()).Task;
+            entry.Probe = task;
             Leave(task);
             retries.Add(task, TimeSpan.Zero);
             if (entry.Breaker.State != BreakerState.Closed) return;
@@ -124,6 +127,9 @@ internal sealed class Breakers(ReplicaCall call, Deadlines retries)
         public Breaker Breaker => breaker;
 
         public ProbeQueue Waiting { get; } = new();
+
+        /// <summary>The task that was woken last and is not claimed yet. It need not wait for the longer pause of retries.</summary>
+        public TaskRef? Probe { get; set; }
 
         public long UsedTicks { get; set; }
     }
