@@ -12,13 +12,14 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
 {
     private static readonly Dictionary<string, Action<object>> ByName = new()
     {
-        [CoreEventId.SaveChangesStarting.Name!] = static data => PendingRows.Find(((DbContextEventData)data).Context)?.OnSaving(),
+        [CoreEventId.SaveChangesStarting.Name!] = static data => OnSaving(((DbContextEventData)data).Context!),
+        [CoreEventId.SaveChangesFailed.Name!] = static data => TransactionState.Of(((DbContextEventData)data).Context!)?.FirstChange = null,
         [CoreEventId.SaveChangesCompleted.Name!] = static data => OnSaved((SaveChangesCompletedEventData)data),
         [RelationalEventId.CommandExecuted.Name!] = static data => OnExecuted((CommandExecutedEventData)data),
         [RelationalEventId.TransactionStarted.Name!] = static data => OnBegun((TransactionEventData)data),
         [RelationalEventId.TransactionCommitted.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: true),
         [RelationalEventId.TransactionRolledBack.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: false),
-        [RelationalEventId.TransactionDisposed.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: false),
+        [RelationalEventId.TransactionDisposed.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: null),
     };
 
     private static readonly Lazy<IDisposable> Subscription =
@@ -43,6 +44,14 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     {
     }
 
+    private static void OnSaving(DbContext db)
+    {
+        PendingRows.Find(db)?.OnSaving();
+        if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is null) return;
+        if (TransactionState.Of(db) is { IsFollowed: true, HasAcceptedChanges: false } open && db.Database.CurrentTransaction is not null)
+            open.FirstChange = SavedChange.Next(db);
+    }
+
     private static void OnSaved(SaveChangesCompletedEventData saved)
     {
         if (saved is not { Context: { } db, EntitiesSavedCount: > 0 }) return;
@@ -63,6 +72,6 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
 
     private static void OnBegun(TransactionEventData begun) => TransactionState.Begin(begun.Transaction, begun.TransactionId);
 
-    private static void OnEnded(TransactionEventData ended, bool isCommitted) =>
+    private static void OnEnded(TransactionEventData ended, bool? isCommitted) =>
         TransactionState.End(ended.Transaction, ended.TransactionId, isCommitted);
 }

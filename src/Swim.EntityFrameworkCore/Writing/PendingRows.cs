@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Storage;
 
@@ -17,6 +18,9 @@ internal sealed class PendingRows(DbContext db)
 
     private readonly List<Pending> _rows = [];
     private readonly Dictionary<string, int> _counts = [];
+
+    // These were unsaved beside a row that rests on a transaction, before that ended. The row may be meant for one of them.
+    private readonly HashSet<object> _companions = new(ReferenceEqualityComparer.Instance);
     private OutboxWriter _writer = null!;
 
     public static PendingRows Of(DbContext db, OutboxWriter writer)
@@ -31,6 +35,9 @@ internal sealed class PendingRows(DbContext db)
 
     public static PendingRows? Find(DbContext? db) => db is not null && ByContext.TryGetValue(db, out var rows) ? rows : null;
 
+    public static IEnumerable<EntityEntry> UnsavedEntities(DbContext db) =>
+        db.ChangeTracker.Entries().Where(static entry => entry is { State: not EntityState.Unchanged, Entity: not SwimOutboxRow });
+
     /// <summary>False once many unsaved rows of this name have passed the same checks.</summary>
     public bool IsWorthSearching(string name) => _counts.GetValueOrDefault(name) < SearchesMax;
 
@@ -40,19 +47,20 @@ internal sealed class PendingRows(DbContext db)
         var transaction = TransactionState.Of(db);
         // A retrying strategy repeats the call together with any kind of change.
         var followsChanges = ExecutionStrategy.Current is null ? transaction?.HasAcceptedChanges : transaction?.HasChanges;
-        _rows.Add(new Pending(row, followsChanges == true ? transaction : null, untracked));
+        _rows.Add(new Pending(row, followsChanges == true ? transaction : null, ExecutionStrategy.Current, untracked));
+        if (followsChanges != true || !IsWorthSearching(row.Name)) return;
+        NoteCompanions();
+        // A pooled context forgets its subscribers, so this is renewed.
+        db.ChangeTracker.Tracked -= OnTracked;
+        db.ChangeTracker.Tracked += OnTracked;
     }
 
     /// <exception cref="InvalidOperationException">An entity in a row was added after the call, and gets a value only now.</exception>
     public void OnSaving()
     {
-        foreach (var pending in _rows.Where(pending => pending.RestsOn is { IsRolledBack: true } && IsAdded(pending.Row)))
-        {
-            db.Entry(pending.Row).State = EntityState.Detached;
-            OutboxLog.RolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
-        }
-
+        DropRolledBack();
         Prune();
+        if (_rows.Exists(static pending => pending.RestsOn is { IsRolledBack: false })) NoteCompanions();
         GeneratedValues.CheckStillUntracked(db, [.. _rows.SelectMany(static pending => pending.Untracked)]);
     }
 
@@ -66,14 +74,43 @@ internal sealed class PendingRows(DbContext db)
         else writer.OnCommitted(database, context);
     }
 
+    private void DropRolledBack()
+    {
+        if (!_rows.Exists(static pending => pending.RestsOn is { IsRolledBack: true })) return;
+        var savesCompanions = UnsavedEntities(db).Any(entry => _companions.Contains(entry.Entity));
+        foreach (var pending in _rows.Where(pending => IsAdded(pending.Row)))
+        {
+            var isRepeated = pending.Strategy is not null && pending.Strategy == ExecutionStrategy.Current;
+            if (!isRepeated) pending.RestsOn?.Verify(db);
+            if (pending.RestsOn is not { IsRolledBack: true }) continue;
+            if (savesCompanions && !isRepeated)
+            {
+                OutboxLog.PartlyRolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
+                continue;
+            }
+
+            db.Entry(pending.Row).State = EntityState.Detached;
+            OutboxLog.RolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
+        }
+    }
+
+    private void OnTracked(object? sender, EntityTrackedEventArgs tracked)
+    {
+        if (!tracked.FromQuery && _rows is [.., { RestsOn.IsRolledBack: false }]) _companions.Add(tracked.Entry.Entity);
+    }
+
+    private void NoteCompanions() => _companions.UnionWith(UnsavedEntities(db).Select(static entry => entry.Entity));
+
     private void Prune()
     {
         _rows.RemoveAll(pending => !IsAdded(pending.Row));
         _counts.Clear();
+        if (_rows.Count == 0) _companions.Clear();
     }
 
     private bool IsAdded(SwimOutboxRow row) => db.Entry(row).State == EntityState.Added;
 
     private sealed record Pending(
-        SwimOutboxRow Row, TransactionState? RestsOn, IReadOnlyList<(object Entity, IProperty Property)> Untracked);
+        SwimOutboxRow Row, TransactionState? RestsOn, ExecutionStrategy? Strategy,
+        IReadOnlyList<(object Entity, IProperty Property)> Untracked);
 }

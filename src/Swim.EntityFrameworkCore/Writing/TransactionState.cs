@@ -25,6 +25,9 @@ internal sealed class TransactionState
 
     public bool IsRolledBack => _isRolledBack;
 
+    /// <summary>The first change that was saved in it. It is null again once a failure or a rollback has been seen.</summary>
+    public SavedChange? FirstChange { get; set; }
+
     /// <summary>True where EF Core will tell how it ends. It does not for a transaction that ADO.NET has begun.</summary>
     public bool IsFollowed { get; private init; }
 
@@ -45,7 +48,8 @@ internal sealed class TransactionState
     public static void Begin(DbTransaction transaction, Guid id) =>
         Open.AddOrUpdate(transaction, new TransactionState { IsFollowed = true, _ids = { id } });
 
-    public static void End(DbTransaction transaction, Guid id, bool isCommitted)
+    /// <summary>Ends a transaction. Whether it was committed is unknown if it was only disposed.</summary>
+    public static void End(DbTransaction transaction, Guid id, bool? isCommitted)
     {
         if (!Open.TryGetValue(transaction, out var state)) return;
         lock (state._ids)
@@ -55,7 +59,16 @@ internal sealed class TransactionState
         }
 
         Open.Remove(transaction);
-        state.End(isCommitted);
+        if (isCommitted is not null) state.FirstChange = null;
+        state.End(isCommitted == true);
+    }
+
+    /// <summary>Finds out, once, whether a transaction that looks rolled back was committed through ADO.NET.</summary>
+    public void Verify(DbContext db)
+    {
+        if (!_isRolledBack || FirstChange is null) return;
+        _isRolledBack = !FirstChange.IsStored(db);
+        FirstChange = null;
     }
 
     private static Transaction? AmbientOf(DbContext db)

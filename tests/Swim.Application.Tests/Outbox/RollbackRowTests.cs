@@ -110,6 +110,47 @@ public sealed class RollbackRowTests(Databases databases)
         await AssertOneOrderWithItsRowAsync(db);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_row_stays_with_an_unsaved_order_although_an_earlier_save_was_rolled_back(bool isAddedFirst)
+    {
+        await using var db = await OpenAsync(Databases.Sqlite);
+
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            db.Add(new Shipment());
+            await db.SaveChangesAsync();
+            if (isAddedFirst) db.Add(new Order { Id = 7 });
+            db.Enqueue<Shipping>(s => s.ShipAsync(7, default!));
+            if (!isAddedFirst) db.Add(new Order { Id = 7 });
+        }
+
+        await db.SaveChangesAsync();
+        await AssertOneOrderWithItsRowAsync(db);
+    }
+
+    [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    public async Task A_commit_that_bypasses_the_context_is_told_from_a_disposal(string kind)
+    {
+        await using var db = await OpenAsync(kind);
+        Action[] changes = [() => db.Add(new Order()), () => db.Orders.Single().Item = "paid", () => db.Remove(db.Orders.Single())];
+
+        foreach (var (change, commits) in changes.SelectMany(change => new[] { (change, false), (change, true) }))
+        {
+            await using (var transaction = await db.Database.BeginTransactionAsync())
+            {
+                change();
+                await db.SaveChangesAsync();
+                db.Enqueue<Shipping>(s => s.ShipAsync(7, default!));
+                if (commits) await transaction.GetDbTransaction().CommitAsync();
+            }
+
+            db.Add(new Shipment());
+            await db.SaveChangesAsync();
+            Assert.Equal(commits ? 1 : 0, await db.Outbox.ExecuteDeleteAsync());
+            db.ChangeTracker.Clear();
+        }
+    }
+
     private static Task InTransactionAsync(ShopDb db, Func<Task> work) => new Retrying(db).ExecuteAsync(async () =>
     {
         await using var transaction = await db.Database.BeginTransactionAsync();
@@ -124,9 +165,11 @@ public sealed class RollbackRowTests(Databases databases)
         Assert.Equal($$"""{"orderId":{{order.Id}}}""", request.InputJson);
     }
 
-    private async Task<ShopDb> FailingOnceAsync(string kind)
+    private Task<ShopDb> FailingOnceAsync(string kind) => OpenAsync(kind, new FirstRowFails());
+
+    private async Task<ShopDb> OpenAsync(string kind, params IInterceptor[] interceptors)
     {
-        var options = new DbContextOptionsBuilder<ShopDb>().AddInterceptors(new FirstRowFails());
+        var options = new DbContextOptionsBuilder<ShopDb>().AddInterceptors(interceptors);
         ShopDb.Connect(options, await databases.NewAsync(kind));
         return new ShopDb(options.Options);
     }
