@@ -136,4 +136,7 @@ internal sealed class Observers : IObserver
 
     /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup) => _all.ForEach(observer => observer.OnDiskSetBack(node, toBackup));
+
+    /// <summary>The first observer of that type.</summary>
+    public T First<T>() => _all.OfType<T>().First();
 }

@@ -45,11 +45,17 @@ public sealed class Simulator : SimCluster
     /// <summary>True once <see cref="Heal"/> ended all faults.</summary>
     public bool IsHealed { get; private set; }
 
+    /// <summary>True while some link is cut.</summary>
+    internal bool IsCut => Nodes.Any(from => Nodes.Any(to => Network.Cuts.Has(from.Index, to.Index)));
+
     /// <summary>The workers outside the nodes.</summary>
     internal List<SimWorker> Workers { get; } = [];
 
     /// <summary>Who must hold what: one for all checkers, since a ring takes long to make.</summary>
     internal Owners Owners { get; }
+
+    /// <summary>The exceptions to promises that checkers have accepted so far.</summary>
+    internal ExcuseCounts Excuses { get; } = new();
 
     internal List<IWatcher> Watchers { get; } = [];
 

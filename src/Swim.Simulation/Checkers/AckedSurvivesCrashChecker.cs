@@ -25,6 +25,7 @@ internal sealed class AckedSurvivesCrashChecker(Workload work) : IChecker
             }
         }
 
+        DiskLosses.Of(cluster).CountExcused(work);
         return null;
     }
 }

@@ -10,6 +10,8 @@ public sealed class AllPlanChecker : IChecker
     public bool IsEventual => true;
 
     /// <inheritdoc/>
-    public string? FindViolation(Simulator cluster) =>
-        cluster.UpNodes.FirstOrDefault(static node => node.Replica is null or { IsReady: false, ClockOffByMs: 0 }) is { } node ? $"n{node.Index} does not plan" : null;
+    public string? FindViolation(Simulator cluster) => cluster.UpNodes
+        .Where(static node => node.Replica is not { IsReady: true })
+        .Where(node => !(node.Replica is { ClockOffByMs: not 0 } && cluster.Excuses.Use(Excuse.ClockIsOff, node.Index)))
+        .Select(static node => $"n{node.Index} does not plan").FirstOrDefault();
 }

@@ -18,6 +18,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
     private readonly Dictionary<(WorkflowId Workflow, int Task), long> _succeededTicks = [];
     private string? _violation;
     private bool _isJudged;
+    private long _lastAwayTicks;
 
     /// <inheritdoc/>
     public string Name => "BackupRestores";
@@ -28,6 +29,8 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
+        if (cluster.IsCut || cluster.Nodes.Any(static node => !node.HasLeft && (!node.IsUp || node.IsPaused)))
+            _lastAwayTicks = cluster.Timeline.Ticks;
         foreach (var run in work.Acked)
         {
             var states = cluster.Owners.Of(run.Id).Select(owner => Owners.State(owner, run.Id)).ToList();
@@ -44,14 +47,15 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         return _violation;
     }
 
-    private static string? WhyNotEnded(Simulator cluster, Submission run)
+    private string? WhyNotEnded(Simulator cluster, Submission run)
     {
         foreach (var owner in cluster.Owners.Of(run.Id))
         {
             if (Owners.State(owner, run.Id) is not { } state || !state.Outcome.IsTerminal()) return $"{run.Id} has not ended on the new n{owner.Index}";
-            if (run.CancelAsked || run.HasRival) continue;
             foreach (var (task, expected) in run.Expected.Tasks.Index())
             {
+                var isStopped = state[task] != expected.State && state[task] is TaskState.Cancelled or TaskState.Skipped;
+                if (isStopped && Cancellations.IsAllowed(work, run)) continue;
                 var output = Encoding.UTF8.GetString((Owners.Cells(owner, run.Id)!.ResultOf(task) ?? default).Span);
                 if (state[task] != expected.State || output != expected.Output) return $"task {expected.Id} of {run.Id} is {state[task]} with '{output}'";
             }
@@ -70,6 +74,13 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         cluster.RunFor(Paused);
         if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null)) is { } lost)
             return $"{lost.Id} was acked before the first pass ended, and an owner in the restored cluster lacks it";
+        foreach (var run in work.Acked.Where(run => run.Acked < AckLevel.K && run.AckedTicks <= backup.BegunTicks))
+        {
+            if (cluster.Owners.Of(run.Id).All(owner => Owners.State(owner, run.Id) is not null)) continue;
+            if (_lastAwayTicks < backup.BegunTicks) return $"{run.Id} was acked {run.Acked}, and a backup of all members lacks it";
+            old.Excuses.Use(Excuse.BackupLacksWeakAck, run.Id);
+        }
+
         if (restored.Started is [var early, ..]) return $"{early.Attempt} began while the restored cluster was paused";
         if (restored.Ask(new ResumeClusterCommand(), prng.Next(cluster.Nodes.Count)) is var reply && reply is not ClusterResumed { WasPaused: true })
             return $"the resume was answered with {reply}";

@@ -10,6 +10,7 @@ internal sealed class CheckpointsArePassedOnChecker : IChecker, IObserver
     private const int StepsEnough = 10;
 
     private readonly Dictionary<(WorkflowId, int), SimAttempt> _latest = [];
+    private readonly Queue<SimAttempt> _excused = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -19,15 +20,22 @@ internal sealed class CheckpointsArePassedOnChecker : IChecker, IObserver
     public bool IsEventual => false;
 
     /// <inheritdoc/>
-    public string? FindViolation(Simulator cluster) => _violation;
+    public string? FindViolation(Simulator cluster)
+    {
+        while (_excused.TryDequeue(out var subject)) cluster.Excuses.Use(Excuse.CheckpointNotYetStored, subject);
+        return _violation;
+    }
 
     /// <inheritdoc/>
     public void OnAssigned(SimAttempt attempt)
     {
         var task = (attempt.Id.Workflow, attempt.Id.Task);
-        if (_latest.GetValueOrDefault(task) is { Steps: >= StepsEnough } before
-            && attempt.Assignment.Dispatch.ForWorker!.Checkpoint.IsEmpty)
-            _violation ??= $"{attempt.Id} got no checkpoint, after attempt {before.Id.Attempt} had saved {before.Steps}";
+        if (_latest.GetValueOrDefault(task) is { Steps: > 0 } before && attempt.Assignment.Dispatch.ForWorker!.Checkpoint.IsEmpty)
+        {
+            if (before.Steps < StepsEnough) _excused.Enqueue(attempt);
+            else _violation ??= $"{attempt.Id} got no checkpoint, after attempt {before.Id.Attempt} had saved {before.Steps}";
+        }
+
         _latest[task] = attempt;
     }
 }

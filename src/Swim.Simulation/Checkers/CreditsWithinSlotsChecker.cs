@@ -27,11 +27,12 @@ internal sealed class CreditsWithinSlotsChecker : IChecker, IWatcher
     public void Look(Simulator cluster)
     {
         _isOver |= cluster.Network.Conditions != LinkConditions.Calm || cluster.Notices.Of<MemberSuspected>() > 0 || cluster.Nodes.Any(HasEnded);
-        if (_isOver || _violation is not null) return;
+        if (_violation is not null) return;
         foreach (var node in cluster.UpNodes)
         {
-            if (node.Scheduler is { } scheduler && scheduler.Running + scheduler.Granted > scheduler.Slots)
-                _violation = $"n{node.Index} runs {scheduler.Running} and has granted {scheduler.Granted} of {scheduler.Slots} slots";
+            if (node.Scheduler is not { } scheduler || scheduler.Running + scheduler.Granted <= scheduler.Slots) continue;
+            if (_isOver) cluster.Excuses.Use(Excuse.CreditsAfterTrouble, node.Index);
+            else _violation = $"n{node.Index} runs {scheduler.Running} and has granted {scheduler.Granted} of {scheduler.Slots} slots";
         }
     }
 

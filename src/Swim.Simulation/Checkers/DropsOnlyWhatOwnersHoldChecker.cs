@@ -6,12 +6,11 @@ namespace Swim.Simulation.Checkers;
 
 /// <summary>
 /// When a node drops a bucket, every home owner in its view has each cell of it, a greater one or the tombstone, in its log. Kept by
-/// following the logs of all nodes. An owner that gave the bucket away itself meanwhile is not asked.
+/// following the logs of all nodes.
 /// </summary>
 internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, IObserver
 {
     private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _logs = [];
-    private readonly HashSet<(int Node, int Bucket)> _dropped = [];
     private readonly SortedSet<int> _restarted = [];
     private string? _violation;
 
@@ -61,7 +60,6 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
             var bucket = reader.ReadInt32();
             reader.ReadUInt64();
             if (_logs.Remove((node, bucket), out var cells)) Compare(node, bucket, cells);
-            _dropped.Add((node, bucket));
         }
     }
 
@@ -70,7 +68,6 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         foreach (var home in work.Cluster.Nodes[node].Replica!.Placement!.Map.HomeOwners(bucket).ToArray())
         {
             var owner = work.Cluster.World.IndexOf(home);
-            if (_dropped.Contains((owner, bucket))) continue;
             var log = _logs.GetValueOrDefault((owner, bucket));
             foreach (var (key, cell) in cells)
             {

@@ -4,6 +4,8 @@ namespace Swim.Simulation.Checkers;
 internal sealed class DurableSurvivesCrashChecker : IChecker, IObserver
 {
     private readonly SortedDictionary<int, long> _durable = [];
+    private readonly HashSet<int> _decayed = [];
+    private readonly Queue<int> _excused = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -13,7 +15,11 @@ internal sealed class DurableSurvivesCrashChecker : IChecker, IObserver
     public bool IsEventual => false;
 
     /// <inheritdoc/>
-    public string? FindViolation(Simulator cluster) => _violation;
+    public string? FindViolation(Simulator cluster)
+    {
+        while (_excused.TryDequeue(out var subject)) cluster.Excuses.Use(Excuse.DiskDamaged, subject);
+        return _violation;
+    }
 
     /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup) => _durable.Remove(node);
@@ -22,7 +28,7 @@ internal sealed class DurableSurvivesCrashChecker : IChecker, IObserver
     public void OnDurable(int node, long position) => _durable[node] = position;
 
     /// <inheritdoc/>
-    public void OnDecayed(int node) => _durable.Remove(node);
+    public void OnDecayed(int node) => _decayed.Add(node);
 
     /// <inheritdoc/>
     public void OnBeganAnew(int node) => _durable.Remove(node);
@@ -30,8 +36,13 @@ internal sealed class DurableSurvivesCrashChecker : IChecker, IObserver
     /// <inheritdoc/>
     public void OnRecovered(int node, long position)
     {
+        var hasDecayed = _decayed.Remove(node);
         if (_durable.TryGetValue(node, out var durable) && position < durable)
-            _violation ??= $"n{node} had {durable} records on its disk and found {position} of them";
+        {
+            if (hasDecayed) _excused.Enqueue(node);
+            else _violation ??= $"n{node} had {durable} records on its disk and found {position} of them";
+        }
+
         _durable[node] = position;
     }
 }

@@ -51,19 +51,26 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
         _ => true,
     };
 
-    private static string? Compare(WorkflowView shown, WorkflowView stands, WorkflowCells cells, bool mayMerge)
+    private string? Compare(WorkflowView shown, WorkflowView stands, WorkflowCells cells, bool mayMerge)
     {
-        if (mayMerge && stands.SupersededBy is not null) return null;
+        var excuses = work.Cluster.Excuses;
+        var hasLostKey = mayMerge && stands.SupersededBy is not null;
         var changed = Enumerable.Range(0, shown.Tasks.Count).Where(task => EndOf(shown.Tasks[task]) != EndOf(stands.Tasks[task])).ToList();
-        foreach (var task in changed.Where(task => !IsExplained(shown, stands, cells, task, mayMerge)))
+        foreach (var task in changed)
         {
             var (before, after) = (shown.Tasks[task], stands.Tasks[task]);
+            var subject = (stands.Id, task);
+            if (IsExplained(shown, stands, cells, task, mayMerge: false) && excuses.Use(Excuse.RetryChangedAnswer, subject)) continue;
+            if (IsExplained(shown, stands, cells, task, mayMerge) && excuses.Use(Excuse.MergeChangedAnswer, subject)) continue;
+            if (hasLostKey && (IsStopped(before) || IsStopped(after)) && excuses.Use(Excuse.KeyLostToRival, stands.Id)) continue;
             return $"{before.Id} of {stands.Id} was shown to a client as {EndOf(before)} ({before.Failure?.Code}) and is {EndOf(after)}";
         }
 
-        return changed.Count > 0 || EndOf(shown) == EndOf(stands) ? null
+        return changed.Count > 0 || EndOf(shown) == EndOf(stands) || (hasLostKey && excuses.Use(Excuse.KeyLostToRival, stands.Id)) ? null
             : $"{stands.Id} was shown to a client as {EndOf(shown)} and is {EndOf(stands)}, though no task has changed";
     }
+
+    private static bool IsStopped(TaskView task) => task.State is TaskState.Cancelled or TaskState.Skipped;
 
     private static string EndOf(TaskView task) => $"{task.State} {Encoding.UTF8.GetString(task.Output.Span)}";
 

@@ -31,6 +31,7 @@ internal sealed class FinishedTasksStayFinishedChecker(Workload work) : IChecker
         {
             if (holder.Replica!.Find(attempt.Workflow)?.StatusOf(attempt.Task) is not { State: TaskState.Succeeded } success) continue;
             var lateMs = claimedMs - success.Timestamp.PhysicalMs;
+            if (lateMs is > 0 and <= LongMs) work.Cluster.Excuses.Use(Excuse.RanAgainAtTakeover, attempt);
             if (lateMs > LongMs)
                 _violation ??= $"n{node} ran {task.TaskName} of {attempt.Workflow} {lateMs} ms after its success on n{holder.Index}";
         }

@@ -53,8 +53,19 @@ internal sealed class InputsAreWinnersOrFlaggedChecker(Workload work) : IChecker
         var isFlagged = view.Tasks[task.Index].StaleInputs.Count > 0;
         if (isStale != isFlagged) return $"{task.Id}, which was given {given}, is {(isFlagged ? "" : "not ")}flagged, and now would be given {WouldBeGiven(cells, task)}: it";
         if (!isStale) return null;
-        if (run.Phase == WorkflowPhase.Active && run.Definition.OnWinnerChange == WinnerChangePolicy.Rerun && !task.AtMostOnce) return $"{task.Id} is {status.State} with what does not stand, and was to run again: it";
-        if (run.Phase == WorkflowPhase.Active && run.Definition.OnWinnerChange != WinnerChangePolicy.Accept && status.State == TaskState.Succeeded) return $"{task.Id} SUCCEEDED with what does not stand, and was to fail: it";
+        var policy = run.Definition.OnWinnerChange;
+        var mustRerun = policy == WinnerChangePolicy.Rerun && !task.AtMostOnce;
+        if (policy == WinnerChangePolicy.Accept)
+        {
+            work.Cluster.Excuses.Use(Excuse.StaleInputAccepted, (cells.Id, task.Index));
+        }
+        else if (mustRerun || status.State == TaskState.Succeeded)
+        {
+            if (run.Phase == WorkflowPhase.Active)
+                return $"{task.Id} is {status.State} with what does not stand, and was to {(mustRerun ? "run again" : "fail")}: it";
+            work.Cluster.Excuses.Use(Excuse.StaleInputAfterStop, (cells.Id, task.Index));
+        }
+
         return view.Merges is { } merges && (merges.ConsumerCount > merges.Consumers.Count || merges.Consumers.Any(fed => fed.Task == task.Id && fed.Generation == status.Generation && fed.Attempt == status.Attempt)) ? null : $"{task.Id} is not told of in the merge report: it";
     }
 

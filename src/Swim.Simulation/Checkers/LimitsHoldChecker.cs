@@ -6,8 +6,6 @@ namespace Swim.Simulation.Checkers;
 /// <summary>No more attempts run under a key or in a workflow, and no more start under a rate, than the limit says.</summary>
 internal sealed class LimitsHoldChecker(Workload work) : TaskChecker(work)
 {
-    // From a claim to its start: a disk and a link.
-    private static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(100);
     private readonly List<(Limit Rate, TimeSpan At)> _starts = [];
 
     /// <inheritdoc/>
@@ -21,7 +19,7 @@ internal sealed class LimitsHoldChecker(Workload work) : TaskChecker(work)
         {
             if (limit.IsRate) _starts.Add((limit, Time));
             var count = limit.IsRate
-                ? _starts.Count(start => start.Rate == limit && Time - start.At < limit.Period - Jitter)
+                ? _starts.Count(start => start.Rate == limit && Time - start.At < limit.Period)
                 : Running.Count(one => one.Scheduling.Limits.Contains(limit));
             if (count > limit.Max) Break($"{started} is number {count} under {limit.Describe()}");
         }

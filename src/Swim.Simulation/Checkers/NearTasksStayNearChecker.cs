@@ -5,15 +5,10 @@ using Swim.Simulation.Workloads;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>
-/// Hardly a task starts far from its home while a nearer node has a free slot and begins nothing, 50 ms before and after. It happens where
-/// that slot was just promised to a planner which then found another.
+/// No task starts far from its home while a nearer node has a free slot and begins nothing, 50 ms before and after.
 /// </summary>
 internal sealed class NearTasksStayNearChecker(Workload work) : TaskChecker(work), IWatcher
 {
-    private const int PercentMax = 2;
-
-    // Among the first hundred tasks, a few are more than that share.
-    private const int Anyhow = 5;
     private static readonly TimeSpan Around = FreeSlotsAreUsedChecker.FreeMax / 2;
     private static readonly ulong Place = StableHash.Of(ScheduledRuns.Affinity, StableHash.Of("default"));
     private readonly Dictionary<int, TimeSpan> _busyAt = [];
@@ -48,7 +43,7 @@ internal sealed class NearTasksStayNearChecker(Workload work) : TaskChecker(work
         var nearer = Cluster.Nodes.Where(node => Distance(home, node) < Distance(home, executor));
         _far += nearer.Any(node => CouldHaveTaken(node, started)) ? 1 : 0;
         _judged++;
-        if (_far > Math.Max(Anyhow, _judged * PercentMax / 100))
+        if (_far > 0)
             Break($"{_far} of {_judged} tasks passed an idle node, the last {started}");
     }
 

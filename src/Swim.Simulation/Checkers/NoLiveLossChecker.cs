@@ -61,6 +61,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         _owners ??= cluster.Owners;
         var isHome = _owners.IsHome(node, bucket.Number) && !_setBack.Contains(node.Index);
         var lost = bucket.Forgotten.Aside.FirstOrDefault(cell => isHome || !_collected.Contains(cell.Key.Workflow));
+        foreach (var cell in bucket.Forgotten.Aside.TakeWhile(_ => lost is null))
+            cluster.Excuses.Use(Excuse.DeletedRunOnOldDisk, cell.Key.Workflow);
         if (lost is not null) _violation ??= $"n{node.Index} has set {lost.Key.Workflow} aside, {(isHome ? "as its home owner" : "which was not collected")}";
     }
 
@@ -86,6 +88,7 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     private string? FindLost(Simulator cluster)
     {
         if (cluster.Nodes.Any(static node => !node.IsUp)) return null;
+        DiskLosses.Of(cluster).CountExcused(work);
         foreach (var submission in work.Acked)
         {
             var isKept = _collected.Contains(submission.Id) || cluster.Nodes.Any(node => node.Replica!.Find(submission.Id) is not null || node.Replica.HasTombstone(submission.Id));

@@ -21,7 +21,10 @@ internal sealed class NoPackIsLostChecker : IChecker, IObserver, IWatcher
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        foreach (var node in cluster.UpNodes.Where(node => !_decayed.Contains(node.Index) && node.Replica!.History.DamagedFiles > 0))
-            _violation ??= $"n{node.Index} cannot read a history file that it needs";
+        foreach (var node in cluster.UpNodes.Where(static node => node.Replica!.History.DamagedFiles > 0))
+        {
+            if (_decayed.Contains(node.Index)) cluster.Excuses.Use(Excuse.DiskDamaged, node.Index);
+            else _violation ??= $"n{node.Index} cannot read a history file that it needs";
+        }
     }
 }

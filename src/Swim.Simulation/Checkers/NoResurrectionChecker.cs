@@ -13,6 +13,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
     private readonly Dictionary<(int Node, WorkflowId Workflow), (ReplicaCore Life, long SinceTicks)> _buried = [];
     private readonly SortedDictionary<int, (ReplicaCore Life, long LastTicks)> _lives = [];
+    private readonly HashSet<(int Node, WorkflowId Workflow)> _buriedOnFormerDisk = [];
     private Owners? _owners;
     private string? _violation;
 
@@ -28,6 +29,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup)
     {
+        _buriedOnFormerDisk.UnionWith(_buried.Keys.Where(key => key.Node == node));
         foreach (var key in _buried.Keys.Where(key => key.Node == node).ToList()) _buried.Remove(key);
     }
 
@@ -35,10 +37,10 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     public void Look(Simulator cluster)
     {
         _owners ??= cluster.Owners;
-        foreach (var node in cluster.UpNodes) Look(node, cluster.Timeline.Ticks);
+        foreach (var node in cluster.UpNodes) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
     }
 
-    private void Look(SimNode node, long ticks)
+    private void Look(SimNode node, long ticks, ExcuseCounts excuses)
     {
         var replica = node.Replica!;
         if (_lives.TryGetValue(node.Index, out var last) && last.Life != replica) ForgetUnsynced(node.Index, last.LastTicks);
@@ -48,6 +50,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
             foreach (var (tombstone, _) in bucket.Forgotten.Tombstones) _buried.TryAdd((node.Index, tombstone.Key.Workflow), (replica, ticks));
             foreach (var workflow in bucket.Workflows)
             {
+                if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
                 if (_buried.ContainsKey((node.Index, workflow.Id))) _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }

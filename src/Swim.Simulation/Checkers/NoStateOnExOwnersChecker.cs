@@ -23,7 +23,10 @@ internal sealed class NoStateOnExOwnersChecker : IChecker
             foreach (var bucket in node.Replica!.Held.Where(static bucket => bucket.IsInUse && bucket.Number < Buckets.Count))
             {
                 var owners = _owners.Of(bucket.Number);
-                if (!owners.Contains(node) && owners.All(static owner => owner.Replica is not { ClockOffByMs: not 0 })) return $"n{node.Index} holds bucket {bucket.Number} with {bucket.CellCount} cells and does not own it";
+                if (owners.Contains(node)) continue;
+                if (owners.FirstOrDefault(static owner => owner.Replica is { ClockOffByMs: not 0 }) is not { } off)
+                    return $"n{node.Index} holds bucket {bucket.Number} with {bucket.CellCount} cells and does not own it";
+                cluster.Excuses.Use(Excuse.ClockIsOff, off.Index);
             }
         }
 

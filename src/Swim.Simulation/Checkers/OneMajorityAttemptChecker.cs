@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
@@ -12,6 +13,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class OneMajorityAttemptChecker(Workload work) : IChecker, IObserver, IWatcher
 {
     private readonly SortedDictionary<(WorkflowId Workflow, int Task, int Generation), List<Run>> _running = [];
+    private readonly VoterSets _voters = new(work.Cluster);
     private string? _violation;
 
     private sealed record Run(int Node, AttemptId Attempt, ReplicaCore? Life);
@@ -24,6 +26,9 @@ internal sealed class OneMajorityAttemptChecker(Workload work) : IChecker, IObse
 
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now) => _voters.OnWriting(node, cell);
 
     /// <inheritdoc/>
     public void OnTaskStarted(int node, StartTask task)
@@ -46,15 +51,26 @@ internal sealed class OneMajorityAttemptChecker(Workload work) : IChecker, IObse
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
+        _voters.Look();
         foreach (var runs in _running.Values.Where(static runs => runs.Count > 1)) Judge(runs);
+    }
+
+    private void Judge(Run one, Run other)
+    {
+        var cluster = work.Cluster;
+        var isSuspended = cluster.Nodes[one.Node].IsPaused || cluster.Nodes[other.Node].IsPaused;
+        if (isSuspended && cluster.Excuses.Use(Excuse.SuspendedAttempt, (one.Attempt, other.Attempt))) return;
+        if (_voters.MayOverlap(one.Attempt, other.Attempt)) return;
+        _violation ??= $"task {one.Attempt.Task} of {one.Attempt.Workflow} runs at {cluster.Elapsed} as attempt {one.Attempt.Attempt}"
+            + $" on n{one.Node} and as attempt {other.Attempt.Attempt} on n{other.Node}";
     }
 
     private void Judge(List<Run> runs)
     {
         runs.RemoveAll(run => !ReferenceEquals(work.Cluster.Nodes[run.Node].Replica, run.Life));
-        var active = runs.Where(run => !work.Cluster.Nodes[run.Node].IsPaused).ToList();
-        if (active.Count < 2) return;
-        _violation ??= $"task {active[0].Attempt.Task} of {active[0].Attempt.Workflow} runs at {work.Cluster.Elapsed} as attempt {active[0].Attempt.Attempt} on n{active[0].Node}"
-            + $" and as attempt {active[1].Attempt.Attempt} on n{active[1].Node}";
+        for (var later = 1; later < runs.Count; later++)
+        {
+            for (var earlier = 0; earlier < later; earlier++) Judge(runs[earlier], runs[later]);
+        }
     }
 }

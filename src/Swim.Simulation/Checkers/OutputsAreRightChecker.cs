@@ -28,7 +28,7 @@ internal sealed class OutputsAreRightChecker(Workload work) : IChecker
         return work.Acked.Select(CheckHeld).FirstOrDefault(violation => violation is not null);
     }
 
-    private static string? Check(Submission submission, WorkflowView view)
+    private string? Check(Submission submission, WorkflowView view)
     {
         for (var task = 0; task < view.Tasks.Count; task++)
         {
@@ -55,11 +55,12 @@ internal sealed class OutputsAreRightChecker(Workload work) : IChecker
     private static string CodeOf(WorkflowCells cells, int task) =>
         cells.StatusOf(task) is { Detail.Failure.Code: { Length: > 0 } code } ? $" ({code})" : "";
 
-    private static string? Contradiction(Submission submission, int task, TaskState state, ReadOnlyMemory<byte> output)
+    private string? Contradiction(Submission submission, int task, TaskState state, ReadOnlyMemory<byte> output)
     {
         var expected = submission.Expected.Tasks[task];
         // Whoever is cancelled, or waits for somebody who is, has no other end to be held to.
-        if ((submission.CancelAsked || submission.HasRival) && state is TaskState.Cancelled or TaskState.Skipped) return null;
+        var isStopped = state != expected.State && state is TaskState.Cancelled or TaskState.Skipped;
+        if (isStopped && Cancellations.IsAllowed(work, submission)) return null;
         if (state != expected.State) return $"task {expected.Id} of {submission.Id} is {state} and must be {expected.State}";
         var text = Encoding.UTF8.GetString(output.Span);
         return state == TaskState.Succeeded && text != expected.Output ? $"task {expected.Id} of {submission.Id} gave {text} and must give {expected.Output}" : null;

@@ -30,6 +30,7 @@ internal sealed class UrgentTasksGoFirstChecker(Workload work) : TaskChecker(wor
         var own = Aged(started.Scheduling.Priority, started.At - SubmissionsOf(started).Min(static one => one.At) + UnderWay);
         foreach (var (priority, since) in waiting.Where(one => started.At - one.Since > UnderWay))
         {
+            if (priority < started.Scheduling.Priority && priority >= own) Cluster.Excuses.Use(Excuse.PriorityRose, started.Id);
             if (Aged(priority, started.At - since - Slack) < own)
                 Break($"{started} started as {own}; a {priority} task waits since {since}");
         }

@@ -66,7 +66,8 @@ internal sealed class WritersOnlyGoOnChecker(Simulator cluster, bool isCrowded =
         var next = _births[WriterId.FamilyOf(retired)].GetViewBetween(WriterId.BirthOf(retired) + 1, WriterId.BirthMax);
         var latestMs = cluster.TrueMs + SkewMs - (long)cluster.World.Forgetting.Grace.TotalMilliseconds;
         // Where there are many writers a grace is not waited for.
-        if (next.Count == 0 || (!isCrowded && WriterId.TimeOf(next.Min).PhysicalMs > latestMs))
+        var isEarly = next.Count > 0 && WriterId.TimeOf(next.Min).PhysicalMs > latestMs;
+        if (next.Count == 0 || (isEarly && !(isCrowded && cluster.Excuses.Use(Excuse.CrowdedContext, (bucket, retired)))))
             _violation ??= $"n{node} forgets the entry of {retired:x} in bucket {bucket}, which was {(next.Count == 0 ? "never given up" : "given up just now")}";
     }
 

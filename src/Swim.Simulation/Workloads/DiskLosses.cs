@@ -16,6 +16,21 @@ internal sealed class DiskLosses(Timeline timeline) : IObserver
     private readonly SortedDictionary<int, HashSet<WorkflowId>> _inBackup = [];
     private readonly HashSet<WorkflowId> _everOnDisk = [];
     private readonly SortedDictionary<int, long> _setBackAt = [];
+    private readonly HashSet<(int Node, WorkflowId Run)> _onFormerDisk = [];
+
+    /// <summary>The one that observes a cluster with a workload.</summary>
+    public static DiskLosses Of(Simulator cluster) => cluster.World.Observers.First<DiskLosses>();
+
+    /// <summary>Counts the acknowledged runs that are gone with their disks.</summary>
+    public void CountExcused(Workload work)
+    {
+        if (_setBackAt.Count == 0) return;
+        foreach (var run in work.Submissions.Where(one => one is { Acked: not null, DeleteAsked: false } && Excuse(one.Id)))
+            work.Cluster.Excuses.Use(Checkers.Excuse.AllCopiesLost, run.Id);
+    }
+
+    /// <summary>True when the run was on a disk of the node that has been replaced or set back.</summary>
+    public bool WasOnFormerDisk(int node, WorkflowId run) => _onFormerDisk.Contains((node, run));
 
     /// <summary>True when no disk holds the run and some disk did.</summary>
     public bool Excuse(WorkflowId run) => _everOnDisk.Contains(run) && !_onDisk.Values.Any(held => held.Contains(run));
@@ -60,6 +75,7 @@ internal sealed class DiskLosses(Timeline timeline) : IObserver
     public void OnDiskSetBack(int node, bool toBackup)
     {
         _setBackAt[node] = timeline.Ticks;
+        foreach (var run in _onDisk.GetValueOrDefault(node) ?? []) _onFormerDisk.Add((node, run));
         _onDisk[node] = toBackup ? [.. _inBackup[node]] : [];
     }
 }

@@ -51,6 +51,8 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
 
     protected static string? First(IEnumerable<string?> violations) => violations.FirstOrDefault(static wrong => wrong is not null);
 
+    protected bool Use(Excuse excuse, FlowState state, int task) => ledger.Work.Cluster.Excuses.Use(excuse, (state.Run.Id, task));
+
     protected virtual string? OfAll(Simulator cluster) => First(ledger.Work.Acked.Select(submission =>
         OfTree(ledger.StateOf(Owners.Cells(cluster.Owners.Of(submission.Id).First(), submission.Id)))));
 

@@ -14,7 +14,7 @@ internal sealed class FlowLimitsHoldChecker(FlowLedger ledger) : FlowChecker(led
         var (state, body) = (write.State, write.State.Run.Body);
         if (!write.IsClaim || write.Written.Section > 0) return null;
         if (write.WallMs > state.DeadlineMs) return "starts after the timeout";
-        if (!body.IsLoop || body.MaxConcurrency is not { } most || state.HasStarted(write.Task)) return null;
+        if (!body.IsLoop || body.MaxConcurrency is not { } most) return null;
         var open = new FlowCompletion(state).Elements.Take(write.Task / state.Run.Width).Count(static end => end.IsOpen);
         return open < most ? null : $"starts while {open} earlier elements are open, with a limit of {most}";
     }

@@ -13,8 +13,9 @@ internal sealed class PausesHoldChecker(FlowLedger ledger) : FlowChecker(ledger)
     public override string Name => "PausesHold";
 
     protected override string? OfWrite(FlowWrite write) =>
-        write is { IsClaim: true, State.Cells.Root: { Cause: StopCause.None } root }
+        write is { IsClaim: true, State.Cells.Root: { } root }
         && root.Find(CellKind.Paused, default) is { } pause && CellPayloads.Read(pause, static (ref from) => from.ReadBoolean())
+        && !(root.Cause != StopCause.None && Use(Excuse.CleanUpDuringPause, write.State, write.Task))
             ? "starts during a pause"
             : null;
 

@@ -37,7 +37,9 @@ internal sealed class ValuesAreRightChecker(FlowLedger ledger) : FlowChecker(led
         var policy = Ledger.Work.Find(state.Run.Root)!.Read.OnWinnerChange;
         var fails = policy == WinnerChangePolicy.Fail || claim.Written.AtMostOnce
             || claim.Written.Body?.AllTasks.Any(static inner => inner.AtMostOnce) == true;
-        var mayStay = policy == WinnerChangePolicy.Accept || (fails && state[task].IsFailure);
-        return !isFlagged || mayStay || state.Stops(0) ? null : $"stays under {policy}: it was given {claim.Given}, and {now} stands";
+        if (!isFlagged || (fails && state[task].IsFailure)) return null;
+        var mayStay = (policy == WinnerChangePolicy.Accept && Use(Excuse.StaleInputAccepted, state, task))
+            || (state.Stops(0) && Use(Excuse.StaleInputAfterStop, state, task));
+        return mayStay ? null : $"stays under {policy}: it was given {claim.Given}, and {now} stands";
     }
 }

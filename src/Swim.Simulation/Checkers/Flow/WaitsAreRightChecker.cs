@@ -35,12 +35,10 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         if (Ledger.ClaimOf(state, task) is not { Written.Action: FlowAction.Event } claim) return null;
         // A success from before a retry was judged when it was first written.
         if (!state.Cells.StatusOf(task)!.IsControl) return null;
-        // What has met 'until' stands. So does a timeout in the last round, against an event that does not meet it.
+        // What has met 'until' stands.
         var due = DueOf(state, task, claim);
-        var rounds = state.Cells.StatusOf(task)!.Generation + 1
-            - (int)(state.Cells.OfTask(CellKind.Reopened, task).LastOrDefault()?.Key.Subkey.B ?? 0);
-        var isLast = state[task].IsSuccess || (due.IsFailure && rounds % FlowTask.RoundsMax == 0);
-        return claim.Written.Until is not null && isLast ? null : Compare(state[task], due);
+        if (Compare(state[task], due) is not { } wrong) return null;
+        return claim.Written.Until is not null && state[task].IsSuccess && Use(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
     }
 
     private static string? Compare(FlowEnd end, FlowEnd due) => $"{end}" == $"{due}" ? null : $"is {end} and must be {due}";

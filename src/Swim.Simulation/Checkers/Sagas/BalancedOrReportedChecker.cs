@@ -46,23 +46,28 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
     {
         var hasSucceeded = HasSucceeded(payment, root);
         if (payment.Refunds.Count > 0) return hasSucceeded == true ? $"{payment} was refunded, and its saga has succeeded" : null;
-        if (hasSucceeded == true || root.Cause == StopCause.KeepEffects) return null;
+        if (hasSucceeded == true || (root.Cause == StopCause.KeepEffects && Use(Excuse.EffectsKept, payment))) return null;
         // An element that nothing follows stays if it has succeeded.
-        if (hasSucceeded is null && root.Cause != StopCause.RolledBack && HasEverSucceeded(payment, root)) return null;
+        if (hasSucceeded is null && root.Cause != StopCause.RolledBack && HasEverSucceeded(payment, root)
+            && Use(Excuse.ElementStays, payment)) return null;
         var shown = view.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == payment.Key);
         // The success of an attempt may be lost with its executor.
         var isUnknown = !payment.HasSucceeded || work.Cluster.Faults.Exists(static fault => fault is not CutFault and not MendFault);
         var isExcused = shown?.Standing switch
         {
-            EffectStanding.Failed or EffectStanding.Waived => true,
-            EffectStanding.Owed => view.Facts!.Rollback!.Failed > 0,
+            EffectStanding.Failed => Use(Excuse.UndoFailed, payment),
+            EffectStanding.Waived => Use(Excuse.UndoWaived, payment),
+            EffectStanding.Owed => view.Facts!.Rollback!.Failed > 0 && Use(Excuse.UndoHeldBack, payment),
             // Where the undo also runs for an unknown effect, it must have run.
-            EffectStanding.Unknown => isUnknown && (!payment.IsUndoneIfUnknown || bank.WasAskedFor(payment.Key)),
+            EffectStanding.Unknown => isUnknown && (!payment.IsUndoneIfUnknown || bank.WasAskedFor(payment.Key))
+                && Use(Excuse.EffectUnknown, payment),
             _ => false,
         };
         return isExcused
             ? null : $"{payment} stays although {view.Id} is {view.State}, and is shown as {shown?.Standing.ToString() ?? "nothing"}";
     }
+
+    private bool Use(Excuse excuse, Payment payment) => work.Cluster.Excuses.Use(excuse, payment.Key);
 
     private static bool HasEverSucceeded(Payment payment, WorkflowCells root) => root.Home!.Workflows.Any(cells =>
         cells.Lineage is { SagaChild: var child, Covers: 0 } lineage && lineage.Saga == payment.Saga && child == default

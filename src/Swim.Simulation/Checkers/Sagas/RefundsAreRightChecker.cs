@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Sagas;
 
 namespace Swim.Simulation.Checkers.Sagas;
 
 /// <summary>
-/// No charge is refunded twice, and a refund gets what its charge answered. While nothing fails in the cluster, a charge is not refunded
+/// No charge is refunded twice, and a refund gets what its charge answered. Without a partition, a charge is not refunded
 /// before one that used its output.
 /// </summary>
 internal sealed class RefundsAreRightChecker : IChecker, IObserver
@@ -44,10 +45,13 @@ internal sealed class RefundsAreRightChecker : IChecker, IObserver
     {
         if (paid is null ? !payment.IsUndoneIfUnknown : !payment.Answers.Contains($"{paid}"))
             _violation ??= $"the refund of {payment} was given {paid?.ToString() ?? "no output"}";
-        if (_cluster.Faults.Count > 0 || _bank.Payments.Values.Count(other => IsBeside(other, payment.Task)) != 1) return;
+        if (_bank.Payments.Values.Count(other => IsBeside(other, payment.Task)) != 1) return;
         var later = _bank.Payments.Values.FirstOrDefault(other => other.Workflow == payment.Workflow && other.After == payment.Task
             && other is { HasSucceeded: true, Refunds.Count: 0 } && !_waived.Contains(other.Key));
-        if (later is not null) _violation ??= $"{payment} was refunded before {later}";
+        if (later is null) return;
+        var wasSplit = _cluster.Faults.Exists(static fault => fault is CutFault { OnlyPackets: false });
+        if (wasSplit && _cluster.Excuses.Use(Excuse.UndoneOutOfOrder, payment.Key)) return;
+        _violation ??= $"{payment} was refunded before {later}";
 
         // With several, as in a loop, the names do not tell which one was used.
         bool IsBeside(Payment other, string task) => other.Workflow == payment.Workflow && other.Task == task;

@@ -29,10 +29,14 @@ internal sealed class NoTickIsLostChecker(ScheduleLedger ledger) : ScheduleCheck
         var (timing, from) = (version.Timing, tick - Troubles.SkewMs);
         var by = Troubles.All.AfterGap(tick + timing.JitterMs, ScheduleLedger.PromptMs);
         if (timing.Overlap != OverlapPolicy.Allow) by = Math.Max(by, TurnOf(schedule, version, tick, busy));
-        if (by > Ledger.EndMs || !schedule.HasOnly(version, from, by) || schedule.MayBePaused(from, by)) return false;
+        if (by > Ledger.EndMs || !schedule.HasOnly(version, from, by)) return false;
+        if (schedule.MayBePaused(from, by) && Use(Excuse.TickInPause, schedule, tick)) return false;
         if (timing.Overlap == OverlapPolicy.Skip
-            && schedule.CountingRuns.Any(run => run.BegunMs <= by && run.OpenUntilMs + ScheduleLedger.PromptMs >= from)) return false;
-        return IsInReach(schedule, version, from, by);
+            && schedule.CountingRuns.Any(run => run.BegunMs <= by && run.OpenUntilMs + ScheduleLedger.PromptMs >= from)
+            && Use(Excuse.TickSkipped, schedule, tick)) return false;
+        var isBeyondWindow = by - from - timing.JitterMs >= Ledger.WindowOf(timing) || by - from >= Ledger.GraceMs;
+        if (isBeyondWindow && Use(Excuse.TickBeyondWindow, schedule, tick)) return false;
+        return IsInReach(schedule, version, from, by) || !Use(Excuse.TickMissed, schedule, tick);
     }
 
     // A tick that waits has had its turn once nothing runs, or a later one has begun.
@@ -43,7 +47,6 @@ internal sealed class NoTickIsLostChecker(ScheduleLedger ledger) : ScheduleCheck
     private bool IsInReach(ScheduleHistory schedule, ScheduleEdit version, long tick, long by)
     {
         var (timing, late) = (version.Timing, by - tick - version.Timing.JitterMs);
-        if (late >= Ledger.WindowOf(timing) || by - tick >= Ledger.GraceMs) return false;
         if (timing.CatchUp == CatchUpPolicy.All) return true;
         if (timing.Overlap == OverlapPolicy.Queue && !Troubles.All.Touches(0, by)) return true;
         if (timing.CatchUp == CatchUpPolicy.None) return late < ScheduleLedger.MissedMs;

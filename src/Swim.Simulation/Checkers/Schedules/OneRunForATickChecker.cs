@@ -7,10 +7,13 @@ internal sealed class OneRunForATickChecker(ScheduleLedger ledger) : ScheduleChe
 {
     public override string Name => "OneRunForATick";
 
-    protected override string? OfRun(ScheduleHistory schedule, TickRun run) =>
-        run.Tick is { } tick && schedule.Runs.Count(old => old.Id == run.Id) > schedule.Edits.Count(edit => edit.Backfills(tick))
-            ? "was collected before"
-            : null;
+    protected override string? OfRun(ScheduleHistory schedule, TickRun run)
+    {
+        var earlier = schedule.Runs.Count(old => old.Id == run.Id);
+        if (run.Tick is not { } tick || earlier == 0) return null;
+        var isBackfilled = earlier <= schedule.Edits.Count(edit => edit.Backfills(tick));
+        return isBackfilled && Use(Excuse.TickBackfilledAgain, schedule, tick) ? null : "was collected before";
+    }
 
     protected override IEnumerable<string> OfHistory(ScheduleHistory schedule) =>
         from run in schedule.Runs

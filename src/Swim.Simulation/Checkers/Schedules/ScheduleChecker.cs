@@ -31,6 +31,8 @@ internal abstract class ScheduleChecker : IChecker
         ? "the schedules have not run to the end"
         : Ledger.Schedules.SelectMany(schedule => OfHistory(schedule).Select(wrong => Told(schedule, wrong))).FirstOrDefault());
 
+    protected bool Use(Excuse excuse, ScheduleHistory schedule, long? tick) => Ledger.Cluster.Excuses.Use(excuse, (schedule.Name, tick));
+
     protected virtual string? OfRun(ScheduleHistory schedule, TickRun run) => null;
 
     protected virtual IEnumerable<string> OfHistory(ScheduleHistory schedule) => [];

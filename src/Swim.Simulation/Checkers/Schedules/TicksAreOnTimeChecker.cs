@@ -28,11 +28,15 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
 
     private bool MayWait(ScheduleHistory schedule, ScheduleEdit version, long tick, long latest)
     {
-        if (version.Timing.Overlap == OverlapPolicy.Allow) return Troubles.Stalls.Touches(tick - Troubles.SkewMs, latest);
-        if (Troubles.All.Touches(tick - Troubles.SkewMs, latest)) return true;
+        var allows = version.Timing.Overlap == OverlapPolicy.Allow;
+        if ((allows ? Troubles.Stalls : Troubles.All).Touches(tick - Troubles.SkewMs, latest)) return Waits(Excuse.TickWaitsForNodes);
+        if (allows) return false;
         var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
         if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
         var idleFrom = tick - (keepsUp ? ScheduleLedger.PromptMs : IdleMs);
-        return schedule.CountingRuns.Any(run => run.BegunMs <= latest && run.OpenUntilMs >= idleFrom);
+        return schedule.CountingRuns.Any(run => run.BegunMs <= latest && run.OpenUntilMs >= idleFrom) && Waits(Excuse.TickWaitsForRun);
+
+        // A tick without any run is judged and counted as a lost one.
+        bool Waits(Excuse excuse) => !schedule.Runs.Exists(run => run.Tick == tick) || Use(excuse, schedule, tick);
     }
 }
