@@ -8,6 +8,16 @@ namespace Swim.Simulation;
 /// <summary>Somebody who looks on and must not change anything: a checker of what happens on the way. Each looks at what it needs.</summary>
 internal interface IObserver
 {
+    /// <summary>A client sends a command.</summary>
+    void OnAsked(Command command)
+    {
+    }
+
+    /// <summary>A client gets the answer to the command that it sent at that time.</summary>
+    void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
+    {
+    }
+
     /// <summary>A node begins an attempt.</summary>
     void OnTaskStarted(int node, StartTask task)
     {
@@ -139,4 +149,11 @@ internal sealed class Observers : IObserver
 
     /// <summary>The first observer of that type.</summary>
     public T First<T>() => _all.OfType<T>().First();
+
+    /// <inheritdoc/>
+    public void OnAsked(Command command) => _all.ForEach(observer => observer.OnAsked(command));
+
+    /// <inheritdoc/>
+    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) =>
+        _all.ForEach(observer => observer.OnAnswered(command, askedAt, reply));
 }

@@ -45,7 +45,10 @@ public class SimCluster
     public NoticeCounts Notices => World.Notices;
 
     /// <summary>The true time, in milliseconds since 1970.</summary>
-    internal long TrueMs => MachineClock.TrueMs(Timeline.Ticks);
+    internal long TrueMs => MachineClock.TrueMs(Timeline.Ticks + Stepped.Ticks);
+
+    /// <summary>How far the true time has stepped forward.</summary>
+    internal TimeSpan Stepped { get; private set; }
 
     internal SimWorld World { get; }
 
@@ -58,4 +61,11 @@ public class SimCluster
     /// <summary>Lets something from outside the cluster happen after <paramref name="delay"/>.</summary>
     internal void Post(EventKind kind, int node, TimeSpan delay, Action happen) =>
         Timeline.After(delay, new SimEvent(kind, node, null, default, happen));
+
+    /// <summary>The true time steps forward, and all wall clocks with it.</summary>
+    internal void StepClocks(TimeSpan by)
+    {
+        Stepped += by;
+        foreach (var node in _nodes) node.ClockStep += by;
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Swim.Core.Primitives;
 using Swim.Simulation.Membership;
 using Swim.Simulation.Mutants;
 using Swim.Simulation.Reports;
@@ -30,7 +31,8 @@ public static class Program
         }
 
         if (line.Mutants.Count > 0) return MutantCommand.Run(line, SeedFile.Find(), Console.Out);
-        if (line.Shrinks) return Shrink(line);
+        if (line.HuntTime is { } time) return Hunt(line, time);
+        if (line.Shrinks) return Shrink(line, line.Spec(line.First));
         var watch = Stopwatch.StartNew();
         var runs = RunAll(line);
         if (runs.Count > 1) TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
@@ -38,9 +40,26 @@ public static class Program
         return runs.All(run => run.IsOk) ? 0 : 1;
     }
 
-    private static int Shrink(CommandLine line)
+    private static int Hunt(CommandLine line, TimeSpan time)
     {
-        var shrinker = new Shrinker(line.Spec(line.First), static smaller => Console.Out.WriteLine($"still fails: {ShrinkReport.SizeOf(smaller)}"));
+        var watch = Stopwatch.StartNew();
+        var first = line.HasSeeds ? line.First : StableHash.Of((ulong)Stopwatch.GetTimestamp(), (ulong)Environment.ProcessId) >> 24;
+        Console.Out.WriteLine($"hunting from seed {first}");
+        var runs = SeedHunt.Run(line.Spec, first, () => watch.Elapsed < time);
+        TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
+        if (runs is not [.., { IsOk: false } failed])
+        {
+            if (line.Json) Console.Out.WriteLine(JsonReport.Line(runs));
+            return 0;
+        }
+
+        TextReport.Write(Console.Out, failed);
+        return Shrink(line, failed.Spec);
+    }
+
+    private static int Shrink(CommandLine line, RunSpec spec)
+    {
+        var shrinker = new Shrinker(spec, static smaller => Console.Out.WriteLine($"still fails: {ShrinkReport.SizeOf(smaller)}"));
         var smallest = shrinker.Shrink(out var whole);
         if (!whole.IsOk) Console.Out.WriteLine($"from {ShrinkReport.SizeOf(whole)}, by {shrinker.Runs} runs:");
         TextReport.Write(Console.Out, smallest);
@@ -52,7 +71,7 @@ public static class Program
     // told of soon, in the order of the seeds.
     private static List<RunResult> RunAll(CommandLine line)
     {
-        var specs = line.Scenarios.SelectMany(scenario => line.Seeds.Select(seed => line.Spec(seed) with { Scenario = scenario }));
+        var specs = line.Scenarios.SelectMany(scenario => line.Seeds.Select((line with { Scenarios = [scenario] }).Spec));
         var runs = new List<RunResult>();
         foreach (var run in Partitioner.Create(specs, EnumerablePartitionerOptions.NoBuffering).AsParallel().AsOrdered()
             .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(spec => RunOne(line, spec)))

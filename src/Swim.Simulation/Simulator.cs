@@ -43,7 +43,16 @@ public sealed class Simulator : SimCluster
     internal List<Fault> Faults { get; } = [];
 
     /// <summary>True once <see cref="Heal"/> ended all faults.</summary>
-    public bool IsHealed { get; private set; }
+    public bool IsHealed => HealedAt != TimeSpan.MaxValue;
+
+    /// <summary>When that was. Until then it is later than any time.</summary>
+    internal TimeSpan HealedAt { get; private set; } = TimeSpan.MaxValue;
+
+    /// <summary>How far apart the faults so far may have set two clocks.</summary>
+    internal TimeSpan Skew { get; private set; }
+
+    /// <summary>Is told of each fault before it happens.</summary>
+    internal Action<Fault>? OnFault { get; set; }
 
     /// <summary>True while some link is cut.</summary>
     internal bool IsCut => Nodes.Any(from => Nodes.Any(to => Network.Cuts.Has(from.Index, to.Index)));
@@ -80,7 +89,7 @@ public sealed class Simulator : SimCluster
     /// <summary>Ends all faults: the network is calm and whole, disks are as fast as ever and have room, and every machine runs but those that left. A pause ends by itself.</summary>
     public void Heal()
     {
-        IsHealed = true;
+        HealedAt = Elapsed;
         World.HasShakyHistory = false;
         Network.Cuts.Clear();
         Network.PacketCuts.Clear();
@@ -89,9 +98,18 @@ public sealed class Simulator : SimCluster
         foreach (var node in Nodes.Where(static node => !node.HasLeft))
         {
             (node.IsAbsent, node.SlowSyncMax) = (false, TimeSpan.Zero);
+            node.ClockStep = Stepped;
             node.Fill(null);
             node.Start();
         }
+    }
+
+    internal void Inflict(Fault fault)
+    {
+        OnFault?.Invoke(fault);
+        Faults.Add(fault);
+        Skew += fault.Skew;
+        fault.Befall(this);
     }
 
     private static NodeSetup[] SetupsOf(ulong seed, int nodes)

@@ -17,6 +17,9 @@ internal sealed class MachineClock(TimeSpan skew)
     /// <summary>How far the wall clock was set ahead, or back where negative, beside the small skew that every node has.</summary>
     public TimeSpan Ahead { get; set; }
 
+    /// <summary>How far the wall clock has stepped, beside <see cref="Ahead"/>.</summary>
+    public TimeSpan Step { get; set; }
+
     /// <summary>By how many millionths the time since boot runs too fast.</summary>
     public long DriftPpm { get; private set; }
 
@@ -31,7 +34,7 @@ internal sealed class MachineClock(TimeSpan skew)
     public long BootMs(long nowTicks) => (nowTicks + Drifted(nowTicks)) / Now.TicksPerMs;
 
     /// <summary>Milliseconds since 1970.</summary>
-    public long WallMs(long nowTicks) => StartUnixMs + ((nowTicks + Drifted(nowTicks) + skew.Ticks + Ahead.Ticks) / Now.TicksPerMs);
+    public long WallMs(long nowTicks) => StartUnixMs + ((nowTicks + Drifted(nowTicks) + skew.Ticks + Ahead.Ticks + Step.Ticks) / Now.TicksPerMs);
 
     /// <summary>What a clock without fault would show.</summary>
     public static long TrueMs(long nowTicks) => StartUnixMs + (nowTicks / Now.TicksPerMs);

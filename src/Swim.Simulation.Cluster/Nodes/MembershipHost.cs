@@ -83,6 +83,12 @@ internal sealed class MembershipHost
     /// <summary>Tells the others that this node has left.</summary>
     public void Leave() => Give((now, outbox) => _core.Leave(now, outbox));
 
+    /// <summary>Tells the others that it takes no new tasks.</summary>
+    public void AnnounceDraining() => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true }, outbox));
+
+    /// <summary>Tells the others that it stops, and stays a member.</summary>
+    public void Stop() => Give((now, outbox) => _core.Stop(now, outbox));
+
     /// <summary>The connection to another node broke.</summary>
     public void OnConnectionLost(NodeId id) => Give((now, outbox) => _core.OnConnectionLost(now, id, outbox));
 

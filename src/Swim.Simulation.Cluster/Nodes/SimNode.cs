@@ -48,6 +48,9 @@ public sealed class SimNode : IReceiver
         set => _clock.Ahead = value;
     }
 
+    /// <summary>How far its wall clock has stepped, beside <see cref="ClockAhead"/>.</summary>
+    internal TimeSpan ClockStep { get => _clock.Step; set => _clock.Step = value; }
+
     /// <summary>From now on its clocks run so many millionths too fast.</summary>
     public void Drift(long ppm) => _clock.Drift(_world!.Timeline.Ticks, ppm);
 
@@ -69,6 +72,9 @@ public sealed class SimNode : IReceiver
 
     /// <summary>True once it has left, until it is started again.</summary>
     public bool HasLeft { get; private set; }
+
+    /// <summary>While it is true, nothing starts the machine.</summary>
+    internal bool HasVanished { get; set; }
 
     /// <summary>True while its process runs, paused or not.</summary>
     public bool IsUp => _process is not null;
@@ -119,7 +125,7 @@ public sealed class SimNode : IReceiver
     /// <summary>Starts the process; nothing happens where it runs.</summary>
     public void Start()
     {
-        if (_process is not null || IsAbsent) return;
+        if (_process is not null || IsAbsent || HasVanished) return;
         (HasLeft, HasPower) = (false, true);
         if (Begin() is not { } process) return;
         _process = process;
@@ -205,21 +211,27 @@ public sealed class SimNode : IReceiver
     /// <summary>Stops a pod: it leaves, after <paramref name="timeout"/> whatever it still holds.</summary>
     internal void Terminate(TimeSpan timeout, Action ended)
     {
-        _process!.BeginLeaving(_world!, Index, End, _world!.Timeline.Ticks + timeout.Ticks);
+        _process?.BeginLeaving(_world!, Index, End, _world!.Timeline.Ticks + timeout.Ticks);
+        // The platform starts no container again in a pod that terminates, and kills what outlasts the grace period.
+        HasVanished = true;
+        _world!.Timeline.After(timeout + TimeSpan.FromSeconds(1), new SimEvent(EventKind.Fault, Index, null, default, End));
 
         void End()
         {
+            if (HasLeft) return;
+            if (_process?.State.HasLeftNothing != true) Wipe();
             Vanish();
             ended();
         }
     }
 
-    /// <summary>There is no such machine any more, or not yet: like one that has left, it starts only when it is told to.</summary>
+    /// <summary>There is no such machine any more, or not yet.</summary>
     internal void Vanish()
     {
         Crash(losesPower: false);
         HasLeft = true;
         HasPower = false;
+        HasVanished = true;
     }
 
     /// <summary>Ends the process without warning; nothing happens where it is down.</summary>
@@ -325,7 +337,16 @@ public sealed class SimNode : IReceiver
     public bool Serves => IsReady && _process!.Life.ResumesAtTicks <= _world!.Timeline.Ticks;
 
     /// <summary>A client asks this node, which must be up. The reply never comes where the process ends first.</summary>
-    public void Ask(Command command, Action<Reply> onReply) => _process!.State.Ask(command, onReply);
+    public void Ask(Command command, Action<Reply> onReply)
+    {
+        var askedAt = new TimeSpan(_world!.Timeline.Ticks);
+        _world.Observers.OnAsked(command);
+        _process!.State.Ask(command, reply =>
+        {
+            _world.Observers.OnAnswered(command, askedAt, reply);
+            onReply(reply);
+        });
+    }
 
     void IReceiver.OnConnectionLost(int to) => _process!.Membership.OnConnectionLost(_world!.IdOf(to));
 

@@ -9,14 +9,15 @@ internal sealed class RestoredCluster : IObserver
 {
     private const long MemoryBytes = 1L << 30;
 
-    /// <summary>It has the clock and the settings of the <paramref name="old"/> one.</summary>
+    /// <summary>It has the clock and the history settings of the <paramref name="old"/> one, and the default retention.</summary>
     public RestoredCluster(Simulator old, byte[] file, int nodes, long batchBytes)
     {
         var prng = old.Draw("restore");
         Simulator = new Simulator(prng.NextUInt64(), nodes);
-        (Simulator.World.Sealing, Simulator.World.Forgetting, Simulator.World.HasLongTurns) = (old.World.Sealing ?? new(), old.World.Forgetting, true);
+        (Simulator.World.Sealing, Simulator.World.Forgetting, Simulator.World.HasLongTurns) = (old.World.Sealing ?? new(), new(), true);
         Simulator.World.Observers.Add(this);
         Simulator.Timeline.RunUntil(old.Timeline.Ticks);
+        Simulator.StepClocks(old.Stepped);
         var first = Simulator.Nodes[0];
         using var stream = new MemoryStream(file);
         Restored = new Restore(first.Disk, first.Id, MemoryBytes) { BatchBytes = batchBytes }.Run(stream, new Now(0, Simulator.TrueMs), prng);

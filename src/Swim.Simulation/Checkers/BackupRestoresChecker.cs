@@ -49,8 +49,11 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
 
     private string? WhyNotEnded(Simulator cluster, Submission run)
     {
+        // Nobody sends events to the restored cluster or resumes its workflows, and it has no workers.
+        if (run.Expected is { IsGraph: false, Effects: 0 } || run.Expected.Read.Tasks.Any(static task => task.Need.IsForWorker)) return null;
         foreach (var owner in cluster.Owners.Of(run.Id))
         {
+            if (Owners.Cells(owner, run.Id) is { } cells && (cells.IsPaused || OutputsAreRightChecker.LackedMemory(work, cells))) continue;
             if (Owners.State(owner, run.Id) is not { } state || !state.Outcome.IsTerminal()) return $"{run.Id} has not ended on the new n{owner.Index}";
             foreach (var (task, expected) in run.Expected.Tasks.Index())
             {
@@ -72,7 +75,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var promised = work.Acked.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= backup.FirstPassTicks).ToList();
         foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
         cluster.RunFor(Paused);
-        if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null)) is { } lost)
+        if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)
             return $"{lost.Id} was acked before the first pass ended, and an owner in the restored cluster lacks it";
         foreach (var run in work.Acked.Where(run => run.Acked < AckLevel.K && run.AckedTicks <= backup.BegunTicks))
         {
@@ -85,6 +88,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         if (restored.Ask(new ResumeClusterCommand(), prng.Next(cluster.Nodes.Count)) is var reply && reply is not ClusterResumed { WasPaused: true })
             return $"the resume was answered with {reply}";
 
+        promised.RemoveAll(run => cluster.UpNodes.Any(node => node.Replica!.HasTombstone(run.Id)));
         string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
         if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
         var again = restored.Started.Find(

@@ -41,10 +41,11 @@ internal sealed class DepsSatisfiedChecker(Workload work) : IChecker, IObserver
         var (run, index) = (attempt.Workflow, attempt.Task);
         if (work.Find(run) is not { } expected)
         {
-            _violation ??= $"{who} ran a task of {run}, which nobody submitted";
+            if (!work.HasOtherClients) _violation ??= $"{who} ran a task of {run}, which nobody submitted";
             return;
         }
 
+        if (!expected.IsGraph) return;
         foreach (var wait in expected.Tasks[index].DependsOn)
         {
             if (!_succeeded.Contains((run, wait))) _violation ??= $"{who} began task {index} of {run} before task {wait} had succeeded";

@@ -22,6 +22,9 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
+    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
+
+    /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup)
     {
         foreach (var key in _seen.Keys.Where(key => key.Node == node).ToList()) _seen.Remove(key);
@@ -30,7 +33,7 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        var nowMs = cluster.TrueMs;
+        var nowMs = cluster.TrueMs + (long)cluster.Skew.TotalMilliseconds;
         _owners ??= cluster.Owners;
         foreach (var node in cluster.UpNodes)
         {

@@ -33,7 +33,7 @@ internal sealed class InputsAreWinnersOrFlaggedChecker(Workload work) : IChecker
     public string? FindViolation(Simulator cluster)
     {
         _owners ??= cluster.Owners;
-        foreach (var submission in work.Acked)
+        foreach (var submission in work.Acked.Where(static one => one.Expected.IsGraph))
         {
             foreach (var owner in _owners.Of(submission.Id))
             {

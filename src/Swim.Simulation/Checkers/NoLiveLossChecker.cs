@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -17,6 +18,7 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     private readonly Dictionary<WorkflowId, Life> _lives = [];
     private readonly HashSet<WorkflowId> _collected = [];
     private readonly HashSet<int> _setBack = [];
+    private readonly HashSet<WorkflowId> _deleted = [];
     private Owners? _owners;
     private string? _violation;
 
@@ -53,7 +55,16 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     }
 
     /// <inheritdoc/>
+    public void OnDecayed(int node) => _setBack.Add(node);
+
+    /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup) => _setBack.Add(node);
+
+    /// <inheritdoc/>
+    public void OnAsked(Command command)
+    {
+        if (command is DeleteCommand delete) _deleted.Add(delete.Id);
+    }
 
     // A stand-in may: its copy of what was collected while it was away comes back to nobody. A home owner had the tombstone, unless its disk is older.
     private void JudgeAside(Simulator cluster, SimNode node, Bucket bucket)
@@ -80,6 +91,7 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         if (!_collected.Add(tombstone.Key.Workflow) || !_lives.TryGetValue(tombstone.Key.Workflow, out var life)) return;
         var known = life.Known.Find(tombstone.Key.Workflow)!;
         var ageMs = tombstone.Timestamp.PhysicalMs - known.All.Max(static cell => cell.Timestamp).PhysicalMs;
+        if (_deleted.Contains(known.RootId)) return;
         if (ageMs < forgetting.Retention.TotalMilliseconds - SkewMs) _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";
         if (known.Run?.Outcome.IsTerminal() != true) _violation ??= $"{known.Id} was collected while it was open";
     }

@@ -1,3 +1,4 @@
+using Swim.Core.Clocks;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
@@ -11,7 +12,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
 {
     private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
-    private readonly Dictionary<(int Node, WorkflowId Workflow), (ReplicaCore Life, long SinceTicks)> _buried = [];
+    private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks)> _buried = [];
     private readonly SortedDictionary<int, (ReplicaCore Life, long LastTicks)> _lives = [];
     private readonly HashSet<(int Node, WorkflowId Workflow)> _buriedOnFormerDisk = [];
     private Owners? _owners;
@@ -25,6 +26,9 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
 
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
+
+    /// <inheritdoc/>
+    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
 
     /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup)
@@ -47,11 +51,13 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
         _lives[node.Index] = (replica, ticks);
         foreach (var bucket in replica.Held.Where(bucket => _owners!.IsHome(node, bucket.Number)))
         {
-            foreach (var (tombstone, _) in bucket.Forgotten.Tombstones) _buried.TryAdd((node.Index, tombstone.Key.Workflow), (replica, ticks));
+            foreach (var (tombstone, _) in bucket.Forgotten.Tombstones) _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks));
             foreach (var workflow in bucket.Workflows)
             {
                 if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
-                if (_buried.ContainsKey((node.Index, workflow.Id))) _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
+                // A key that has become free may be used again.
+                if (_buried.TryGetValue((node.Index, workflow.Id), out var buried) && workflow.All.Min(static cell => cell.Timestamp) < buried.Stamp)
+                    _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }
     }

@@ -1,5 +1,7 @@
 using Swim.Simulation.Checkers.Flow;
+using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Sagas;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -122,4 +124,15 @@ internal static class Promises
         new DepsSatisfiedChecker(work),
         new NoDotReuseChecker(work.Cluster),
     ];
+
+    /// <summary>Those of charges and refunds.</summary>
+    public static IReadOnlyList<IChecker> OfSagas(Workload work)
+    {
+        var bank = new Bank(work);
+        work.Cluster.World.Observers.Add(bank);
+        return
+        [
+            new RefundsAreRightChecker(work.Cluster, bank), new RollbacksAreJustChecker(work.Cluster), new BalancedOrReportedChecker(work, bank),
+        ];
+    }
 }

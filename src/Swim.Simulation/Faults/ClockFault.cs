@@ -17,6 +17,8 @@ public sealed record ClockFault(int Node, TimeSpan Ahead) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
+    internal override TimeSpan Skew => Ahead.Duration();
+
     internal override void Befall(Simulator cluster) => cluster.Nodes[Node].ClockAhead = Ahead;
 }
 
@@ -24,17 +26,20 @@ public sealed record ClockFault(int Node, TimeSpan Ahead) : Fault
 public sealed record DriftFault(int Node, long Ppm) : Fault
 {
     private const int PpmMax = 20_000;
+    private const int SecondsMax = 20;
 
     /// <summary>A clock that runs up to 2 % wrong.</summary>
     internal static FaultKind Kind { get; } = new("drift", 200, static _ => 1, static draw =>
     {
         var node = draw.AnyNode();
-        var (at, duration) = draw.Window(2, 20);
+        var (at, duration) = draw.Window(2, SecondsMax);
         draw.Plan.Add((at, new DriftFault(node, draw.Prng.Next(2 * PpmMax) - PpmMax)), (at + duration, new DriftFault(node, 0)));
     });
 
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
+
+    internal override TimeSpan Skew => TimeSpan.FromMicroseconds(Math.Abs(Ppm) * SecondsMax);
 
     internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Drift(Ppm);
 }

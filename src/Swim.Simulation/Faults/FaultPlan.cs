@@ -70,12 +70,6 @@ public sealed class FaultPlan
     public void Arm(Simulator cluster)
     {
         foreach (var (at, fault) in _entries.SelectMany(static entry => entry))
-        {
-            cluster.Post(EventKind.Fault, -1, at, () =>
-            {
-                cluster.Faults.Add(fault);
-                fault.Befall(cluster);
-            });
-        }
+            cluster.Post(EventKind.Fault, -1, at, () => cluster.Inflict(fault));
     }
 }

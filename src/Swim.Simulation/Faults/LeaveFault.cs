@@ -1,9 +1,10 @@
 namespace Swim.Simulation.Faults;
 
-/// <summary>A node is told to leave the cluster: it hands over what it holds, and ends. Nothing happens where fewer than three others would stay.</summary>
+/// <summary>A node is told to leave the cluster: it hands over what it holds, and ends. Nothing happens where too few others would stay.</summary>
 public sealed record LeaveFault(int Node) : Fault
 {
-    private const int StayMin = 3;
+    /// <summary>So many others must stay.</summary>
+    internal int StayMin { get; init; } = 3;
 
     /// <summary>Some nodes leave, whatever else happens.</summary>
     internal static FaultKind Kind { get; } = new("leave", 250, static nodes => nodes / 4, static draw =>

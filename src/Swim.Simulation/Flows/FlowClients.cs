@@ -56,7 +56,7 @@ internal sealed partial class FlowClients(Workload work, Submission submission)
 
     private void Ask(Command command)
     {
-        var node = work.Cluster.Nodes[_prng.Next(work.Cluster.Nodes.Count)];
+        var node = work.Cluster.Service[_prng.Next(work.Cluster.Service.Count)];
         if (node.Serves) node.Ask(command, static _ => { });
     }
 

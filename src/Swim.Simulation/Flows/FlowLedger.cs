@@ -41,6 +41,7 @@ internal sealed class FlowLedger(Workload work) : IObserver
     private readonly Dictionary<WorkflowId, FlowRun> _children = [];
     private readonly Dictionary<(WorkflowId Run, int Task, ulong Token), FlowClaim> _claims = [];
     private readonly List<SimAttempt> _returned = [];
+    private readonly HashSet<WorkflowId> _lackedMemory = [];
     private Subkey _passed;
 
     public Workload Work => work;
@@ -52,7 +53,10 @@ internal sealed class FlowLedger(Workload work) : IObserver
     public FlowWrite? Status { get; private set; }
 
     public FlowState? StateOf(WorkflowCells? cells) =>
-        cells is { IsComplete: true } && RunOf(cells.Id) is { } run ? new FlowState(run, cells) : null;
+        cells is { IsComplete: true } && RunOf(cells.Id) is { } run && !_lackedMemory.Contains(run.Root) ? new FlowState(run, cells) : null;
+
+    /// <summary>False for the workflows of other clients, and for those that the oracle cannot follow.</summary>
+    public bool Judges(WorkflowId id) => !work.HasOtherClients || (RunOf(id) is { } run && !_lackedMemory.Contains(run.Root));
 
     public bool MayBeDeleted(FlowState state) => work.Submissions.Any(one => one.Id == state.Run.Root && one.DeleteAsked);
 
@@ -74,6 +78,13 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
     public void OnWriting(int node, Cell cell, Now now)
     {
+        // The oracle does not count memory, so it cannot follow a tree from here on.
+        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough } && RunOf(cell.Key.Workflow) is { } failed)
+        {
+            _lackedMemory.Add(failed.Root);
+            work.Cluster.Excuses.Use(Excuse.TaskLackedMemory, failed.Root);
+        }
+
         Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
         Status = Writing is null || cell.Key.Kind != CellKind.Status ? null
             : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);

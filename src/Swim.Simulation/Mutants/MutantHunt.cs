@@ -16,7 +16,7 @@ internal static class MutantHunt
     /// <summary>The bug of that name, or null.</summary>
     public static Mutant? Find(string name)
     {
-        foreach (var mutant in All)
+        foreach (var mutant in Enum.GetValues<Mutant>().Except([Mutant.None]))
         {
             if (string.Equals(mutant.ToString(), name, StringComparison.OrdinalIgnoreCase)) return mutant;
         }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Swim.Core.Primitives;
+using Swim.Simulation.Everything;
 using Swim.Simulation.Mutants;
 using Swim.Simulation.Scenarios;
+using Swim.Simulation.Shrinking;
 
 namespace Swim.Simulation.Reports;
 
@@ -14,18 +16,21 @@ public sealed record CommandLine
     public static string Usage { get; } = $"""
         usage: sim.sh [--scenario NAME,...] [--nodes N] [--seed S | --seeds A-B] [--json] [--trace]
                sim.sh --shrink --scenario NAME --nodes N --seed S [--json]
+               sim.sh --minutes M --scenario NAME [--nodes N] [--seed FIRST]
                sim.sh --mutants | --mutant NAME [--hunt [--seeds A-B]] [--json]
           --scenario  one or more of those below (default {Scenario.Default})
-          --nodes     how many nodes, 1 to 1000 (default 30)
+          --nodes     how many nodes, 1 to 1000 (default 30; in everything 1, 2, 3 or 5, by the seed)
           --seed      one run (default 1)
           --seeds     one run for each seed from A to B
           --json      the last line of standard output is one JSON object
           --shrink    makes a failing run smaller and prints the command of the smallest
+          --minutes   tries new seeds for so long, and shrinks the first run that fails
           --trace     every event and notice of one run on standard error
           --mutants   replays the stored seed of each planted bug: its checker must see it
           --mutant    the same with one of them, and what was broken; may be repeated
           --hunt      where a stored seed no longer shows its bug, finds another (default 1-{MutantHunt.RunsMax}) and stores that
         what a smaller run is told by:
+          --without         the features that are left out of everything: Keys,History
           --keep-faults     the numbers of the faults that are kept: 3,7 or none
           --keep-workflows  the numbers of the submissions that are kept
           --plan-nodes      for how many nodes the plan is drawn, of which there are only the first
@@ -69,10 +74,17 @@ public sealed record CommandLine
     /// <summary>What is left out of the plan, and the bug that is planted.</summary>
     private RunSpec Cut { get; init; } = new(Scenario.Find(Scenario.Default)!, 0, 0);
 
-    private bool HasSeeds { get; init; }
+    /// <summary>For how long to try new seeds; null where the seeds are given.</summary>
+    internal TimeSpan? HuntTime { get; init; }
+
+    internal bool HasSeeds { get; init; }
+
+    private bool HasNodes { get; init; }
 
     /// <summary>The run of the first scenario with that seed.</summary>
-    public RunSpec Spec(ulong seed) => Cut with { Scenario = Scenarios[0], Nodes = Nodes, Seed = seed };
+    public RunSpec Spec(ulong seed) => Cut with { Scenario = Scenarios[0], Nodes = NodesFor(seed), Seed = seed };
+
+    private int NodesFor(ulong seed) => !HasNodes && Scenarios[0] == EverythingScenario.Scenario ? SeedHunt.NodesFor(seed) : Nodes;
 
     /// <summary>Reads the arguments; null with a <paramref name="fault"/> that says what is wrong.</summary>
     public static CommandLine? TryRead(IReadOnlyList<string> arguments, out string fault)
@@ -102,6 +114,10 @@ public sealed record CommandLine
         var isOneRun = line.First == line.Last && line.Scenarios.Count == 1;
         if (line.Trace && !isOneRun) fault = "--trace is for one scenario and one seed.";
         if (line.Shrinks && !isOneRun) fault = "--shrink is for one scenario and one seed.";
+        if (line.HuntTime is not null && (!isOneRun || line.Trace || line.Mutants.Count > 0))
+            fault = "--minutes is for one scenario, without --seeds, --trace and --mutants. --seed gives its first seed.";
+        if (line.Cut.Without.Count > 0 && line.Scenarios.Any(static one => one != EverythingScenario.Scenario))
+            fault = "--without is for the scenario everything.";
         if (line.Hunts && line.Mutants.Count == 0) fault = "--hunt needs --mutants or --mutant.";
         if (line.Mutants.Count > 0 && line.HasSeeds && !line.Hunts) fault = "A planted bug has its stored seed; others are for --hunt.";
         return fault.Length == 0 ? line : null;
@@ -117,10 +133,12 @@ public sealed record CommandLine
         "--keep-workflows" => TryNumbers(value) is { } workflows ? this with { Cut = Cut with { KeptWorkflows = workflows } } : null,
         "--plan-nodes" => TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Cut = Cut with { PlanNodes = (int)nodes } } : null,
         "--heal-at" => TrySeconds(value) is { } heal ? this with { Cut = Cut with { HealAt = heal } } : null,
+        "--minutes" => TrySeconds(value) is { Ticks: > 0 } time ? this with { HuntTime = time * 60 } : null,
+        "--without" => TryFeatures(value) is { } features ? this with { Cut = Cut with { Without = features } } : null,
         "--shake" => TryNumber(value, out var shake) && shake <= int.MaxValue ? this with { Cut = Cut with { Shake = (int)shake } } : null,
         "--plant" => MutantHunt.Find(value) is { } bug ? this with { Cut = Cut with { Bug = bug } } : null,
         "--scenario" => WithScenarios(value.Split(',')),
-        "--nodes" => TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes } : null,
+        "--nodes" => TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes, HasNodes = true } : null,
         "--mutants" => this with { Mutants = MutantHunt.All },
         "--mutant" => MutantHunt.Find(value) is { } mutant ? this with { Mutants = [.. Mutants, mutant] } : null,
         "--seed" => TryNumber(value, out var seed) ? this with { First = seed, Last = seed, HasSeeds = true } : null,
@@ -149,6 +167,13 @@ public sealed record CommandLine
         }
 
         return numbers;
+    }
+
+    private static List<Feature>? TryFeatures(string text)
+    {
+        var names = text.Split(',').ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var features = Enum.GetValues<Feature>().Where(feature => names.Contains($"{feature}")).ToList();
+        return features.Count == names.Count ? features : null;
     }
 
     private static TimeSpan? TrySeconds(string text) =>

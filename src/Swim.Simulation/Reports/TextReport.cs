@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Simulation.Everything;
 using Swim.Simulation.Scenarios;
 
 namespace Swim.Simulation.Reports;
@@ -13,6 +14,7 @@ public static class TextReport
             $"{(run.IsOk ? "ok  " : "FAIL")} {run.Spec.Scenario.Name} seed {run.Spec.Seed}, {run.Spec.Nodes} nodes: {run.Virtual.TotalSeconds:0.0} s of virtual time in {run.Real.TotalSeconds:0.00} s, {run.Metrics["events"]} events, trace {run.TraceHash}"));
         if (run.IsOk) return;
         foreach (var (name, violation) in run.Broken) to.WriteLine($"     {name}: {violation}");
+        if (run.Covered is { } covered) to.WriteLine($"     with: {string.Join(' ', Coverage.All.Where(covered.Contains))}");
         to.WriteLine($"     again: {run.Spec.Command}");
         to.WriteLine("     smaller: the same with --shrink");
     }
@@ -20,6 +22,7 @@ public static class TextReport
     /// <summary>Writes what several runs come to.</summary>
     public static void WriteSum(TextWriter to, IReadOnlyList<RunResult> runs, TimeSpan real)
     {
+        SweepReport.Write(to, runs);
         var failed = runs.Count(run => !run.IsOk);
         to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{runs.Count - failed} runs held, {failed} failed, {real.TotalSeconds:0.0} s"));
     }

@@ -5,6 +5,7 @@ using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
+using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Reports;
 
@@ -17,7 +18,12 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
         cluster.Timeline.Watch = (_, what) => Write(what.Node, what.Kind.ToString());
         cluster.Notices.Watch = (node, notice) => Write(node, notice.ToString());
         cluster.World.Observers.Add(this);
+        cluster.OnFault = fault => Write(-1, fault is CutFault cut ? $"cut {string.Join(',', cut.From)} to {string.Join(',', cut.To)}" : $"{fault}");
     }
+
+    /// <inheritdoc/>
+    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) =>
+        Write(-1, $"client: {command.GetType().Name} {command.Subject.Id}: {(reply is Shown shown ? shown.View.State : reply)}");
 
     /// <inheritdoc/>
     public void OnTaskStarted(int node, StartTask task) => Write(node, $"starts {task.Attempt} {task.Tool}");

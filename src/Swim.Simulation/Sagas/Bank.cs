@@ -33,7 +33,7 @@ internal sealed class Bank(Workload work) : IObserver
     {
         if (cell.Key.Kind != CellKind.Lineage) return;
         _lineages[cell.Key.Workflow] = CellPayloads.Read(cell, Lineage.Read);
-        work.Adopt(cell.Key.Workflow, _lineages[cell.Key.Workflow].Root);
+        if (work.Find(_lineages[cell.Key.Workflow].Root)?.Flow is null) work.Adopt(cell.Key.Workflow, _lineages[cell.Key.Workflow].Root);
     }
 
     /// <inheritdoc/>

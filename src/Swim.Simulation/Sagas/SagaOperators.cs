@@ -51,7 +51,7 @@ internal sealed class SagaOperators(Workload work, Submission submission)
             foreach (var same in work.Submissions.Where(other => other.Id == submission.Id)) same.CancelAsked = true;
         }
 
-        var node = work.Cluster.Nodes[_prng.Next(work.Cluster.Nodes.Count)];
+        var node = work.Cluster.Service[_prng.Next(work.Cluster.Service.Count)];
         if (node.Serves) node.Ask(command, static _ => { });
     }
 

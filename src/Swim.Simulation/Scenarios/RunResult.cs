@@ -1,6 +1,7 @@
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Runs;
+using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
@@ -36,6 +37,15 @@ public sealed record RunResult
     /// <summary>Counts by name.</summary>
     public required IReadOnlyDictionary<string, long> Metrics { get; init; }
 
+    /// <summary>How often the checkers used each excuse.</summary>
+    internal IReadOnlyDictionary<string, long> Excuses { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>What the seed has drawn, in <c>everything</c>; else null.</summary>
+    internal IReadOnlyCollection<Feature>? Features { get; init; }
+
+    /// <summary>Which of <see cref="Coverage.All"/> it had, in <c>everything</c>; else null.</summary>
+    internal IReadOnlySet<string>? Covered { get; init; }
+
     /// <summary>True when every promise held.</summary>
     public bool IsOk => Checks.All(check => check.Value is null);
 
@@ -53,6 +63,9 @@ public sealed record RunResult
             TraceHash = cluster.Timeline.Trace.ToString(),
             Virtual = cluster.Elapsed,
             Checks = checks,
+            Excuses = cluster.Excuses.ByName,
+            Features = plan.Features,
+            Covered = plan.Features is null ? null : Coverage.Of(cluster, plan.Features),
             Metrics = Count(cluster, plan, work),
         };
 
@@ -90,7 +103,7 @@ public sealed record RunResult
             metrics["packs_lost"] = cluster.UpNodes.Sum(static node => node.Replica!.History.PacksLost);
         }
 
-        if (cluster.Deployment is not null) metrics["writers_most"] = cluster.UpNodes.Max(static node => node.Replica!.WritersMost);
+        if (cluster.Deployment is not null) metrics["writers_most"] = cluster.UpNodes.Max(static node => node.Replica?.WritersMost) ?? 0;
         if (work is null) return metrics;
         metrics["submitted"] = work.Submissions.Count;
         metrics["acked"] = work.Acked.Count();

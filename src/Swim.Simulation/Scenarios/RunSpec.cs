@@ -1,5 +1,6 @@
 using System.Globalization;
 using Swim.Core.Primitives;
+using Swim.Simulation.Everything;
 
 namespace Swim.Simulation.Scenarios;
 
@@ -27,6 +28,9 @@ public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
     /// <summary>Other chances of the network and the nodes, by number; 0: those of the seed.</summary>
     public int Shake { get; init; }
 
+    /// <summary>The features that are left out of <c>everything</c>.</summary>
+    internal IReadOnlyList<Feature> Without { get; init; } = [];
+
     /// <summary>The bug that is planted.</summary>
     internal Mutant Bug { get; init; }
 
@@ -40,6 +44,7 @@ public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
         {
             var words = new List<string> { string.Create(CultureInfo.InvariantCulture, $"./scripts/sim.sh --scenario {Scenario.Name} --nodes {Nodes} --seed {Seed}") };
             if (Bug != Mutant.None) words.Add($"--plant {Bug}");
+            if (Without.Count > 0) words.Add($"--without {string.Join(',', Without)}");
             if (PlanNodes is { } planned && planned != Nodes) words.Add(string.Create(CultureInfo.InvariantCulture, $"--plan-nodes {planned}"));
             if (KeptFaults is { } faults) words.Add($"--keep-faults {Numbers(faults)}");
             if (KeptWorkflows is { } workflows) words.Add($"--keep-workflows {Numbers(workflows)}");
@@ -55,11 +60,11 @@ public sealed record RunSpec(Scenario Scenario, int Nodes, ulong Seed)
     /// <summary>The plan, cut down.</summary>
     internal ScenarioPlan Plan(Prng prng)
     {
-        var plan = Scenario.Plan(prng, PlanNodes ?? Nodes);
+        var plan = Without.Count > 0 ? EverythingScenario.Plan(prng, PlanNodes ?? Nodes, Without) : Scenario.Plan(prng, PlanNodes ?? Nodes);
         var healAt = HealAt is { } earlier && earlier < plan.HealAt ? earlier : plan.HealAt;
         return plan with
         {
-            Faults = plan.Faults.Kept(KeptFaults, Nodes, HealAt is null ? TimeSpan.MaxValue : healAt),
+            Faults = plan.Faults.Kept(KeptFaults, Nodes + plan.Spares, HealAt is null ? TimeSpan.MaxValue : healAt),
             Work = plan.Work is { } work ? work with { Kept = KeptWorkflows } : null,
             HealAt = healAt,
             SeedsMissing = Math.Min(plan.SeedsMissing, Nodes - 1),

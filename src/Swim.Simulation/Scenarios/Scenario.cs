@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Everything;
 
 namespace Swim.Simulation.Scenarios;
 
@@ -17,6 +18,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
     /// <summary>All scenarios.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
+        EverythingScenario.Scenario,
         JoinScenario.Scenario,
         ColdScenario.Scenario,
         CrashScenario.Scenario,

@@ -1,7 +1,9 @@
+using Swim.Core.Cells;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Writers;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
@@ -65,4 +67,13 @@ public sealed record ScenarioPlan
 
     /// <summary>The promises that are checked; given the workload, if there is one.</summary>
     public required Func<Workload?, IReadOnlyList<IChecker>> Checkers { get; init; }
+
+    /// <summary>Unless it is zero, the nodes are pods without disks, and so many more machines wait for their successors.</summary>
+    internal int Spares { get; init; }
+
+    /// <summary>The memory of each node. By default it has no limit.</summary>
+    internal long MemoryBytes { get; init; } = MemoryShares.Unbounded;
+
+    /// <summary>What the seed has drawn, in <c>everything</c>; else null.</summary>
+    internal IReadOnlyCollection<Feature>? Features { get; init; }
 }

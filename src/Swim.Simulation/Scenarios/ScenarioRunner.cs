@@ -1,3 +1,4 @@
+using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Network;
@@ -19,11 +20,12 @@ public static class ScenarioRunner
 
     private static RunResult RunAsIs(RunSpec spec, Action<Simulator>? prepare)
     {
-        var spares = spec.Scenario.Spares?.Invoke(spec.PlanNodes ?? spec.Nodes) ?? 0;
+        var plan = spec.Plan(new Prng(StableHash.Of("plan", spec.Seed)));
+        var spares = spec.Scenario.Spares?.Invoke(spec.PlanNodes ?? spec.Nodes) ?? plan.Spares;
         var cluster = new Simulator(spec.Seed, spec.Nodes + spares, spec.Shake);
         if (spares > 0) cluster.Deployment = new Deployment(cluster, spares);
         prepare?.Invoke(cluster);
-        var plan = spec.Plan(cluster.Draw("plan"));
+        if (plan.MemoryBytes < MemoryShares.Unbounded) cluster.World.Settings = drawn => drawn with { MemoryBytes = plan.MemoryBytes };
         cluster.World.Forgetting = plan.Forgetting;
         cluster.World.Replicas = plan.Replicas;
         cluster.World.WritersFull = plan.WritersFull;

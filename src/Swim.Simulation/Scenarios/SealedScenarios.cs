@@ -35,7 +35,7 @@ internal static class SealedScenarios
         };
     });
 
-    private static SealingOptions DrawOptions(Prng prng) => new()
+    public static SealingOptions DrawOptions(Prng prng) => new()
     {
         BeginBytes = 1 + prng.Next(10_000),
         BatchBytes = prng.Chance(500) ? 1_000 + prng.Next(5_000) : 5_000 + prng.Next(40_000),

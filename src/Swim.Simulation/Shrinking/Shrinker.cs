@@ -29,6 +29,7 @@ internal sealed class Shrinker(RunSpec whole, Action<RunResult>? onSmaller = nul
         Runs = 1;
         _promises.UnionWith(first.Broken.Select(static broken => broken.Key));
         if (first.IsOk) return first;
+        if (whole.KeptFaults is null) FewerFeatures();
         for (var isSmaller = true; isSmaller && Runs < RunsMax;)
         {
             var before = _smallest.Spec;
@@ -40,6 +41,12 @@ internal sealed class Shrinker(RunSpec whole, Action<RunResult>? onSmaller = nul
         }
 
         return _smallest;
+    }
+
+    // This goes first, since it changes the numbers of the faults.
+    private void FewerFeatures()
+    {
+        foreach (var feature in _smallest!.Features ?? []) Fails(_smallest.Spec with { Without = [.. _smallest.Spec.Without, feature] });
     }
 
     private void FewerFaults()

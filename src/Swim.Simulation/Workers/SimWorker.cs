@@ -12,6 +12,9 @@ namespace Swim.Simulation.Workers;
 /// <summary>A worker outside the nodes that keeps to the protocol of docs/guide/workers.md, with a true clock.</summary>
 internal sealed class SimWorker
 {
+    /// <summary>With this word in its arguments, a handler runs to its end unless its process is killed.</summary>
+    public const string IgnoresToken = "ignores_token";
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
@@ -20,6 +23,7 @@ internal sealed class SimWorker
     private readonly int _index;
     private readonly Prng _prng;
     private readonly SortedDictionary<string, SimAttempt> _attempts = new(StringComparer.Ordinal);
+    private readonly List<SimAttempt> _stubborn = [];
     private WorkerStream? _stream;
     private int _node;
     private int _life;
@@ -36,12 +40,18 @@ internal sealed class SimWorker
     /// <summary>Those that it runs now.</summary>
     public IEnumerable<SimAttempt> Running => _attempts.Values.Where(static attempt => attempt.End is null);
 
+    /// <summary>True while a handler runs, even one whose attempt has been released.</summary>
+    public bool IsBusy => Running.Any() || _stubborn.Count > 0;
+
     private string Id => $"w{_index}.{_life}";
 
     /// <summary>The process is killed, and another starts after that time.</summary>
     public void Crash(TimeSpan away)
     {
         Disconnect();
+        var killed = _stubborn.ToList();
+        _stubborn.Clear();
+        foreach (var attempt in killed) End(attempt, null);
         StopAll();
         _attempts.Clear();
         (_life, _awayUntil) = (_life + 1, _cluster.Elapsed + away);
@@ -104,10 +114,11 @@ internal sealed class SimWorker
         var (hello, dispatch) = (SimPool.Hello(_index, Id, []), assignment.Dispatch);
         Invariant.Holds(hello.Pools[0].Handlers.Any(handler => handler.Tool == dispatch.Tool), "a worker gets only tasks that it has");
         Invariant.Holds(dispatch.ForWorker!.Capabilities.Length == 0 || hello.Capabilities.Count > 0, "a worker has what its task needs");
-        Invariant.Holds(Running.Count() < hello.Pools[0].Slots, "a worker gets no more tasks than it has slots");
+        Invariant.Holds(Running.Except(_stubborn).Count() < hello.Pools[0].Slots, "a worker gets no more tasks than it has slots");
         var attempt = new SimAttempt(assignment);
         if (!_attempts.TryAdd(assignment.Token, attempt)) return;
         _cluster.World.Observers.OnAssigned(attempt);
+        if (dispatch.Arguments.Span.IndexOf(Encoding.UTF8.GetBytes(IgnoresToken)) >= 0) _stubborn.Add(attempt);
         var outcome = SimPool.Run(dispatch);
         After(outcome.Delay, () => End(attempt, outcome));
         OnStep(attempt);
@@ -130,7 +141,8 @@ internal sealed class SimWorker
 
     private void End(SimAttempt attempt, ToolOutcome? outcome)
     {
-        if (attempt.End is not null) return;
+        if (attempt.End is not null || (outcome is null && _stubborn.Contains(attempt))) return;
+        _stubborn.Remove(attempt);
         var kind = outcome is null ? AttemptOutcomeKind.Stopped
             : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded
             : AttemptOutcomeKind.Failed;

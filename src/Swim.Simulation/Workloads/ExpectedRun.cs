@@ -25,6 +25,12 @@ public sealed record ExpectedRun(byte[] Definition, IReadOnlyList<ExpectedTask> 
     /// <summary>Its document, where the checkers of control flow judge it. Then it has no expected tasks.</summary>
     internal FlowBody? Flow { get; init; }
 
+    /// <summary>Unless it is zero, the workflow must succeed, and its handlers have so many effects that the outside model hears.</summary>
+    internal int Effects { get; init; }
+
+    /// <summary>True for a graph of plain tasks, whose ends are known beforehand.</summary>
+    internal bool IsGraph => Tasks.Count > 0;
+
     /// <summary>The definition as the nodes read it.</summary>
     public WorkflowDefinition Read => field ??= WorkflowReader.FromCanonical(Definition).Definition!;
 

@@ -59,4 +59,7 @@ public sealed class Submission
 
     /// <summary>True when the client stopped trying without knowing.</summary>
     public bool IsGivenUp { get; internal set; }
+
+    /// <summary>True while the outside model finds it missing, and so is the one to judge it.</summary>
+    internal bool IsGone { get; set; }
 }

@@ -107,7 +107,7 @@ public sealed class Workload
 
     /// <summary>Those that were acked and must be there: all but the deleted and those that <see cref="DiskLosses"/> excuses.</summary>
     public IEnumerable<Submission> Acked =>
-        _submissions.Where(submission => submission is { Acked: not null, DeleteAsked: false } && !_losses.Excuse(submission.Id));
+        _submissions.Where(submission => submission is { Acked: not null, DeleteAsked: false, IsGone: false } && !_losses.Excuse(submission.Id));
 
     /// <summary>
     /// True when two machines have the submission, or that which answers has never met another member; one that lost its disk so lately that others may not
@@ -129,7 +129,10 @@ public sealed class Workload
     public IEnumerable<WorkflowId> Runs => _expected.Keys;
 
     /// <summary>True where two attempts of a task may end differently.</summary>
-    internal bool ResultsDependOnExecutor => _plan.TellsWhoRan || _submissions.Exists(static one => one.Expected.Flow is not null);
+    internal bool ResultsDependOnExecutor => _plan.TellsWhoRan || _submissions.Exists(static one => !one.Expected.IsGraph);
+
+    /// <summary>True where the cluster also runs workflows that it does not know.</summary>
+    internal bool HasOtherClients { get; set; }
 
     /// <summary>Whom it asks.</summary>
     internal Simulator Cluster => _cluster;
@@ -144,7 +147,10 @@ public sealed class Workload
     public ExpectedRun? Find(WorkflowId id) => _expected.GetValueOrDefault(id);
 
     /// <summary>From now on a child counts as a run, with the expectation of its parent.</summary>
-    internal void Adopt(WorkflowId child, WorkflowId parent) => _expected[child] = _expected[parent];
+    internal void Adopt(WorkflowId child, WorkflowId parent)
+    {
+        if (Find(parent) is { } expected) _expected[child] = expected;
+    }
 
     /// <summary>Has the end of every acked run read at a random node.</summary>
     public void ReadAll(TimeSpan within)
@@ -155,16 +161,21 @@ public sealed class Workload
             var up = _cluster.UpNodes.ToList();
             var node = up[submission.Prng.Next(up.Count)];
             waiting[submission.Id] = $"n{node.Index} did not answer about {submission.Id}";
-            Read(submission, node, TimeSpan.Zero, reply =>
-            {
-                if (reply is Shown { View.State: var state } && state.IsTerminal()) waiting.Remove(submission.Id);
-                else waiting[submission.Id] = $"n{node.Index} answered about {submission.Id} with {reply}";
-            });
+            ReadEnd(submission, node, waiting);
         }
 
         _cluster.RunUntil(() => waiting.Count == 0, within);
         UnansweredReads = waiting.Count == 0 ? null : waiting.First().Value;
     }
+
+    private void ReadEnd(Submission submission, SimNode node, SortedDictionary<WorkflowId, string> waiting) =>
+        Read(submission, node, TimeSpan.Zero, reply =>
+        {
+            var hasExpired = reply is Refused { Reason: RefusalReason.NotFound } && _cluster.UpNodes.Any(one => one.Replica!.HasTombstone(submission.Id));
+            if (hasExpired || (reply is Shown { View.State: var state } && state.IsTerminal())) waiting.Remove(submission.Id);
+            else waiting[submission.Id] = $"n{node.Index} answered about {submission.Id} with {reply}";
+            if (reply is Refused { Code: "BUSY" }) After(TimeSpan.FromMilliseconds(300), () => ReadEnd(submission, node, waiting));
+        });
 
     private Submission Draw(Func<int, bool, ExpectedRun> generate, int tasksMax)
     {

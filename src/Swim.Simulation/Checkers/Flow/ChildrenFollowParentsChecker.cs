@@ -19,6 +19,7 @@ internal sealed class ChildrenFollowParentsChecker(FlowLedger ledger) : FlowChec
         from node in cluster.UpNodes
         from bucket in node.Replica!.Held
         from cells in bucket.Workflows
+        where Ledger.Judges(cells.Id)
         where cells.Lineage is not null && (cells.Parent is null || Ledger.StateOf(cells)?.IsOpen != false)
         select $"the child {cells.Id} is left {(cells.Parent is null ? "without its parent" : "open")} on n{node.Index}");
 

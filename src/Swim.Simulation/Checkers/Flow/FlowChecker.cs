@@ -40,8 +40,11 @@ internal abstract class FlowChecker(FlowLedger ledger) : IChecker, IObserver
         else Note(node, OfCell(state, cell, now));
     }
 
-    public void OnTaskStarted(int node, StartTask task) =>
+    public void OnTaskStarted(int node, StartTask task)
+    {
+        if (!ledger.Judges(task.Attempt.Workflow)) return;
         Note(node, ledger.ClaimOf(task.Attempt) is { } claim ? OfStart(task, claim) : $"{task.Attempt} began without a claim");
+    }
 
     public void OnAssigned(SimAttempt attempt)
     {

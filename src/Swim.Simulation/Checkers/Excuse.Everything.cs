@@ -1,0 +1,17 @@
+namespace Swim.Simulation.Checkers;
+
+// These are the excuses that only the scenario 'everything' needs.
+internal sealed partial record Excuse
+{
+    public static Excuse TaskLackedMemory { get; } = new(nameof(TaskLackedMemory), "docs/operations/node.md",
+        "the task that would exceed it fails with NOT_ENOUGH_MEMORY, and is not retried");
+
+    public static Excuse EffectLostWithDisk { get; } = new(nameof(EffectLostWithDisk), "docs/guide/failures.md",
+        "A lost disk loses the effects that were not replicated yet.");
+
+    public static Excuse Restamped { get; } = new(nameof(Restamped), "docs/operations/node.md",
+        "What was written in the future then counts as written now");
+
+    public static Excuse ClocksTooFarApart { get; } = new(nameof(ClocksTooFarApart), "docs/guide/concepts.md",
+        "So two attempts do not overlap while clocks differ by less than 500 ms");
+}

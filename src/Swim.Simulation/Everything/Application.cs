@@ -1,0 +1,73 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Outside;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>The clients that feed the outside model: they follow their jobs, keep a schedule, and send new work after the heal.</summary>
+internal sealed class Application(Workload work, Transcript transcript)
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan EndedReadPeriod = 12 * Second;
+
+    private readonly Caller _caller = new(work.Cluster, "application");
+
+    private Simulator Cluster => work.Cluster;
+
+    public IChecker FollowJobs()
+    {
+        foreach (var submission in work.Submissions) transcript.Expect(submission.Id, submission.Expected);
+        _caller.Repeat(2 * Second, () =>
+        {
+            foreach (var job in transcript.Jobs.Where(IsWorthReading).ToList()) _caller.Ask(new GetCommand(Caller.Namespace, job.Id, default));
+            // Whether they may be gone is for the outside model. The checkers that look into nodes judge the rest.
+            foreach (var submission in work.Submissions) submission.IsGone = transcript.Find(submission.Id)?.MissingSince is not null;
+            return true;
+        });
+        return new WorkEndsChecker(transcript);
+    }
+
+    public IChecker Probe()
+    {
+        var recovery = new RecoveryChecker(transcript);
+        _caller.Repeat(5 * Second, () =>
+        {
+            foreach (var node in recovery.Unproven(Cluster).Where(node => Cluster.IsHealed && node.Serves).ToList())
+            {
+                var effect = $"probe {recovery.Probes.Count}";
+                var document = Documents.Delayed(effect, RecoveryChecker.Delay);
+                var id = WorkflowId.FromRandom(_caller.Prng.NextUInt64(), document.Definition, []);
+                transcript.Expect(id, document);
+                recovery.Probes.Add((node.Index, effect, Cluster.Elapsed));
+                node.Ask(new SubmitCommand(id, Caller.Namespace, "", document.Definition, default, AckLevel.K), static _ => { });
+            }
+
+            return true;
+        });
+        return recovery;
+    }
+
+    /// <summary>Saves a schedule, and deletes it once it has been seen to work after the heal, so that the cluster comes to rest.</summary>
+    public IChecker KeepSchedule(TimeSpan from)
+    {
+        var ticks = new TicksChecker(transcript) { WindowMs = Math.Min(60_000, (long)Cluster.World.Forgetting.Grace.TotalMilliseconds) };
+        var save = new ScheduleCommand(Caller.Namespace, "steady", ScheduleAction.Replace)
+        {
+            Timing = new($"@every {TicksChecker.PeriodMs / 1_000}s", "UTC", 0, OverlapPolicy.Allow, CatchUpPolicy.All, ticks.WindowMs),
+            Definition = Documents.Job(TicksChecker.Prefix + "${{ $RUN.scheduled_time }}").Definition,
+        };
+        _caller.After(from, () => _caller.Repeat(2 * Second, () =>
+        {
+            if (ticks.SavedMs is null) _caller.Ask(save, reply => ticks.SavedMs ??= reply is ScheduleShown { Acked: >= AckLevel.K } ? Cluster.TrueMs : null);
+            else if (ticks.FirstOnTime(Cluster) is not null) _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
+            return true;
+        }));
+        return ticks;
+    }
+
+    private bool IsWorthReading(Job job) => job is { HasEnded: false, MissingSince: null }
+        || (Cluster.IsHealed && job.ReadAt < Cluster.HealedAt)
+        || Cluster.Elapsed - job.ReadAt > EndedReadPeriod;
+}

@@ -1,0 +1,28 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Time;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>A client that reaches the cluster through any node that serves.</summary>
+internal sealed class Caller(Simulator cluster, string name)
+{
+    public const string Namespace = "default";
+
+    public Prng Prng { get; } = cluster.Draw(name);
+
+    /// <summary>Sends a command once. No answer may ever come.</summary>
+    public void Ask(Command command, Action<Reply>? onReply = null)
+    {
+        var nodes = cluster.Service.Where(static node => node.Serves).ToList();
+        if (nodes.Count > 0) nodes[Prng.Next(nodes.Count)].Ask(command, reply => onReply?.Invoke(reply));
+    }
+
+    public void After(TimeSpan delay, Action act) => cluster.Post(EventKind.Client, -1, delay, act);
+
+    /// <summary>Acts about once in each period, until that returns false.</summary>
+    public void Repeat(TimeSpan period, Func<bool> act) => After(Prng.Between(period / 2, period * 1.5), () =>
+    {
+        if (act()) Repeat(period, act);
+    });
+}

@@ -1,0 +1,112 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Flows;
+using Swim.Simulation.Sagas;
+using Swim.Simulation.Workers;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>
+/// Draws the workflows of a recipe. A task whose value has an <c>effect</c> stands for a call to a service, which the outside model hears.
+/// </summary>
+internal sealed class Documents(Recipe recipe)
+{
+    private static readonly Feature[] Kinds =
+    [
+        Feature.Graphs, Feature.Delays, Feature.Batches, Feature.Flows, Feature.Sagas, Feature.Limits, Feature.Breakers,
+        Feature.LargeValues, Feature.StubbornHandlers, Feature.Workers,
+    ];
+
+    /// <summary>Makes a workflow of one task.</summary>
+    public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call("t", effect, ms));
+
+    /// <summary>Makes a workflow whose task follows a delay.</summary>
+    public static ExpectedRun Delayed(string effect, TimeSpan delay)
+    {
+        var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
+        var call = Call("t", effect, 10);
+        call["depends_on"] = new JsonArray("wait");
+        return Of("job", wait, call);
+    }
+
+    /// <summary>Makes a loop over so many elements.</summary>
+    public static ExpectedRun Batch(string effect, int count, int ms)
+    {
+        var call = Call("t", $"{effect}/$ITEM", ms);
+        call["foreach"] = Formula.ListOf(Enumerable.Range(0, count).Select(static item => (JsonNode)item));
+        return Of("job", call) with { Effects = count };
+    }
+
+    /// <summary>Draws one in the place of a graph of plain tasks.</summary>
+    public ExpectedRun Draw(ExpectedRun graph, Prng shared)
+    {
+        var prng = new Prng(shared.NextUInt64());
+        var effect = $"e{prng.NextUInt64():x}";
+        var candidates = prng.Order(Kinds.Length).Take(4).Select(static at => Kinds[at]);
+        return candidates.Where(recipe.Has).Cast<Feature?>().FirstOrDefault() switch
+        {
+            Feature.Graphs => graph,
+            Feature.Delays => Delayed(effect, prng.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30))),
+            Feature.Batches => Batch(effect, 2 + prng.Next(20), prng.Next(500)),
+            Feature.Flows => recipe.Has(Feature.Workers) ? FlowGenerator.DrawForWorkers(graph, prng) : FlowGenerator.Draw(graph, prng),
+            Feature.Sagas => SagaGenerator.Draw(graph, prng),
+            Feature.Limits => ScheduledRuns.With(graph, () => ScheduledRuns.Anything(prng), prng.Next(4)),
+            Feature.Breakers => Guarded(effect, prng),
+            Feature.LargeValues => Large(effect, prng),
+            Feature.StubbornHandlers => LateCharge(effect, prng),
+            Feature.Workers => SimPool.Of(graph),
+            _ => Job(effect, prng.Next(prng.Chance(200) ? 15_000 : 500)),
+        };
+    }
+
+    // Some inputs always fail, and the others share their breaker.
+    private static ExpectedRun Guarded(string effect, Prng prng)
+    {
+        var call = Call("t", effect, 100);
+        call["circuit_breaker"] = Formula.Fields(("category", "service"), ("failures", 2), ("successes", 1), ("reset", "1s"));
+        call["retry"] = Formula.Fields(("max_attempts", 2), ("backoff_ms", 100));
+        if (prng.Chance(700)) return Of("job", call);
+        ValueOf(call)["mood"] = ProbeTool.Broken;
+        return Of("bad-input", call) with { Effects = 0 };
+    }
+
+    private static ExpectedRun Large(string effect, Prng prng)
+    {
+        var first = Call("a", effect, prng.Next(3_000));
+        ValueOf(first)["text"] = new string('x', 1_000 + prng.Next(prng.Chance(300) ? 80_000 : 20_000));
+        var second = Call("b", $"{effect}/b", prng.Next(8_000));
+        ValueOf(second)["text"] = "$OUTPUT[a].text";
+        return Of("job", first, second) with { Effects = 2 };
+    }
+
+    // The charge goes through after its timeout, perhaps long after.
+    private static ExpectedRun LateCharge(string effect, Prng prng)
+    {
+        var refund = Call("", $"{effect}/undo", 50);
+        refund.Remove("id");
+        refund["if_unknown"] = prng.Chance(600) ? "run" : "skip";
+        ValueOf(refund)["act"] = Bank.Refund;
+        ValueOf(refund)["key"] = "$UNDO.key";
+        var charge = Call("t", effect, prng.Next(20_000));
+        charge["tool"] = "sim:delay";
+        charge["timeout_ms"] = 1_000;
+        charge["retry"] = Formula.Fields(("max_attempts", 1 + prng.Next(2)));
+        charge["compensate"] = refund;
+        ValueOf(charge)["act"] = Bank.Charge;
+        ValueOf(charge)[SimWorker.IgnoresToken] = true;
+        return Of("late-charge", charge) with { Effects = 0 };
+    }
+
+    private static JsonObject Call(string id, string effect, int ms)
+    {
+        var value = Formula.Fields(("effect", effect), ("run", "${{ $RUN.id }}"));
+        return Formula.Fields(("id", id), ("tool", "builtin:delay"), ("arguments", Formula.Fields(("ms", ms), ("value", value))));
+    }
+
+    private static JsonNode ValueOf(JsonObject call) => call["arguments"]!["value"]!;
+
+    private static ExpectedRun Of(string name, params JsonNode[] tasks) =>
+        new(WorkflowGenerator.Canonical(Formula.Fields(("name", name), ("tasks", new JsonArray(tasks)))), []) { Effects = 1 };
+}

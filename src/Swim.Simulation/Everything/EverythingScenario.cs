@@ -1,0 +1,61 @@
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Outside;
+using Swim.Simulation.Scenarios;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>Each seed draws its own work, acts, settings and faults. The outside model judges it, beside the other checkers.</summary>
+internal static class EverythingScenario
+{
+    private const int Keys = 3;
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WorkFrom = 3 * Second;
+
+    public static Scenario Scenario { get; } =
+        new("everything", "each seed its own subset of all work, acts, settings and faults", static (prng, nodes) => Plan(prng, nodes, []));
+
+    public static ScenarioPlan Plan(Prng prng, int nodes, IEnumerable<Feature> without)
+    {
+        var recipe = new Recipe(prng.NextUInt64(), nodes, without);
+        return new ScenarioPlan
+        {
+            Features = recipe.Features,
+            Spares = recipe.Spares,
+            Replicas = recipe.Replicas,
+            Workers = recipe.Workers,
+            Forgetting = recipe.Forgetting,
+            Sealing = recipe.Sealing,
+            MemoryBytes = recipe.MemoryBytes,
+            LateFrames = recipe.Has(Feature.LateFrames),
+            Faults = new RecipeFaults(recipe).Draw(),
+            Work = new WorkloadPlan(10 + prng.Next(16), WorkFrom, recipe.HealAt - (4 * Second), TasksMax: 5)
+            {
+                Buckets = prng.Chance(500) ? 1 + prng.Next(4) : 0,
+                DelayMsMax = 3_000,
+                MajorityPerMille = recipe.Has(Feature.Majority) ? 400 : 0,
+                Rewrite = new Documents(recipe).Draw,
+            },
+            HealAt = recipe.HealAt,
+            LookEvery = Second,
+            Within = 240 * Second,
+            Checkers = work => [.. StartClients(recipe, work!), .. InsideCheckers.Of(recipe, work!)],
+        };
+    }
+
+    private static List<IChecker> StartClients(Recipe recipe, Workload work)
+    {
+        work.HasOtherClients = true;
+        var transcript = new Transcript(work.Cluster);
+        work.Cluster.World.Observers.Add(transcript);
+        new Operators(recipe, work, transcript).Start();
+        for (var key = 0; recipe.Has(Feature.Keys) && key < Keys; key++)
+            new KeyClient(work.Cluster, transcript, $"again-{key}", recipe.Has(Feature.Delete)).Start(WorkFrom);
+
+        var application = new Application(work, transcript);
+        List<IChecker> model = [application.FollowJobs(), application.Probe(), new EffectKeysChecker(transcript), new MoneyChecker(transcript)];
+        if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
+        return model;
+    }
+}

@@ -1,0 +1,48 @@
+namespace Swim.Simulation.Everything;
+
+/// <summary>What a run of <c>everything</c> may have or lack.</summary>
+internal enum Feature
+{
+    // These are kinds of work.
+    Graphs,
+    Delays,
+    Keys,
+    Batches,
+    Flows,
+    Sagas,
+    Schedules,
+    Limits,
+    Breakers,
+    LargeValues,
+    StubbornHandlers,
+    Workers,
+    Majority,
+
+    // These are things that people do.
+    Cancel,
+    Retry,
+    Delete,
+    Pause,
+    Rollout,
+    Leave,
+    Remove,
+    Backup,
+    Centre,
+    Weights,
+
+    // These are settings.
+    OtherReplicas,
+    Ephemeral,
+    SmallMemory,
+    ShortRetention,
+    History,
+
+    // These are faults. The mix draws its own subset, which includes late joins.
+    FaultMix,
+    LongOutage,
+    DiskLoss,
+    SlowLoop,
+    LateFrames,
+    ClockStep,
+    ClockCorrection,
+}

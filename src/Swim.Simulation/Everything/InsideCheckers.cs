@@ -1,0 +1,38 @@
+using Swim.Simulation.Backups;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Checkers.Flow;
+using Swim.Simulation.Checkers.Sagas;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>Chooses the checkers that look into the nodes of a recipe.</summary>
+internal static class InsideCheckers
+{
+    public static IEnumerable<IChecker> Of(Recipe recipe, Workload work)
+    {
+        List<IChecker> all = [.. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker()];
+        all.AddRange(recipe.Has(Feature.Flows) ? Promises.OfFlow(work, []) : [new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker()]);
+        if (recipe.Has(Feature.Sagas)) all.AddRange(Promises.OfSagas(work));
+        if (recipe.Has(Feature.ShortRetention)) all.AddRange([new NoResurrectionChecker(), new NoLiveLossChecker(work), new FloorMonotoneChecker()]);
+        if (recipe.Sealing is not null) all.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
+        if (recipe.Has(Feature.Ephemeral)) all.AddRange([new ListedPodsStayChecker(), new OnlyPodsRemainChecker(work)]);
+        if (recipe.Has(Feature.Workers)) all.Add(new OneMajorityWorkerChecker(work));
+        if (recipe.Has(Feature.Backup))
+        {
+            var at = recipe.Draw("backup").Between(recipe.HealAt / 4, recipe.HealAt);
+            all.Add(new BackupRestoresChecker(work, new BackupClient(work.Cluster, at)));
+        }
+
+        return recipe.Has(Feature.ClockCorrection) ? all.Select(checker => WithWrongClocks(work.Cluster, checker)) : all;
+    }
+
+    private static IChecker WithWrongClocks(Simulator cluster, IChecker checker) => checker switch
+    {
+        HlcMonotoneChecker or NoDotReuseChecker or ContextNeverAheadOfDataChecker or FloorMonotoneChecker or NoLiveLossChecker =>
+            new ExcusedChecker(cluster, checker, Excuse.Restamped, static fault => fault is RestampFault),
+        OneMajorityAttemptChecker or OneMajorityWorkerChecker =>
+            new ExcusedChecker(cluster, checker, Excuse.ClocksTooFarApart, static fault => fault is WrongClocksFault),
+        _ => checker,
+    };
+}

@@ -1,0 +1,74 @@
+using Swim.Core.Contract;
+using Swim.Core.Replication;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Flows;
+using Swim.Simulation.Outside;
+using Swim.Simulation.Sagas;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>People who act on workflows during the faults. Afterwards they resume what they paused, and do what the nodes ask for.</summary>
+internal sealed class Operators(Recipe recipe, Workload work, Transcript transcript)
+{
+    /// <summary>After a smaller step of the clocks, people wait instead of restamping.</summary>
+    public const long LargeStepMs = 10_000;
+
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(3);
+
+    private readonly Caller _caller = new(work.Cluster, "operators");
+    private bool _wasSetBack;
+    private int _requests;
+
+    private Simulator Cluster => work.Cluster;
+
+    public void Start()
+    {
+        foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) Start(submission);
+        Cluster.Notices.Watch += (_, notice) => _wasSetBack |= notice is ClockWasSetBack { ByMs: > LargeStepMs };
+        _caller.Repeat(LookPeriod, Look);
+    }
+
+    private void Start(Submission submission)
+    {
+        if (submission.Expected.Flow is not null) new FlowClients(work, submission).Start();
+        if (submission.Expected.Read.Name == "saga" && recipe.Has(Feature.Retry)) new SagaOperators(work, submission).Start();
+        var id = submission.Id;
+        Plan(submission, Feature.Cancel, 4, new CancelCommand(Caller.Namespace, id));
+        Plan(submission, Feature.Pause, 3, new PauseCommand(Caller.Namespace, id, IsPaused: true) { RequestId = "pause" });
+        Plan(submission, Feature.Retry, 15, new RetryCommand(Caller.Namespace, id) { RequestId = "retry", Reason = FlowClients.AllFailed });
+        Plan(submission, Feature.Delete, 15, new DeleteCommand(Caller.Namespace, id));
+    }
+
+    private void Plan(Submission submission, Feature act, int withinSeconds, Command command)
+    {
+        var caller = new Caller(Cluster, $"{act} of {submission.Id}");
+        if (!recipe.Has(act) || !caller.Prng.Chance(act == Feature.Retry ? 700 : 250)) return;
+        caller.After(submission.At + caller.Prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(withinSeconds)), () =>
+        {
+            if (Cluster.IsHealed) return;
+            foreach (var same in work.Submissions.Where(other => other.Id.Place == submission.Id.Place))
+            {
+                same.CancelAsked |= act == Feature.Cancel;
+                same.DeleteAsked |= act == Feature.Delete;
+            }
+
+            caller.Ask(command);
+        });
+    }
+
+    private bool Look()
+    {
+        if (!Cluster.IsHealed) return true;
+        foreach (var job in transcript.Jobs.Where(static job => job is { View.Facts.IsPaused: true, MissingSince: null }))
+            _caller.Ask(new PauseCommand(Caller.Namespace, job.Id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
+        if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
+        return true;
+    }
+
+    private void Restamp()
+    {
+        _wasSetBack = false;
+        Cluster.Inflict(new RestampFault());
+    }
+}

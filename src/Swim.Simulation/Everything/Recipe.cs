@@ -1,0 +1,77 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+using Swim.Simulation.Scenarios;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>
+/// The features and settings of one run. Each feature has random numbers of its own, so leaving one out changes little of the others.
+/// </summary>
+internal sealed class Recipe
+{
+    // This is still so short that the collector comes round to the children of what was deleted.
+    private static readonly ForgettingOptions LongerThanRun =
+        new() { Retention = TimeSpan.FromSeconds(600), Grace = TimeSpan.FromSeconds(280), HintTtl = TimeSpan.FromSeconds(200) };
+
+    private readonly ulong _seed;
+    private readonly SortedSet<Feature> _features;
+
+    public Recipe(ulong seed, int nodes, IEnumerable<Feature> without)
+    {
+        _seed = seed;
+        Nodes = nodes;
+        _features = [.. Enum.GetValues<Feature>().Except(without).Where(feature => Draw($"has {feature}").Chance(PerMille(feature)))];
+        int[] otherReplicas = [1, 2, ReplicaSettings.AllMembers];
+        Replicas = Has(Feature.OtherReplicas) ? otherReplicas[Draw("replicas").Next(otherReplicas.Length)] : 3;
+        HealAt = TimeSpan.FromSeconds(Draw("has ShortRetention").Chance(PerMille(Feature.ShortRetention)) ? 90 : 40);
+
+        // Pods come and go by their platform, and refuse majority workflows.
+        if (Has(Feature.Ephemeral)) _features.ExceptWith([Feature.Majority, Feature.Leave, Feature.Remove]);
+        if (nodes == 1) _features.Remove(Feature.Leave);
+        // One disk may be lost where there is a second copy. Nothing is promised beyond that.
+        if (Math.Min(nodes, Replicas) == 1) _features.ExceptWith([Feature.DiskLoss, Feature.Remove]);
+        if (Has(Feature.Remove)) _features.Remove(Feature.DiskLoss);
+        if (nodes < 3 && (Has(Feature.Remove) || Has(Feature.DiskLoss))) _features.Remove(Feature.Leave);
+    }
+
+    public IReadOnlyCollection<Feature> Features => _features;
+
+    public int Nodes { get; }
+
+    public int Replicas { get; }
+
+    public TimeSpan HealAt { get; }
+
+    /// <summary>The machines for one rollout of pods, and for one pod that is lost.</summary>
+    public int Spares => Has(Feature.Ephemeral) ? Nodes + 1 : 0;
+
+    public int Workers => Has(Feature.Workers) || Has(Feature.StubbornHandlers) ? 2 : 0;
+
+    public long MemoryBytes => Has(Feature.SmallMemory) ? (2L << 20) << Draw("memory").Next(2) : MemoryShares.Unbounded;
+
+    /// <summary>The grace has to be longer than the usual faults delay a message or set a clock off.</summary>
+    public ForgettingOptions Forgetting => Has(Feature.ShortRetention)
+        ? ForgetScenario.Options with { Retention = TimeSpan.FromSeconds(41 + Draw("retention").Next(15)) }
+        : Has(Feature.Delete) || Has(Feature.Retry) ? LongerThanRun
+        : new ForgettingOptions();
+
+    public SealingOptions? Sealing => Has(Feature.History) ? SealedScenarios.DrawOptions(Draw("history"))
+        : Has(Feature.SmallMemory) ? new SealingOptions()
+        : null;
+
+    public bool Has(Feature feature) => _features.Contains(feature);
+
+    public Prng Draw(string purpose) => new(StableHash.Of(purpose, _seed));
+
+    // What excuses much or takes long is rarer.
+    private static int PerMille(Feature feature) => feature switch
+    {
+        Feature.FaultMix => 650,
+        Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete => 500,
+        Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop or Feature.Backup => 150,
+        Feature.Leave or Feature.Centre or Feature.Weights or Feature.DiskLoss or Feature.LongOutage or Feature.LateFrames => 200,
+        _ => 350,
+    };
+}

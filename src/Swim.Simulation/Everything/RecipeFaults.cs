@@ -1,0 +1,118 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Network;
+
+namespace Swim.Simulation.Everything;
+
+/// <summary>Plans the faults of a recipe, and what people do to its machines.</summary>
+internal sealed class RecipeFaults(Recipe recipe)
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan From = 6 * Second;
+
+    private bool HasPods => recipe.Has(Feature.Ephemeral);
+
+    public FaultPlan Draw()
+    {
+        var plan = recipe.Has(Feature.FaultMix) ? Mix(recipe.Draw("mix")) : new FaultPlan();
+        foreach (var feature in recipe.Features)
+        {
+            var draw = new FaultDraw(recipe.Draw($"faults of {feature}"), recipe.Nodes, From, recipe.HealAt - Second, plan);
+            Add(feature, draw);
+        }
+
+        return plan;
+    }
+
+    private FaultPlan Mix(Prng prng)
+    {
+        var length = 30 * Second;
+        var from = prng.Between(From, recipe.HealAt - length);
+        var mix = FaultMix.Draw(prng, recipe.Nodes + recipe.Spares, from, from + length);
+        var plan = new FaultPlan();
+        foreach (var entry in mix.Entries.Where(entry => !HasPods || entry[0].Fault is not (LeaveFault or AbsentFault)))
+            plan.Add([.. entry]);
+        if (recipe.Workers > 0)
+            plan.Add(prng.Between(from, from + length), new WorkerFault(prng.Next(recipe.Workers), prng.Chance(500), prng.Next(12) * Second));
+        return plan.Add(from + length, new WeatherFault(LinkConditions.Calm, StreamManner.Breaks));
+    }
+
+    private void Add(Feature feature, FaultDraw draw)
+    {
+        var (at, length) = draw.Window(2, 25);
+        var node = draw.AnyNode();
+        _ = feature switch
+        {
+            Feature.Rollout => HasPods ? draw.Plan.Add(at, new RolloutFault(1)) : Rollouts(draw, at),
+            Feature.Leave => draw.Plan.Add(at, new LeaveFault(node) { StayMin = Math.Min(2, draw.Nodes - 1) }),
+            Feature.Remove => draw.Plan.Add(at, new LoseMachineFault(node)),
+            Feature.Centre => draw.Plan.Add(Switch(at, node, 50 * (1 + draw.Prng.Next(2)))).Add(Switch(at + length, node, 0)),
+            Feature.Weights => draw.Plan.Add(at, new WeightFault(node, 2 + draw.Prng.Next(3))),
+            Feature.LongOutage => LongOutage(draw),
+            Feature.DiskLoss => HasPods ? draw.Plan.Add(at, new LosePodFault(length)) : DiskLoss(draw, node),
+            Feature.SlowLoop => draw.Plan.Add(
+                (at, new SlowLoopFault(node, draw.Prng.Between(Second / 10, 4 * Second))), (at + length, new SlowLoopFault(node, default))),
+            Feature.ClockStep => draw.Plan.Add(at, new ClockStepFault(DrawStep(draw.Prng))),
+            Feature.ClockCorrection => WrongClocks(draw, at, length),
+            _ => draw.Plan,
+        };
+    }
+
+    private static TimeSpan DrawStep(Prng prng) => prng.Chance(500) ? prng.Between(2 * Second, 60 * Second) : TimeSpan.FromHours(1);
+
+    private static (TimeSpan, Fault)[] Switch(TimeSpan at, int node, int share) =>
+        [(at, new CentreFault(node, share)), (at, new DeployFault(node, Second / 2))];
+
+    private static FaultPlan Rollouts(FaultDraw draw, TimeSpan at)
+    {
+        var rounds = 1 + draw.Prng.Next(4);
+        var upgrades = draw.Prng.Chance(300);
+        for (var turn = 0; turn < rounds * draw.Nodes && at + (2 * Second) < draw.Until; turn++)
+        {
+            var node = turn % draw.Nodes;
+            if (upgrades) draw.Plan.Add(at, new UpgradeFault(node, LanguageLevel.Trial));
+            draw.Plan.Add(at, new DeployFault(node, draw.Prng.Between(Second / 2, 2 * Second)));
+            at += draw.Prng.Between(3 * Second, 6 * Second);
+        }
+
+        return draw.Plan;
+    }
+
+    // It may outlast the grace and the retention.
+    private FaultPlan LongOutage(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(25, 75);
+        if (draw.Nodes > 1 && draw.Prng.Chance(500))
+        {
+            var (one, other) = (draw with { Nodes = recipe.Nodes + recipe.Spares }).Sides();
+            return draw.Plan.Split(at, length, one, other);
+        }
+
+        foreach (var node in draw.Shuffled().Take(1 + draw.AnyNode()))
+            draw.Plan.Add((at, new CrashFault(node, draw.Prng.Chance(500))), (at + length, new RestartFault(node)));
+        return draw.Plan;
+    }
+
+    private FaultPlan DiskLoss(FaultDraw draw, int node)
+    {
+        var (copied, age) = draw.Window(4, 80);
+        var at = copied + age;
+        (TimeSpan, Fault) restart = (at + Second, new RestartFault(node));
+        return draw.Prng.Next(recipe.Has(Feature.History) ? 4 : 3) switch
+        {
+            0 => draw.Plan.Add((at, new WipeFault(node)), restart),
+            1 => draw.Plan.Add((copied, new BackupFault(node)), (at, new RestoreFault(node)), restart),
+            2 => draw.Plan.Add((at, new CrashFault(node, LosesPower: true)), (at, new DecayFault(node)), restart),
+            _ => draw.Plan.Add(at, new RotFault(node)),
+        };
+    }
+
+    private FaultPlan WrongClocks(FaultDraw draw, TimeSpan at, TimeSpan length)
+    {
+        var ahead = DrawStep(draw.Prng) * (draw.Prng.Chance(750) ? 1 : -1);
+        int[] nodes = draw.Prng.Chance(500) ? [draw.AnyNode()] : [.. Enumerable.Range(0, recipe.Nodes + recipe.Spares)];
+        if (draw.Prng.Chance(500)) draw.Plan.Add(at, new DeployFault(nodes[0], Second / 2));
+        return draw.Plan.Add((at, new WrongClocksFault(nodes, ahead)), (at + length, new WrongClocksFault(nodes, TimeSpan.Zero)));
+    }
+}

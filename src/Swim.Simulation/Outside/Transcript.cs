@@ -1,0 +1,106 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Workers;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Outside;
+
+/// <summary>
+/// What clients asked and were told, and what handlers did. With the list of faults, it is all that the outside model knows: nothing in
+/// this folder looks into a node.
+/// </summary>
+internal sealed class Transcript(Simulator cluster) : IObserver
+{
+    private readonly SortedDictionary<WorkflowId, Job> _jobs = [];
+    private readonly Dictionary<WorkflowId, ExpectedRun> _documents = [];
+    private readonly Dictionary<WorkflowId, Moment> _firstSent = [];
+    private readonly List<(TimeSpan At, WorkflowCommand Command)> _acts = [];
+    private readonly List<TimeSpan> _diskLosses = [];
+
+    /// <summary>The latest job of each ID.</summary>
+    public IEnumerable<Job> Jobs => _jobs.Values;
+
+    /// <summary>The jobs whose keys have been used again.</summary>
+    public List<Job> Replaced { get; } = [];
+
+    public List<HandlerCall> Calls { get; } = [];
+
+    public Moment Now => new(cluster.Elapsed, cluster.Stepped);
+
+    /// <summary>How far apart two clocks may have been, with the small skew that every node has.</summary>
+    public TimeSpan Skew => cluster.Skew + TimeSpan.FromMilliseconds(200);
+
+    public void Expect(WorkflowId id, ExpectedRun document) => _documents[id] = document;
+
+    public ExpectedRun DocumentOf(Job job) => _documents[job.Id];
+
+    public Job? Find(WorkflowId id) => _jobs.GetValueOrDefault(id);
+
+    /// <summary>True if such a command was sent for the job, whatever the answer: one owner may do what another refuses.</summary>
+    public bool WasAsked<T>(Job job) => _acts.Exists(act => act.Command is T && act.Command.Id == job.Id && act.At >= job.Submitted.At);
+
+    /// <summary>True if another document with a lower ID was sent under the same key.</summary>
+    public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other.CompareTo(job.Id) < 0);
+
+    public int DisksLostSince(TimeSpan time) => _diskLosses.Count(at => at >= time);
+
+    public void OnDiskSetBack(int node, bool toBackup) => _diskLosses.Add(cluster.Elapsed);
+
+    public void OnDecayed(int node) => _diskLosses.Add(cluster.Elapsed);
+
+    public void OnAsked(Command command)
+    {
+        if (command is SubmitCommand submit) _firstSent.TryAdd(submit.Id, Now);
+        else if (command is WorkflowCommand { IsRead: false } act) _acts.Add((cluster.Elapsed, act));
+    }
+
+    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
+    {
+        if (command is SubmitCommand && reply is Submitted submitted) OnSubmitted(submitted, askedAt);
+        if (command is GetCommand get && Find(get.Id) is { } job && askedAt >= job.ReadAt) OnRead(job, askedAt, reply);
+    }
+
+    public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome) => OnEnded(outcome.Kind, task.IdempotencyKey, task.Arguments);
+
+    public void OnFinished(SimAttempt attempt)
+    {
+        var given = attempt.Assignment.Dispatch;
+        OnEnded(attempt.End!.Kind, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, given.Arguments);
+    }
+
+    private void OnSubmitted(Submitted submitted, TimeSpan askedAt)
+    {
+        var job = Find(submitted.Id);
+        var isNewUse = !submitted.Existing && job is { HasEnded: true, MissingSince: not null } && askedAt > job.MissingSince.Value.At;
+        if (isNewUse) Replaced.Add(job!);
+        if (job is not null && !isNewUse) return;
+        var sent = isNewUse ? Now with { At = askedAt } : _firstSent[submitted.Id];
+        _jobs[submitted.Id] = new Job(submitted.Id, sent) { Acked = submitted.Acked, Copies = CopiesOf(submitted.Acked), ReadAt = cluster.Elapsed };
+    }
+
+    private int CopiesOf(AckLevel acked) =>
+        acked >= AckLevel.K && cluster.Replicas > 1 && cluster.Service.Count(static node => node is { HasLeft: false, IsAbsent: false }) > 1 ? 2 : 1;
+
+    private void OnRead(Job job, TimeSpan askedAt, Reply reply)
+    {
+        if (reply is Shown { View: var view })
+        {
+            job.View = view;
+            job.MissingSince = null;
+            job.ReadAt = askedAt;
+        }
+        else if (reply is Refused { Reason: RefusalReason.NotFound })
+        {
+            job.MissingSince ??= Now;
+            job.ReadAt = askedAt;
+        }
+    }
+
+    private void OnEnded(AttemptOutcomeKind kind, ulong key, ReadOnlyMemory<byte> arguments)
+    {
+        if (kind != AttemptOutcomeKind.Succeeded || JsonNode.Parse(arguments.Span)!["value"] is not JsonObject value) return;
+        if (value.ContainsKey("run")) Calls.Add(new HandlerCall(cluster.Elapsed, cluster.TrueMs, key, value));
+    }
+}

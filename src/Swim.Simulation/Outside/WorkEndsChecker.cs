@@ -1,0 +1,51 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+
+namespace Swim.Simulation.Outside;
+
+/// <summary>Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects.</summary>
+internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
+{
+    public string Name => "AcknowledgedWorkEnds";
+
+    public bool IsEventual => true;
+
+    public string? FindViolation(Simulator cluster)
+    {
+        if (transcript.Jobs.FirstOrDefault(job => job.ReadAt < cluster.HealedAt) is { } unread) return $"{unread} cannot be read";
+        if (transcript.Jobs.Where(static job => job is { HasEnded: false, MissingSince: null }).MinBy(static job => job.Submitted.At) is { } open)
+            return $"{open} is {open.View?.State}: {string.Join(", ", open.View?.Tasks.Select(static task => $"{task.Id} {task.State}") ?? [])}";
+        var effects = transcript.Calls.ToLookup(static call => call.Run);
+        return transcript.Replaced.Concat(transcript.Jobs)
+            .Select(job => Judge(cluster, job, effects[$"{job.Id}"]) is { } wrong && !IsLostWithDisk(cluster, job) ? $"{job} {wrong}" : null)
+            .FirstOrDefault(static wrong => wrong is not null);
+    }
+
+    private string? Judge(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
+    {
+        var isDeleted = job.MissingSince is not null && transcript.WasAsked<DeleteCommand>(job);
+        if (job.MissingSince is { } gone && !isDeleted && gone.Since(job.Submitted) + transcript.Skew < cluster.World.Forgetting.Retention)
+            return $"is not found since {gone.At.TotalSeconds:0.0} s";
+
+        var due = transcript.DocumentOf(job).Effects;
+        var done = calls.Where(call => call.At >= job.Submitted.At).DistinctBy(static call => call.Effect).Count();
+        if (due == 0 || (done == due && (!job.HasEnded || job.View!.State == WorkflowState.Succeeded))) return null;
+        var wrong = $"is {job.View?.State} {string.Join(' ', CodesOf(job))} with {done} of {due} effects";
+        return job.View?.State == WorkflowState.Succeeded || !MayFail(cluster, job) ? wrong : null;
+    }
+
+    private bool MayFail(Simulator cluster, Job job) => transcript.WasAsked<CancelCommand>(job)
+        || (transcript.HasRival(job) && cluster.Excuses.Use(Excuse.KeyLostToRival, job))
+        || (HasFailedWith(job, MemoryShares.NotEnough) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job));
+
+    // A loop names the error of its element in its message.
+    private static bool HasFailedWith(Job job, string code) =>
+        job.View?.Tasks.Any(task => $"{task.Failure}".Contains(code, StringComparison.Ordinal)) == true;
+
+    private static IEnumerable<string?> CodesOf(Job job) => job.View?.Tasks.Select(static task => task.Failure?.Code) ?? [];
+
+    private bool IsLostWithDisk(Simulator cluster, Job job) =>
+        job.MissingSince is not null && transcript.DisksLostSince(job.Submitted.At) >= job.Copies && cluster.Excuses.Use(Excuse.AllCopiesLost, job);
+}
