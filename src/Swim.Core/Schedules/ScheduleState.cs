@@ -91,13 +91,14 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
     {
         if (stored.Timing.CatchUp != CatchUpPolicy.All) return false;
         var cancels = stored.Timing.Overlap == OverlapPolicy.CancelRunning;
-        // A tick that counts as missed would wait for a run that hangs, so that run has to be cancelled before.
+        var periodMs = due.TickMs - Progress.TickMs;
+        // A tick that counts as missed waits for any run. Behind runs too slow to gain time, all later ticks would then be missed too.
         var isNearlyMissed = NowMs - due.TickMs - stored.Timing.JitterMs >= LateMs - (3 * PromptMs);
-        if (cancels && isNearlyMissed && NowMs - runCreatedMs >= PromptMs) return false;
+        if (isNearlyMissed && NowMs - runCreatedMs >= (cancels ? periodMs / 2 : periodMs * 3 / 4)) return false;
         if (due.AtMs < due.PlannedSinceMs) return runCreatedMs >= due.AtMs || NowMs - due.PlannedSinceMs < HeldUpRunMs;
         var beganLate = runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs;
         // With a whole period for each run that hangs, the ticks that cancel them would stay late for ever.
-        var graceMs = (due.TickMs - Progress.TickMs) / (cancels ? 2 : 1);
+        var graceMs = periodMs / (cancels ? 2 : 1);
         return beganLate && NowMs - runCreatedMs < Math.Min(HeldUpRunMs, graceMs);
     }
 
