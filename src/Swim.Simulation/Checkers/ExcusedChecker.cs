@@ -1,3 +1,5 @@
+using Swim.Simulation.Faults;
+
 namespace Swim.Simulation.Checkers;
 
 /// <summary>A promise that holds at every moment until a fault for which the manual excuses it.</summary>

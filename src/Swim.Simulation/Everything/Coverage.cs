@@ -19,7 +19,7 @@ internal static class Coverage
     private static readonly string[] Notices =
     [
         nameof(MemoryFull), nameof(WorkflowCollected), nameof(WorkflowRefused), nameof(WorkflowSetAside), nameof(WinnerFlipped),
-        nameof(KeyYielded), nameof(AttemptLost), nameof(AttemptPreempted), nameof(TaskMoved), nameof(BreakerMoved), nameof(RollbackBegun),
+        nameof(KeyYielded), nameof(AttemptLost), nameof(AttemptPreempted), nameof(BreakerMoved), nameof(RollbackBegun),
         nameof(RollbackDetected), nameof(HistoryFileDamaged), nameof(ClockIsOff), nameof(StampsAreAhead), nameof(CopyLacksMemory),
     ];
 

@@ -2,6 +2,7 @@ using Swim.Simulation.Backups;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Sagas;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Everything;

@@ -3,6 +3,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Simulation.Checkers;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 using TaskStatus = Swim.Core.Crdt.TaskStatus;
