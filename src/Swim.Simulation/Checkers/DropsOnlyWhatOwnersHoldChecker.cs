@@ -1,5 +1,7 @@
 using MessagePack;
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Primitives;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -12,6 +14,7 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
 {
     private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _logs = [];
     private readonly SortedSet<int> _restarted = [];
+    private readonly Dictionary<WorkflowId, HlcTimestamp> _deleted = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -72,14 +75,22 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
             foreach (var (key, cell) in cells)
             {
                 if (log?.ContainsKey(new CellKey(key.Workflow, CellKind.Tombstone, default)) == true) continue;
+                if (IsForgotten(cell)) continue;
                 if (log?.GetValueOrDefault(key) is not { } held || held.CompareTo(cell) < 0)
                     _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
             }
         }
     }
 
+    // A new owner gets nothing of a workflow whose tombstone has been dropped.
+    private bool IsForgotten(Cell cell) => _deleted.TryGetValue(cell.Key.Workflow, out var deleted)
+        && work.Cluster.TrueMs + (work.Cluster.Skew - work.Cluster.World.Forgetting.Grace).TotalMilliseconds > cell.Timestamp.PhysicalMs
+        && cell.Timestamp <= deleted;
+
     private void Take(int node, int bucket, Cell cell)
     {
+        if (cell.Key.Kind == CellKind.Tombstone && cell.Timestamp > _deleted.GetValueOrDefault(cell.Key.Workflow))
+            _deleted[cell.Key.Workflow] = cell.Timestamp;
         if (!_logs.TryGetValue((node, bucket), out var cells)) _logs[(node, bucket)] = cells = [];
         if (!cells.TryGetValue(cell.Key, out var old) || old.CompareTo(cell) < 0) cells[cell.Key] = cell;
     }

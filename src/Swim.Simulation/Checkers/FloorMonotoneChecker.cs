@@ -35,6 +35,8 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     {
         var nowMs = cluster.TrueMs + (long)cluster.Skew.TotalMilliseconds;
         _owners ??= cluster.Owners;
+        // A node that gives a bucket away gives its floor away too.
+        foreach (var key in _seen.Keys.Where(key => !_owners.IsHome(cluster.Nodes[key.Node], key.Bucket)).ToList()) _seen.Remove(key);
         foreach (var node in cluster.UpNodes)
         {
             foreach (var bucket in node.Replica!.Held.Where(bucket => _owners.IsHome(node, bucket.Number)))

@@ -10,12 +10,13 @@ internal static class Holders
 {
     /// <summary>
     /// True when two machines have the submission or its tombstone, in their memory or, where they are down, on their disks. One is enough where the cluster of
-    /// who answers has no other member: not even one that is down, cut off, or on its way in. One that is excused counts if its former disk had it.
+    /// who answers has no other member: not even one that is down, cut off, or on its way in.
+    /// One that is excused counts if its former disk had it.
     /// </summary>
     public static bool HaveTwo(Simulator cluster, WorkflowId run, Func<int, bool> isExcused, Func<SimNode, bool> isMember)
     {
         var members = cluster.Nodes.Count(node => node is { HasLeft: false, IsLeaving: false, IsAbsent: false } && isMember(node));
-        var needed = Math.Min(2, members);
+        var needed = Math.Min(Math.Min(2, cluster.Replicas), members);
         if (cluster.Nodes.Count(node => !node.HasLeft && Has(node.LastReplica, run)) >= needed) return true;
         return cluster.Nodes.Count(node => !node.HasLeft && (Has(node.LastReplica, run) || Had(node.Index))) >= needed
             && cluster.Excuses.Use(Excuse.CopyLostBeforeAnswer, run);

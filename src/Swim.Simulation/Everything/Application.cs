@@ -9,6 +9,8 @@ namespace Swim.Simulation.Everything;
 /// <summary>The clients that feed the outside model: they follow their jobs, keep a schedule, and send new work after the heal.</summary>
 internal sealed class Application(Workload work, Transcript transcript)
 {
+    private const int FillersMax = 28;
+    private const int FillerPadding = 3_500;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EndedReadPeriod = 12 * Second;
 
@@ -37,11 +39,8 @@ internal sealed class Application(Workload work, Transcript transcript)
             foreach (var node in recovery.Unproven(Cluster).Where(node => Cluster.IsHealed && node.Serves).ToList())
             {
                 var effect = $"probe {recovery.Probes.Count}";
-                var document = Documents.Delayed(effect, RecoveryChecker.Delay);
-                var id = WorkflowId.FromRandom(_caller.Prng.NextUInt64(), document.Definition, []);
-                transcript.Expect(id, document);
                 recovery.Probes.Add((node.Index, effect, Cluster.Elapsed));
-                node.Ask(new SubmitCommand(id, Caller.Namespace, "", document.Definition, default, AckLevel.K), static _ => { });
+                node.Ask(SubmissionOf(Documents.Delayed(effect, RecoveryChecker.Delay)), static _ => { });
             }
 
             return true;
@@ -65,6 +64,25 @@ internal sealed class Application(Workload work, Transcript transcript)
             return true;
         }));
         return ticks;
+    }
+
+    /// <summary>Submits jobs that take much memory, until one is refused for that.</summary>
+    public void Fill(TimeSpan from)
+    {
+        var left = FillersMax;
+        _caller.After(from, () => _caller.Repeat(Second / 5, () =>
+        {
+            var document = Documents.Delayed($"filler {left--}", _caller.Prng.Between(5 * Second, 20 * Second), FillerPadding);
+            _caller.Ask(SubmissionOf(document), reply => left = reply is Refused { Reason: RefusalReason.ResourceExhausted } ? 0 : left);
+            return left > 0;
+        }));
+    }
+
+    private SubmitCommand SubmissionOf(ExpectedRun document)
+    {
+        var id = WorkflowId.FromRandom(_caller.Prng.NextUInt64(), document.Definition, []);
+        transcript.Expect(id, document);
+        return new SubmitCommand(id, Caller.Namespace, "", document.Definition, default, AckLevel.K);
     }
 
     private bool IsWorthReading(Job job) => job is { HasEnded: false, MissingSince: null }

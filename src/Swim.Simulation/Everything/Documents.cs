@@ -22,11 +22,12 @@ internal sealed class Documents(Recipe recipe)
     /// <summary>Makes a workflow of one task.</summary>
     public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call("t", effect, ms));
 
-    /// <summary>Makes a workflow whose task follows a delay.</summary>
-    public static ExpectedRun Delayed(string effect, TimeSpan delay)
+    /// <summary>Makes a workflow whose task follows a delay. A list of small numbers as padding takes fifty times its size.</summary>
+    public static ExpectedRun Delayed(string effect, TimeSpan delay, int padding = 0)
     {
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
         var call = Call("t", effect, 10);
+        if (padding > 0) ValueOf(call)["padding"] = Formula.ListOf(Enumerable.Range(0, padding).Select(static _ => (JsonNode)0));
         call["depends_on"] = new JsonArray("wait");
         return Of("job", wait, call);
     }

@@ -49,7 +49,8 @@ internal sealed class Recipe
 
     public int Workers => Has(Feature.Workers) || Has(Feature.StubbornHandlers) ? 2 : 0;
 
-    public long MemoryBytes => Has(Feature.SmallMemory) ? (2L << 20) << Draw("memory").Next(2) : MemoryShares.Unbounded;
+    /// <summary>A task starts only if a quarter of this has room for the largest result, so it cannot be much less.</summary>
+    public long MemoryBytes => Has(Feature.SmallMemory) ? 14 << 20 : MemoryShares.Unbounded;
 
     /// <summary>The grace has to be longer than the usual faults delay a message or set a clock off.</summary>
     public ForgettingOptions Forgetting => Has(Feature.ShortRetention)
@@ -70,6 +71,7 @@ internal sealed class Recipe
     {
         Feature.FaultMix => 650,
         Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete => 500,
+        Feature.SmallMemory => 250,
         Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop or Feature.Backup => 150,
         Feature.Leave or Feature.Centre or Feature.Weights or Feature.DiskLoss or Feature.LongOutage or Feature.LateFrames => 200,
         _ => 350,

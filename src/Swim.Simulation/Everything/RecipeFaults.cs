@@ -49,6 +49,8 @@ internal sealed class RecipeFaults(Recipe recipe)
             Feature.Remove => draw.Plan.Add(at, new LoseMachineFault(node)),
             Feature.Centre => draw.Plan.Add(Switch(at, node, 50 * (1 + draw.Prng.Next(2)))).Add(Switch(at + length, node, 0)),
             Feature.Weights => draw.Plan.Add(at, new WeightFault(node, 2 + draw.Prng.Next(3))),
+            Feature.SmallMemory when draw.Prng.Chance(500) =>
+                draw.Plan.Add((at, new MemoryFault(recipe.MemoryBytes * 3 / 4)), (at, new DeployFault(node, Second / 2))),
             Feature.LongOutage => LongOutage(draw),
             Feature.DiskLoss => HasPods ? draw.Plan.Add(at, new LosePodFault(length)) : DiskLoss(draw, node),
             Feature.SlowLoop => draw.Plan.Add(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
@@ -23,7 +24,7 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
 
     /// <inheritdoc/>
     public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) =>
-        Write(-1, $"client: {command.GetType().Name} {command.Subject.Id}: {(reply is Shown shown ? shown.View.State : reply)}");
+        Write(-1, $"client: {command.GetType().Name} {command.Subject.Id}: {Describe(reply)}");
 
     /// <inheritdoc/>
     public void OnTaskStarted(int node, StartTask task) => Write(node, $"starts {task.Attempt} {task.Tool}");
@@ -48,11 +49,19 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
         RepairAsk ask => $"{nameof(RepairAsk)} {ask.Request} bucket {ask.Bucket} after {ask.After} wants {ask.Wants.Count}",
         RepairCells cells => $"{nameof(RepairCells)} {cells.Request} {Describe(cells.Frame)} {(cells.Last ? "last" : "more")}",
         RepairSymbols symbols => $"{nameof(RepairSymbols)} {symbols.Request} bucket {symbols.Bucket} of {symbols.Snapshot}: {symbols.From}+{symbols.Symbols.Count}",
+        ForwardAnswer answer => $"{nameof(ForwardAnswer)} {answer.Request} {Describe(answer.Reply)}",
         RepairGroups groups => $"{nameof(RepairGroups)} {groups.Exchange}",
         RepairOpen { Groups: { } asked } open => $"{nameof(RepairOpen)} {open.Exchange} groups {string.Join(", ", asked)}",
         RepairDigests digests => $"{nameof(RepairDigests)} {digests.Exchange} {(digests.Equal ? "equal" : $"{digests.Buckets.Count} buckets")}",
         AttemptsRunning running => $"{nameof(AttemptsRunning)} {string.Join(", ", running.Attempts)}",
         _ => message.ToString(),
+    };
+
+    private static string Describe(Reply reply) => reply switch
+    {
+        Shown { View: var view } => $"{view.State} [{string.Join(", ", view.Tasks.Select(static task => $"{task.State} {task.Failure?.Code}"))}]",
+        Refused refused => $"{refused.Code}: {refused.Message}",
+        _ => $"{reply}",
     };
 
     private static string Describe(DeltaFrame frame) =>
