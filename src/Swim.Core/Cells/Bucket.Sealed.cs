@@ -62,7 +62,7 @@ public sealed partial class Bucket
         if (outline.Places.Any(HasAt))
         {
             Sealed!.Remove(pack.Address, outline);
-            foreach (var cell in pack.Cells) Merge(cell);
+            MergeOverlapping(pack);
             Version++;
             return;
         }
@@ -123,6 +123,23 @@ public sealed partial class Bucket
         Thaw(static _ => true);
         CountPacks(Sealed.Sums, isAdded: false);
         Sealed.Clear();
+    }
+
+    // A key that is used again gives the same children. Their planner does not wait for the packs with the tombstones of the earlier ones.
+    private void MergeOverlapping(Pack pack)
+    {
+        foreach (var cell in pack.Cells.Where(static cell => cell.Key.Kind == CellKind.Lineage))
+        {
+            if (Forgotten.Find(cell.Key.Workflow) is { } tombstone && Outlives(cell, tombstone)) DropTombstone(cell.Key.Workflow);
+        }
+
+        foreach (var cell in pack.Cells)
+        {
+            if (cell.Key.Kind != CellKind.Tombstone || !Outlives(Find(cell.Key.Workflow)?.Find(CellKind.Lineage, default), cell)) Merge(cell);
+        }
+
+        static bool Outlives(Cell? lineage, Cell tombstone) =>
+            lineage?.Timestamp > tombstone.Timestamp && !InjectedBugs.Is(Mutant.SealedTombstoneBuriesChild);
     }
 
     private bool HasAt(ulong place) => _byPlace.ContainsKey(place) || Forgotten.FirstAt(place) is not null;

@@ -59,7 +59,10 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     // A key becomes free with the tombstone of its workflow. Those of the children are written later, and may still be here.
     private void DropOutlivedTombstone(WorkflowId child, byte[] lineage)
     {
-        if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket || bucket.Forgotten.Find(child) is not { } tombstone) return;
+        if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
+        // A replay reads the pack first, so it has to be told that a tombstone there no longer counts.
+        if (bucket.MustLoad(child.Place)) Store.DropOutlived(bucket.Number, [child]);
+        if (bucket.Forgotten.Find(child) is not { } tombstone) return;
         var reader = new MessagePackReader(lineage);
         if (bucket.Find(Lineage.Read(ref reader).Root) is { Submission: not null } root && Forgotten.IsOfEarlierTree(tombstone, root.Created))
             Store.DropOutlived(bucket.Number, [child]);

@@ -631,6 +631,12 @@ internal enum Mutant : byte
 
     /// <summary>The effect of a program or an MCP call that was cut off counts as undone.</summary>
     CutOffCallCountsAsUndone,
+
+    /// <summary>The sealed tombstone of a child buries the same child of a later use of its key.</summary>
+    SealedTombstoneBuriesChild,
+
+    /// <summary>A rumour is passed on without its tombstone, so the next node has seen a deletion that it lacks.</summary>
+    GossipDropsTombstone,
 }
 
 /// <summary>

@@ -38,7 +38,7 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
             if (!call.Gossips(rumour.Frame.Bucket) || rumour.Origin == call.Self) continue;
             if (!intake.TryMerge(from, rumour.Frame, () => new GossipCells([rumour]))) continue;
             var isNews = intake.WasNews;
-            if (isNews && !HasSealed(rumour.Frame)) _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
+            if (isNews && !HasSealed(rumour.Frame) && IsTakenWhole(rumour.Frame)) _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
             if (isNews || from == rumour.Origin) Acknowledge(rumour);
         }
     }
@@ -71,11 +71,18 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
     private bool HasSealed(DeltaFrame frame) =>
         store.Find(frame.Bucket) is { HasSealed: true } bucket && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
 
+    // Passing on less than the frame names would make others count the rest as seen.
+    private bool IsTakenWhole(DeltaFrame frame) =>
+        store.Find(frame.Bucket) is { } bucket && frame.Cells.All(cell => bucket.Context.Contains(cell.Dot));
+
     // A write that was overwritten here goes on as the cell that stands in its place: whoever takes the frame in must hold what its context tells.
     private DeltaFrame AsItStands(DeltaFrame frame)
     {
         var bucket = store.Find(frame.Bucket)!;
-        return frame with { Cells = [.. frame.Cells.Select(cell => bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)).OfType<Cell>()] };
+        return frame with { Cells = [.. frame.Cells.Select(Standing).OfType<Cell>().DistinctBy(static cell => cell.Key)] };
+
+        Cell? Standing(Cell cell) => bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)
+            ?? (InjectedBugs.Is(Mutant.GossipDropsTombstone) ? null : bucket.Forgotten.Find(cell.Key.Workflow));
     }
 
     private void Acknowledge(Rumour rumour)
