@@ -21,6 +21,7 @@ internal sealed class RestoredCluster : IObserver
         var first = Simulator.Nodes[0];
         using var stream = new MemoryStream(file);
         Restored = new Restore(first.Disk, first.Id, MemoryBytes) { BatchBytes = batchBytes }.Run(stream, new Now(0, Simulator.TrueMs), prng);
+        if (old.Skew > TimeSpan.Zero) new Restamping(first.Disk, first.Id, MemoryBytes).Run(Simulator.TrueMs);
         first.CopyPacksFromDisk();
     }
 

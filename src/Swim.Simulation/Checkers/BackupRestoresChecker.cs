@@ -2,6 +2,7 @@ using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Backups;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -72,7 +73,9 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var prng = old.Draw("restored cluster");
         var restored = new RestoredCluster(old, backup.File, 2 + prng.Next(4), prng.Chance(300) ? 64 << 20 : 1 + prng.Next(30_000));
         var cluster = restored.Simulator;
-        var promised = work.Acked.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= backup.FirstPassTicks).ToList();
+        // The second pass goes by timestamps. With wrong clocks, only what the manual promises is left.
+        var promisedTicks = old.Faults.Exists(static fault => fault is WrongClocksFault or ClockStepFault) ? backup.BegunTicks : backup.FirstPassTicks;
+        var promised = work.Acked.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= promisedTicks).ToList();
         foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
         cluster.RunFor(Paused);
         if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)

@@ -24,6 +24,8 @@ internal sealed class NoStateOnExOwnersChecker : IChecker
             {
                 var owners = _owners.Of(bucket.Number);
                 if (owners.Contains(node)) continue;
+                // With one owner, another node always stands in for the second.
+                if (cluster.Replicas == 1 && node.Replica.Placement!.Acts(bucket.Number)) continue;
                 if (owners.FirstOrDefault(static owner => owner.Replica is { ClockOffByMs: not 0 }) is not { } off)
                     return $"n{node.Index} holds bucket {bucket.Number} with {bucket.CellCount} cells and does not own it";
                 cluster.Excuses.Use(Excuse.ClockIsOff, off.Index);

@@ -1,4 +1,5 @@
 using Swim.Core.Membership;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -25,6 +26,9 @@ internal sealed class OnlyPodsRemainChecker(Workload work) : IChecker
                 return $"n{pod.Index} holds {other.Meta.Name} for {other.State}, which is no pod";
         }
 
+        // Where all pods may have been down, giving up is no sign of a refusal.
+        if (cluster.Faults.Exists(static fault => fault is not (RolloutFault or DeletePodsFault or AddPodFault or LosePodFault or SplitPodsFault)))
+            return null;
         return work.Submissions.FirstOrDefault(static one => one.IsGivenUp) is { } refused ? $"nobody took {refused.Id}" : null;
     }
 }

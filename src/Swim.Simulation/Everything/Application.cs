@@ -23,7 +23,8 @@ internal sealed class Application(Workload work, Transcript transcript)
         foreach (var submission in work.Submissions) transcript.Expect(submission.Id, submission.Expected);
         _caller.Repeat(2 * Second, () =>
         {
-            foreach (var job in transcript.Jobs.Where(IsWorthReading).ToList()) _caller.Ask(new GetCommand(Caller.Namespace, job.Id, default));
+            foreach (var job in transcript.Jobs.Where(IsWorthReading))
+                _caller.After(_caller.Prng.Between(TimeSpan.Zero, Second), () => _caller.Ask(new GetCommand(Caller.Namespace, job.Id, default)));
             // Whether they may be gone is for the outside model. The checkers that look into nodes judge the rest.
             foreach (var submission in work.Submissions) submission.IsGone = transcript.Find(submission.Id)?.MissingSince is not null;
             return true;

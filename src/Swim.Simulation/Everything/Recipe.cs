@@ -72,7 +72,8 @@ internal sealed class Recipe
         Feature.FaultMix => 650,
         Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete => 500,
         Feature.SmallMemory => 250,
-        Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop or Feature.Backup => 150,
+        Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop => 150,
+        Feature.Backup => 80,
         Feature.Leave or Feature.Centre or Feature.Weights or Feature.DiskLoss or Feature.LongOutage or Feature.LateFrames => 200,
         _ => 350,
     };

@@ -5,12 +5,12 @@ using Swim.Core.Primitives;
 namespace Swim.Simulation.Outside;
 
 /// <summary>What clients know of one acknowledged workflow. A key that is used again gives another job with the same ID.</summary>
-internal sealed class Job(WorkflowId id, Moment submitted)
+internal sealed class Job(WorkflowId id, TimeSpan submitted)
 {
     public WorkflowId Id => id;
 
     /// <summary>When it was first sent, which may be long before an answer came.</summary>
-    public Moment Submitted => submitted;
+    public TimeSpan Submitted => submitted;
 
     public required AckLevel Acked { get; init; }
 
@@ -24,18 +24,11 @@ internal sealed class Job(WorkflowId id, Moment submitted)
     public TimeSpan ReadAt { get; set; }
 
     /// <summary>Since when reads have got NOT_FOUND and no view; else null.</summary>
-    public Moment? MissingSince { get; set; }
+    public TimeSpan? MissingSince { get; set; }
 
     public bool HasEnded => View?.State.IsTerminal() == true;
 
-    public override string ToString() => $"{id} ({View?.Name}), sent at {submitted.At.TotalSeconds:0.0} s and acknowledged as {Acked},";
-}
-
-/// <summary>A time since the start of the run, and how far clocks had been set forward until then, all steps added up.</summary>
-internal readonly record struct Moment(TimeSpan At, TimeSpan Steps)
-{
-    /// <summary>The most that any clock may have advanced since an earlier moment.</summary>
-    public TimeSpan Since(Moment earlier) => At - earlier.At + (Steps - earlier.Steps);
+    public override string ToString() => $"{id} ({View?.Name}), sent at {submitted.TotalSeconds:0.0} s and acknowledged as {Acked},";
 }
 
 /// <summary>A handler has succeeded under this idempotency key, with this value among its arguments.</summary>

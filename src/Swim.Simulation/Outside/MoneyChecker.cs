@@ -25,7 +25,7 @@ internal sealed class MoneyChecker(Transcript transcript) : IChecker
             from charge in charges[$"{job.Id}"]
             let wrong = Judge(job, charge, refunds[charge.Key].Where(refund => refund.At >= charge.At).DistinctBy(static one => one.Key).Count())
             where wrong is not null
-            where transcript.DisksLostSince(job.Submitted.At) == 0 || !cluster.Excuses.Use(Excuse.EffectLostWithDisk, charge.Key)
+            where transcript.DisksLostSince(job.Submitted) == 0 || !cluster.Excuses.Use(Excuse.EffectLostWithDisk, charge.Key)
             select $"{job} is {job.View!.State}, and its charge {charge.Key:x16} at {charge.At.TotalSeconds:0.0} s {wrong}";
         return violations.FirstOrDefault();
     }

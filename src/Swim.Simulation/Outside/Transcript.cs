@@ -15,7 +15,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 {
     private readonly SortedDictionary<WorkflowId, Job> _jobs = [];
     private readonly Dictionary<WorkflowId, ExpectedRun> _documents = [];
-    private readonly Dictionary<WorkflowId, Moment> _firstSent = [];
+    private readonly Dictionary<WorkflowId, TimeSpan> _firstSent = [];
     private readonly List<(TimeSpan At, WorkflowCommand Command)> _acts = [];
     private readonly List<TimeSpan> _diskLosses = [];
 
@@ -27,8 +27,6 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public List<HandlerCall> Calls { get; } = [];
 
-    public Moment Now => new(cluster.Elapsed, cluster.Stepped);
-
     /// <summary>How far apart two clocks may have been, with the small skew that every node has.</summary>
     public TimeSpan Skew => cluster.Skew + TimeSpan.FromMilliseconds(200);
 
@@ -39,7 +37,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     public Job? Find(WorkflowId id) => _jobs.GetValueOrDefault(id);
 
     /// <summary>True if such a command was sent for the job, whatever the answer: one owner may do what another refuses.</summary>
-    public bool WasAsked<T>(Job job) => _acts.Exists(act => act.Command is T && act.Command.Id == job.Id && act.At >= job.Submitted.At);
+    public bool WasAsked<T>(Job job) => _acts.Exists(act => act.Command is T && act.Command.Id == job.Id && act.At >= job.Submitted);
 
     /// <summary>True if another document with a lower ID was sent under the same key.</summary>
     public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other.CompareTo(job.Id) < 0);
@@ -52,7 +50,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public void OnAsked(Command command)
     {
-        if (command is SubmitCommand submit) _firstSent.TryAdd(submit.Id, Now);
+        if (command is SubmitCommand submit) _firstSent.TryAdd(submit.Id, cluster.Elapsed);
         else if (command is WorkflowCommand { IsRead: false } act) _acts.Add((cluster.Elapsed, act));
     }
 
@@ -73,10 +71,10 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     private void OnSubmitted(Submitted submitted, TimeSpan askedAt)
     {
         var job = Find(submitted.Id);
-        var isNewUse = !submitted.Existing && job is { HasEnded: true, MissingSince: not null } && askedAt > job.MissingSince.Value.At;
+        var isNewUse = !submitted.Existing && job is { HasEnded: true, MissingSince: not null } && askedAt > job.MissingSince;
         if (isNewUse) Replaced.Add(job!);
         if (job is not null && !isNewUse) return;
-        var sent = isNewUse ? Now with { At = askedAt } : _firstSent[submitted.Id];
+        var sent = isNewUse ? askedAt : _firstSent[submitted.Id];
         _jobs[submitted.Id] = new Job(submitted.Id, sent) { Acked = submitted.Acked, Copies = CopiesOf(submitted.Acked), ReadAt = cluster.Elapsed };
     }
 
@@ -93,7 +91,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         }
         else if (reply is Refused { Reason: RefusalReason.NotFound })
         {
-            job.MissingSince ??= Now;
+            job.MissingSince ??= cluster.Elapsed;
             job.ReadAt = askedAt;
         }
     }

@@ -8,6 +8,9 @@ namespace Swim.Simulation.Outside;
 /// <summary>Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects.</summary>
 internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
 {
+    // Nodes follow a step of their clocks within this time, unless a fault keeps them from it.
+    private static readonly TimeSpan FollowTime = TimeSpan.FromSeconds(12);
+
     public string Name => "AcknowledgedWorkEnds";
 
     public bool IsEventual => true;
@@ -15,7 +18,7 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     public string? FindViolation(Simulator cluster)
     {
         if (transcript.Jobs.FirstOrDefault(job => job.ReadAt < cluster.HealedAt) is { } unread) return $"{unread} cannot be read";
-        if (transcript.Jobs.Where(static job => job is { HasEnded: false, MissingSince: null }).MinBy(static job => job.Submitted.At) is { } open)
+        if (transcript.Jobs.Where(static job => job is { HasEnded: false, MissingSince: null }).MinBy(static job => job.Submitted) is { } open)
             return $"{open} is {open.View?.State}: {string.Join(", ", open.View?.Tasks.Select(static task => $"{task.Id} {task.State}") ?? [])}";
         var effects = transcript.Calls.ToLookup(static call => call.Run);
         return transcript.Replaced.Concat(transcript.Jobs)
@@ -26,11 +29,12 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     private string? Judge(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
     {
         var isDeleted = job.MissingSince is not null && transcript.WasAsked<DeleteCommand>(job);
-        if (job.MissingSince is { } gone && !isDeleted && gone.Since(job.Submitted) + transcript.Skew < cluster.World.Forgetting.Retention)
-            return $"is not found since {gone.At.TotalSeconds:0.0} s";
+        var steps = transcript.Skew + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
+        if (job.MissingSince is { } gone && !isDeleted && gone - job.Submitted + steps < cluster.World.Forgetting.Retention)
+            return $"is not found since {gone.TotalSeconds:0.0} s";
 
         var due = transcript.DocumentOf(job).Effects;
-        var done = calls.Where(call => call.At >= job.Submitted.At).DistinctBy(static call => call.Effect).Count();
+        var done = calls.Where(call => call.At >= job.Submitted).DistinctBy(static call => call.Effect).Count();
         if (due == 0 || (done == due && (!job.HasEnded || job.View!.State == WorkflowState.Succeeded))) return null;
         var wrong = $"is {job.View?.State} {string.Join(' ', CodesOf(job))} with {done} of {due} effects";
         return job.View?.State == WorkflowState.Succeeded || !MayFail(cluster, job) ? wrong : null;
@@ -47,5 +51,5 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     private static IEnumerable<string?> CodesOf(Job job) => job.View?.Tasks.Select(static task => task.Failure?.Code) ?? [];
 
     private bool IsLostWithDisk(Simulator cluster, Job job) =>
-        job.MissingSince is not null && transcript.DisksLostSince(job.Submitted.At) >= job.Copies && cluster.Excuses.Use(Excuse.AllCopiesLost, job);
+        job.MissingSince is not null && transcript.DisksLostSince(job.Submitted) >= job.Copies && cluster.Excuses.Use(Excuse.AllCopiesLost, job);
 }
