@@ -52,7 +52,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     {
         if (!_relays.TryGetValue(answer.Request, out var relay)) return;
         if (answer.Reply is Refused { Reason: RefusalReason.NotFound }) relay.Strangers.Add(from);
-        if (IsFinal(answer.Reply) || IsLastResort(relay, from) || IsUnknownToMost(relay)) Finish(relay, relay.Complete(answer.Reply));
+        if (IsFinal(answer.Reply) || IsUnknownToMost(relay)) Finish(relay, relay.Complete(answer.Reply));
+        else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
         else if (relay.Asked == from && relay.HasNext) AskNext(relay);
         else if (relay.Asked == from) relay.IsRefused = true;
     }
@@ -136,6 +137,10 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     }
 
     private bool IsLastResort(Relay relay, NodeId from) => call.IsDiskFull && from == call.Self && !relay.HasNext;
+
+    // Owners that have not answered may have what this one lacks.
+    private static Reply AsLastResort(Reply refusal) =>
+        refusal is Refused { Reason: RefusalReason.NotFound } && !InjectedBugs.Is(Mutant.FullDiskDeniesWorkflow) ? DiskFull.CannotSay : refusal;
 
     private bool IsUnknownToMost(Relay relay)
     {

@@ -637,6 +637,12 @@ internal enum Mutant : byte
 
     /// <summary>A rumour is passed on without its tombstone, so the next node has seen a deletion that it lacks.</summary>
     GossipDropsTombstone,
+
+    /// <summary>A node with a full disk says alone that a workflow does not exist.</summary>
+    FullDiskDeniesWorkflow,
+
+    /// <summary>A tick is noted although its node may not write in that bucket any more.</summary>
+    TickIsNotedBeforeExchange,
 }
 
 /// <summary>

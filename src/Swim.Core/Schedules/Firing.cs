@@ -31,8 +31,12 @@ internal sealed class Firing(
     /// <summary>False for a tool that needs a worker and has none.</summary>
     public required Predicate<string> IsServed { get; init; }
 
+    /// <summary>False while this node may not write in the schedule's bucket. That can begin while it waits for an answer.</summary>
+    public required Func<bool> MayWrite { get; init; }
+
     // Somebody may have paused or replaced it meanwhile.
-    private bool IsCurrent => store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
+    private bool IsCurrent =>
+        MayWrite() && store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && cells.Version == _version;
 
     public void Begin()
     {
@@ -152,7 +156,7 @@ internal sealed class Firing(
     // The run is noted also after a pause or a new version, but not over what another owner or a new schedule has noted meanwhile.
     private void Finish(WorkflowId? run)
     {
-        if (store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
+        if (MayWrite() && store.Find(schedule.Cells.Id) is { Submission: not null } cells && NotedAt(cells) == _noted)
             Write(schedule.After(due, run) with { Run = run ?? _last });
         done(null);
     }

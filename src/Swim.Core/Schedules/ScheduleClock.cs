@@ -105,7 +105,9 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
         (entry.IsFiring, _firing) = (true, _firing + weight);
         if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = call.Now.WallMs;
-        new Firing(call, store, writes, ask, schedule, due, OnDone) { IsServed = IsServed }.Begin();
+        new Firing(call, store, writes, ask, schedule, due, OnDone) { IsServed = IsServed, MayWrite = MayWrite }.Begin();
+
+        bool MayWrite() => duties.IsComplete(schedule.Cells.Bucket) || InjectedBugs.Is(Mutant.TickIsNotedBeforeExchange);
 
         void OnDone(string? problem)
         {

@@ -26,9 +26,13 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message)
     {
-        // A key that other clients use again is answered from its tombstone, which the owners drop one by one.
-        if (message is ForwardAnswer { Reply: Submitted { Existing: true, Id: var id } } && work.Find(id) is null) return;
+        // What was deleted is answered from its tombstone, which the owners get and drop one by one.
+        if (message is ForwardAnswer { Reply: Submitted answer } && MayBeDeleted(answer)) return;
         if (_violation is null && message is ForwardAnswer { Reply: Submitted { Acked: >= AckLevel.K } submitted } && !work.HaveTwo(submitted.Id, from))
             _violation = $"n{from} told n{to} that {submitted.Id} was acked {submitted.Acked} while one node had it, at {work.Cluster.Elapsed}";
     }
+
+    private bool MayBeDeleted(Submitted answer) => work.Find(answer.Id) is null
+        ? answer.Existing
+        : work.Submissions.Any(one => one.Id == answer.Id && (one.DeleteAsked || one.IsGone));
 }

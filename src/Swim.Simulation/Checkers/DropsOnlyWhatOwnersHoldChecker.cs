@@ -84,8 +84,11 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
 
     // A new owner gets nothing of a workflow whose tombstone has been dropped.
     private bool IsForgotten(Cell cell) => _deleted.TryGetValue(cell.Key.Workflow, out var deleted)
-        && work.Cluster.TrueMs + (work.Cluster.Skew - work.Cluster.World.Forgetting.Grace).TotalMilliseconds > cell.Timestamp.PhysicalMs
+        && work.Cluster.TrueMs + (work.Cluster.Skew - work.Cluster.World.Forgetting.Grace).TotalMilliseconds > AgeOf(cell).PhysicalMs
         && cell.Timestamp <= deleted;
+
+    // A tombstone is not taken where its workflow is older than the low-water mark.
+    private static HlcTimestamp AgeOf(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
 
     private void Take(int node, int bucket, Cell cell)
     {

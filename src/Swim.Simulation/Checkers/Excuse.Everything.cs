@@ -14,4 +14,7 @@ internal sealed partial record Excuse
 
     public static Excuse ClocksTooFarApart { get; } = new(nameof(ClocksTooFarApart), "docs/guide/concepts.md",
         "So two attempts do not overlap while clocks differ by less than 500 ms");
+
+    public static Excuse DeletionWins { get; } = new(nameof(DeletionWins), "docs/guide/managing-runs.md",
+        "it wins over whatever the other side of a network partition did meanwhile. Its idempotency key stays taken for `--grace`");
 }

@@ -10,6 +10,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
 {
     private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
+    private readonly Dictionary<(int Node, int Bucket), DotContext> _learned = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -32,7 +33,12 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
         reader.ReadUInt64();
         var frames = new List<DeltaFrame>();
         for (var left = reader.ReadArrayHeader(); left > 0; left--) frames.Add(DeltaFrameCodec.Read(ref reader));
-        _undurable[node].Enqueue(frames);
+        // A new owner may learn of a write from one that has dropped its tombstone, and then get the tombstone from another.
+        _undurable[node].Enqueue(frames.ConvertAll(frame => frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell))] }));
+        foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
+
+        bool IsKnown(int bucket, Cell cell) =>
+            cell.Key.Kind == CellKind.Tombstone && _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true;
     }
 
     /// <inheritdoc/>

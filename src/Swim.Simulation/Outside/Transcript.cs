@@ -13,10 +13,13 @@ namespace Swim.Simulation.Outside;
 /// </summary>
 internal sealed class Transcript(Simulator cluster) : IObserver
 {
+    // No fault keeps a command on its way for longer.
+    private static readonly TimeSpan CommandLife = TimeSpan.FromSeconds(15);
+
     private readonly SortedDictionary<WorkflowId, Job> _jobs = [];
     private readonly Dictionary<WorkflowId, ExpectedRun> _documents = [];
     private readonly Dictionary<WorkflowId, TimeSpan> _firstSent = [];
-    private readonly List<(TimeSpan At, WorkflowCommand Command)> _acts = [];
+    private readonly List<(TimeSpan DoneBy, WorkflowCommand Command)> _acts = [];
     private readonly List<TimeSpan> _diskLosses = [];
 
     /// <summary>The latest job of each ID.</summary>
@@ -36,8 +39,9 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public Job? Find(WorkflowId id) => _jobs.GetValueOrDefault(id);
 
-    /// <summary>True if such a command was sent for the job, whatever the answer: one owner may do what another refuses.</summary>
-    public bool WasAsked<T>(Job job) => _acts.Exists(act => act.Command is T && act.Command.Id == job.Id && act.At >= job.Submitted);
+    /// <summary>True if such a command may have reached the job, whatever the answer: one owner may do what another refuses.</summary>
+    public bool WasAsked<T>(Job job, TimeSpan before = default) =>
+        _acts.Exists(act => act.Command is T && act.Command.Id == job.Id && act.DoneBy >= job.Submitted - before);
 
     /// <summary>True if another document with a lower ID was sent under the same key.</summary>
     public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other.CompareTo(job.Id) < 0);
@@ -51,11 +55,13 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     public void OnAsked(Command command)
     {
         if (command is SubmitCommand submit) _firstSent.TryAdd(submit.Id, cluster.Elapsed);
-        else if (command is WorkflowCommand { IsRead: false } act) _acts.Add((cluster.Elapsed, act));
+        else if (command is WorkflowCommand { IsRead: false } act) _acts.Add((cluster.Elapsed + CommandLife, act));
     }
 
     public void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
     {
+        if (reply is Operated && _acts.FindLastIndex(act => ReferenceEquals(act.Command, command)) is >= 0 and var at)
+            _acts[at] = _acts[at] with { DoneBy = cluster.Elapsed };
         if (command is SubmitCommand && reply is Submitted submitted) OnSubmitted(submitted, askedAt);
         if (command is GetCommand get && Find(get.Id) is { } job && askedAt >= job.ReadAt) OnRead(job, askedAt, reply);
     }

@@ -22,7 +22,7 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
             return $"{open} is {open.View?.State}: {string.Join(", ", open.View?.Tasks.Select(static task => $"{task.Id} {task.State}") ?? [])}";
         var effects = transcript.Calls.ToLookup(static call => call.Run);
         return transcript.Replaced.Concat(transcript.Jobs)
-            .Select(job => Judge(cluster, job, effects[$"{job.Id}"]) is { } wrong && !IsLostWithDisk(cluster, job) ? $"{job} {wrong}" : null)
+            .Select(job => Judge(cluster, job, effects[$"{job.Id}"]) is { } wrong && !MayBeGone(cluster, job) ? $"{job} {wrong}" : null)
             .FirstOrDefault(static wrong => wrong is not null);
     }
 
@@ -50,6 +50,11 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
 
     private static IEnumerable<string?> CodesOf(Job job) => job.View?.Tasks.Select(static task => task.Failure?.Code) ?? [];
 
-    private bool IsLostWithDisk(Simulator cluster, Job job) =>
-        job.MissingSince is not null && transcript.DisksLostSince(job.Submitted) >= job.Copies && cluster.Excuses.Use(Excuse.AllCopiesLost, job);
+    private bool MayBeGone(Simulator cluster, Job job)
+    {
+        if (job.MissingSince is null) return false;
+        if (transcript.DisksLostSince(job.Submitted) >= job.Copies) return cluster.Excuses.Use(Excuse.AllCopiesLost, job);
+        var isKeyTaken = transcript.WasAsked<DeleteCommand>(job, before: cluster.World.Forgetting.Grace + transcript.Skew);
+        return isKeyTaken && cluster.Faults.Count > 0 && cluster.Excuses.Use(Excuse.DeletionWins, job);
+    }
 }
