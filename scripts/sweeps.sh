@@ -41,15 +41,15 @@ fi
 for scenario in calm crash-10 detect paused reuse cut-1m; do sweep --membership "$scenario"; done
 
 # Each start of the simulator costs seconds of compiling, so scenarios share one.
-sweep --seeds "$(seeds 1 200)" --nodes 8
+sweep --scenario everything --seeds "$(seeds 1 200)"
+sweep --seeds "$(seeds 1 100)" --nodes 8
 sweep --seeds "$(seeds 1 20)" --nodes 100
-sweep --scenario workers,worker-moves --seeds "$(seeds 1 20)" --nodes 5
+sweep --scenario worker-moves --seeds "$(seeds 1 20)" --nodes 5
 sweep --scenario steal,priorities,preempt,limits,scheduling --seeds "$(seeds 1 4)" --nodes 6
-sweep --scenario flow,retry,returned,sagas-mixed,schedules --seeds "$(seeds 11 14)" --nodes 4
+sweep --scenario flow,retry,returned,schedules --seeds "$(seeds 11 14)" --nodes 4
 sweep --scenario liar --seeds "$(seeds 1 8)" --nodes 4
-sweep --scenario sealed-disks,sealed-leave,sealed-rot --seeds "$(seeds 1 3)" --nodes 5
-sweep --scenario restore,sealed-restore --seeds "$(seeds 1 3)" --nodes 5
-sweep --scenario centre,centre-lost --seeds "$(seeds 3 8)" --nodes 6
+sweep --scenario sealed-rot --seeds "$(seeds 1 3)" --nodes 5
+sweep --scenario centre-lost --seeds "$(seeds 3 8)" --nodes 6
 sweep --scenario slow --seeds "$(seeds 1 12)" --nodes 5
-sweep --scenario rollouts,pods-deleted,pods-split --seeds "$(seeds 1 4)" --nodes 3
+sweep --scenario pods-deleted,pods-split --seeds "$(seeds 1 4)" --nodes 3
 sweep --scenario steal --seeds "$(seeds 3 4)" --nodes 100

@@ -643,6 +643,9 @@ internal enum Mutant : byte
 
     /// <summary>A tick is noted although its node may not write in that bucket any more.</summary>
     TickIsNotedBeforeExchange,
+
+    /// <summary>Cells of a deleted workflow are merged with a later use of its key.</summary>
+    EarlierUseMergesIn,
 }
 
 /// <summary>

@@ -17,4 +17,7 @@ internal sealed partial record Excuse
 
     public static Excuse DeletionWins { get; } = new(nameof(DeletionWins), "docs/guide/managing-runs.md",
         "it wins over whatever the other side of a network partition did meanwhile. Its idempotency key stays taken for `--grace`");
+
+    public static Excuse StampsInFuture { get; } = new(nameof(StampsInFuture), "docs/operations/node.md",
+        "new work does not expire, and delays and schedules that began in the future are late");
 }

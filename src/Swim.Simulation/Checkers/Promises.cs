@@ -1,7 +1,9 @@
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Sagas;
+using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Sagas;
+using Swim.Simulation.Schedules;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -133,6 +135,19 @@ internal static class Promises
         return
         [
             new RefundsAreRightChecker(work.Cluster, bank), new RollbacksAreJustChecker(work.Cluster), new BalancedOrReportedChecker(work, bank),
+        ];
+    }
+
+    /// <summary>Those of the schedules in a ledger.</summary>
+    public static IReadOnlyList<IChecker> OfSchedules(ScheduleLedger ledger)
+    {
+        ledger.Cluster.World.Observers.Add(ledger);
+        ledger.Cluster.Watchers.Add(ledger);
+        return
+        [
+            new OneRunForATickChecker(ledger), new OnlyDueTicksRunChecker(ledger), new NoTickIsLostChecker(ledger),
+            new ScheduledRunsEndChecker(ledger), new TicksAreOnTimeChecker(ledger), new OverlapPolicyHoldsChecker(ledger),
+            new SchedulesSurviveChecker(ledger),
         ];
     }
 }

@@ -67,6 +67,19 @@ internal sealed class Application(Workload work, Transcript transcript)
         return ticks;
     }
 
+    /// <summary>Submits a job that only a large step of the clocks makes due, and cancels it if none has come.</summary>
+    public void SetAlarm(TimeSpan at)
+    {
+        var wait = TimeSpan.FromMinutes(30);
+        var submit = SubmissionOf(Documents.Alarm(Cluster.TrueMs + (long)wait.TotalMilliseconds));
+        _caller.After(at, () => _caller.Ask(submit));
+        _caller.Repeat(3 * Second, () =>
+        {
+            if (Cluster.IsHealed && Cluster.Stepped < wait) _caller.Ask(new CancelCommand(Caller.Namespace, submit.Id));
+            return transcript.Find(submit.Id)?.HasEnded != true;
+        });
+    }
+
     /// <summary>Submits jobs that take much memory, until one is refused for that.</summary>
     public void Fill(TimeSpan from)
     {

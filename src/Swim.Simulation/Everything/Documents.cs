@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Simulation.Faults;
@@ -32,6 +33,13 @@ internal sealed class Documents(Recipe recipe)
         return Of("job", wait, call);
     }
 
+    /// <summary>Makes a workflow that waits until a time.</summary>
+    public static ExpectedRun Alarm(long unixMs)
+    {
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("O", CultureInfo.InvariantCulture);
+        return Of("alarm", Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("time", time))))) with { Effects = 0 };
+    }
+
     /// <summary>Makes a loop over so many elements.</summary>
     public static ExpectedRun Batch(string effect, int count, int ms)
     {
@@ -58,7 +66,7 @@ internal sealed class Documents(Recipe recipe)
             Feature.LargeValues => Large(effect, prng),
             Feature.StubbornHandlers => LateCharge(effect, prng),
             Feature.Workers => SimPool.Of(graph),
-            _ => Job(effect, prng.Next(prng.Chance(200) ? 15_000 : 500)),
+            _ => Job(effect, prng.Next(prng.Chance(300) ? 25_000 : 500)),
         };
     }
 
@@ -90,11 +98,13 @@ internal sealed class Documents(Recipe recipe)
         refund["if_unknown"] = prng.Chance(600) ? "run" : "skip";
         ValueOf(refund)["act"] = Bank.Refund;
         ValueOf(refund)["key"] = "$UNDO.key";
+        ValueOf(refund)["voucher"] = "$OUTPUT[t].voucher.id";
         var charge = Call("t", effect, prng.Next(20_000));
         charge["tool"] = "sim:delay";
         charge["timeout_ms"] = 1_000;
         charge["retry"] = Formula.Fields(("max_attempts", 1 + prng.Next(2)));
         charge["compensate"] = refund;
+        ValueOf(charge)["voucher"] = "${{ $RUN.attempt > 0 ? null : 0 }}";
         ValueOf(charge)["act"] = Bank.Charge;
         ValueOf(charge)[SimWorker.IgnoresToken] = true;
         return Of("late-charge", charge) with { Effects = 0 };

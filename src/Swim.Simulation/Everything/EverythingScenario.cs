@@ -55,8 +55,10 @@ internal static class EverythingScenario
 
         var application = new Application(work, transcript);
         List<IChecker> model = [application.Probe(), application.FollowJobs(), new EffectKeysChecker(transcript), new MoneyChecker(transcript)];
+        model.Add(new GoneStaysGoneChecker(transcript));
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
         if (recipe.Has(Feature.SmallMemory)) application.Fill(recipe.Draw("fill").Between(WorkFrom, recipe.HealAt - (15 * Second)));
+        if (recipe.Has(Feature.ClockStep)) application.SetAlarm(WorkFrom);
         return model;
     }
 }

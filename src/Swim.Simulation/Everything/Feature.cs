@@ -11,6 +11,7 @@ internal enum Feature
     Flows,
     Sagas,
     Schedules,
+    ScheduleEdits,
     Limits,
     Breakers,
     LargeValues,

@@ -3,11 +3,12 @@ using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Flow;
 using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Schedules;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Everything;
 
-/// <summary>Chooses the checkers that look into the nodes of a recipe.</summary>
+/// <summary>Chooses the checkers that look into the nodes of a recipe, and starts the clients that only they judge.</summary>
 internal static class InsideCheckers
 {
     public static IEnumerable<IChecker> Of(Recipe recipe, Workload work)
@@ -19,6 +20,14 @@ internal static class InsideCheckers
         if (recipe.Sealing is not null) all.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
         if (recipe.Has(Feature.Ephemeral)) all.AddRange([new ListedPodsStayChecker(), new OnlyPodsRemainChecker(work)]);
         if (recipe.Has(Feature.Workers)) all.Add(new OneMajorityWorkerChecker(work));
+        if (recipe.Has(Feature.ScheduleEdits))
+        {
+            var prng = recipe.Draw("schedules");
+            var ledger = new ScheduleLedger(work.Cluster, new Troubles(prng, recipe.Nodes).Until(recipe.HealAt));
+            ScheduleClient.StartTwo(ledger, prng);
+            all.AddRange(Promises.OfSchedules(ledger));
+        }
+
         if (recipe.Has(Feature.Backup))
         {
             var at = recipe.Draw("backup").Between(recipe.HealAt / 4, recipe.HealAt);
@@ -31,7 +40,7 @@ internal static class InsideCheckers
     private static IChecker WithWrongClocks(Simulator cluster, IChecker checker) => checker switch
     {
         HlcMonotoneChecker or NoDotReuseChecker or ContextNeverAheadOfDataChecker or FloorMonotoneChecker or NoLiveLossChecker
-            or SeenOnlyAfterDurableChecker =>
+            or SeenOnlyAfterDurableChecker or NoResurrectionChecker =>
             new ExcusedChecker(cluster, checker, Excuse.Restamped, static fault => fault is RestampFault),
         OneMajorityAttemptChecker or OneMajorityWorkerChecker =>
             new ExcusedChecker(cluster, checker, Excuse.ClocksTooFarApart, static fault => fault is WrongClocksFault),

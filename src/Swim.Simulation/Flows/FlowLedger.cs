@@ -1,9 +1,12 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 using TaskStatus = Swim.Core.Crdt.TaskStatus;
@@ -42,7 +45,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
     private readonly Dictionary<WorkflowId, FlowRun> _children = [];
     private readonly Dictionary<(WorkflowId Run, int Task, ulong Token), FlowClaim> _claims = [];
     private readonly List<SimAttempt> _returned = [];
-    private readonly HashSet<WorkflowId> _lackedMemory = [];
+    private readonly HashSet<WorkflowId> _unforeseen = [];
+    private readonly List<(int Node, WorkflowId Root, Dot Dot)> _writes = [];
     private Subkey _passed;
 
     public Workload Work => work;
@@ -54,10 +58,10 @@ internal sealed class FlowLedger(Workload work) : IObserver
     public FlowWrite? Status { get; private set; }
 
     public FlowState? StateOf(WorkflowCells? cells) =>
-        cells is { IsComplete: true } && RunOf(cells.Id) is { } run && !_lackedMemory.Contains(run.Root) ? new FlowState(run, cells) : null;
+        cells is { IsComplete: true } && RunOf(cells.Id) is { } run && !_unforeseen.Contains(run.Root) ? new FlowState(run, cells) : null;
 
     /// <summary>False for the workflows of other clients, and for those that the oracle cannot follow.</summary>
-    public bool Judges(WorkflowId id) => !work.HasOtherClients || (RunOf(id) is { } run && !_lackedMemory.Contains(run.Root));
+    public bool Judges(WorkflowId id) => !work.HasOtherClients || (RunOf(id) is { } run && !_unforeseen.Contains(run.Root));
 
     public bool MayBeDeleted(FlowState state) => work.Submissions.Any(one => one.Id == state.Run.Root && one.DeleteAsked);
 
@@ -79,13 +83,7 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
     public void OnWriting(int node, Cell cell, Now now)
     {
-        // The oracle does not count memory, so it cannot follow a tree from here on.
-        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough } && RunOf(cell.Key.Workflow) is { } failed)
-        {
-            _lackedMemory.Add(failed.Root);
-            work.Cluster.Excuses.Use(Excuse.TaskLackedMemory, failed.Root);
-        }
-
+        if (work.HasOtherClients) NoteUnforeseen(node, cell, now);
         Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
         Status = Writing is null || cell.Key.Kind != CellKind.Status ? null
             : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
@@ -96,6 +94,16 @@ internal sealed class FlowLedger(Workload work) : IObserver
         else if (Status is { Child: not null, Status.State: TaskState.Running }) Note(Status, HandlerOf(Status));
     }
 
+    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
+
+    public void OnDiskSetBack(int node, bool toBackup)
+    {
+        foreach (var (_, root, dot) in _writes.Where(write => write.Node == node))
+        {
+            if (!LostWrites.IsSeen(work.Cluster, node, Buckets.BucketOf(root.Place), dot)) GiveUp(root, Excuse.EffectLostWithDisk);
+        }
+    }
+
     public void OnFinished(SimAttempt attempt)
     {
         if (attempt.End!.Kind == AttemptOutcomeKind.Succeeded) _returned.Add(attempt);
@@ -104,6 +112,22 @@ internal sealed class FlowLedger(Workload work) : IObserver
     // The cell before the status names the attempt that returned the child, and the node through which it was reported.
     private FlowClaim HandlerOf(FlowWrite write) => ClaimOf(_returned.FindLast(one => one.Id.Workflow == write.State.Run.Id
         && one.ReportedTo.Exists(to => CellPayloads.AttemptEndKey(one.Id.Task, one.Id.Generation, one.Id.Attempt, to) == _passed))!.Id)!;
+
+    // The oracle counts no memory, and knows only timestamps that follow the clock.
+    private void NoteUnforeseen(int node, Cell cell, Now now)
+    {
+        if (RunOf(cell.Key.Workflow)?.Root is not { } root) return;
+        _writes.Add((node, root, cell.Dot));
+        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough }) GiveUp(root, Excuse.TaskLackedMemory);
+        var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
+        if (isAhead && work.Cluster.Faults.Exists(static fault => fault is WrongClocksFault)) GiveUp(root, Excuse.StampsInFuture);
+    }
+
+    private void GiveUp(WorkflowId root, Excuse excuse)
+    {
+        _unforeseen.Add(root);
+        work.Cluster.Excuses.Use(excuse, root);
+    }
 
     private FlowRun? RunOf(WorkflowId id) =>
         _children.GetValueOrDefault(id) ?? (work.Find(id)?.Flow is { } body ? new FlowRun(id, body, [null], new FlowScope()) : null);

@@ -37,6 +37,7 @@ internal sealed class MoneyChecker(Transcript transcript) : IChecker
         var shown = job.View!.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == charge.Key)?.Standing;
         if (refunds > 1) return "was refunded twice";
         if (refunds == 1) return shown is null ? "was refunded, which it does not show" : null;
+        if (shown == EffectStanding.Failed && charge.Effect is not null) return "has a failed undo, although its handler never fails";
         if (shown is not null) return shown == EffectStanding.Undone ? "is shown as undone, but was not refunded" : null;
         // An element of a loop may be a saga of its own.
         var mayStay = job.View.State == WorkflowState.Succeeded || charge.Value.ContainsKey("index") || HasOnlyCleanUpFailed(job);

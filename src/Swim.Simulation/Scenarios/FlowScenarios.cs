@@ -19,7 +19,6 @@ internal static class FlowScenarios
         new("retry", "retries, pauses and deletions by hand during a partition", static (prng, nodes) => ByHand(Split(prng, nodes))),
         new("retry-mixed", "the same through every fault", static (prng, nodes) => ByHand(Mixed(prng, nodes))),
         new("returned", "flow, with workers whose handlers return workflows", static (prng, nodes) => WithWorkers(Split(prng, nodes))),
-        new("returned-mixed", "the same through every fault", static (prng, nodes) => WithWorkers(Mixed(prng, nodes))),
         new("returned-retry", "the same with retries by hand", static (prng, nodes) => WithWorkers(ByHand(Split(prng, nodes)))),
     ];
 

@@ -17,7 +17,6 @@ internal static class SagaScenarios
     [
         new("sagas", "payments that fail, time out, are cancelled and are rolled back", static (_, _) => Calm()),
         new("sagas-split", "the same on two or three sides of a partition", Split),
-        new("sagas-mixed", "the same through every fault", Mixed),
     ];
 
     private static ScenarioPlan Calm() => new()
@@ -37,31 +36,13 @@ internal static class SagaScenarios
         return Calm() with { Faults = faults, Work = WorkOf(7 * Second, 11 * Second) with { AgainAfter = 5 * Second } };
     }
 
-    private static ScenarioPlan Mixed(Prng prng, int nodes) => Calm() with
-    {
-        Faults = FaultMix.Draw(prng, nodes, 4 * Second, 34 * Second),
-        Work = WorkOf(3 * Second, 25 * Second),
-        HealAt = 52 * Second,
-    };
-
     private static WorkloadPlan WorkOf(TimeSpan from, TimeSpan until) =>
         new(20, from, until, 1) { MajorityPerMille = 200, Rewrite = SagaGenerator.Draw };
 
     // An end that was shown may change here: by a rollback by hand, or by one on the other side of a partition.
-    private static IReadOnlyList<IChecker> CheckersOf(Workload work)
-    {
-        var bank = new Bank(work);
-        work.Cluster.World.Observers.Add(bank);
-        return
-        [
-            new RefundsAreRightChecker(work.Cluster, bank),
-            new RollbacksAreJustChecker(work.Cluster),
-            new BalancedOrReportedChecker(work, bank),
-            new AllChildrenEndChecker(),
-            new WritingEndsChecker(work.Cluster),
-            new NothingStaysQueuedChecker(),
-            .. Promises.All(work).Where(static one =>
-                one is not (OutputsAreRightChecker or DepsSatisfiedChecker or InputsAreWinnersOrFlaggedChecker or FinalAnswersStayChecker)),
-        ];
-    }
+    private static IReadOnlyList<IChecker> CheckersOf(Workload work) =>
+    [
+        .. Promises.OfSagas(work), new AllChildrenEndChecker(), new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker(),
+        .. Promises.All(work).Where(static one => one is not FinalAnswersStayChecker),
+    ];
 }

@@ -57,23 +57,9 @@ internal static class ScheduleScenarios
         };
     }
 
-    private static IReadOnlyList<IChecker> CheckersOf(Workload work, ScheduleLedger ledger)
-    {
-        work.Cluster.World.Observers.Add(ledger);
-        work.Cluster.Watchers.Add(ledger);
-        return
-        [
-            new OneRunForATickChecker(ledger),
-            new OnlyDueTicksRunChecker(ledger),
-            new NoTickIsLostChecker(ledger),
-            new ScheduledRunsEndChecker(ledger),
-            new TicksAreOnTimeChecker(ledger),
-            new OverlapPolicyHoldsChecker(ledger),
-            new SchedulesSurviveChecker(ledger),
-            new FullViewChecker(),
-            new OwnersConvergeChecker(),
-            new NoDotReuseChecker(work.Cluster),
-            new SeenOnlyAfterDurableChecker(),
-        ];
-    }
+    private static IReadOnlyList<IChecker> CheckersOf(Workload work, ScheduleLedger ledger) =>
+    [
+        .. Promises.OfSchedules(ledger),
+        new FullViewChecker(), new OwnersConvergeChecker(), new NoDotReuseChecker(work.Cluster), new SeenOnlyAfterDurableChecker(),
+    ];
 }

@@ -19,10 +19,6 @@ internal static class SealedScenarios
     public static IReadOnlyList<Scenario> All { get; } =
     [
         Of(new("rot", "history files decay on one node after another, while clients read and repeat", PlanRot)),
-        Of(MixedScenario.WithDiskLoss),
-        Of(ForgetScenario.Scenario),
-        Of(LeaveScenario.Scenario),
-        Of(RestoreScenario.Scenario),
     ];
 
     public static Scenario Of(Scenario plain) => new(Prefix + plain.Name, $"{plain.Summary}; with history files", (prng, nodes) =>

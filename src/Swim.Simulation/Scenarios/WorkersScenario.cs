@@ -11,24 +11,9 @@ internal static class WorkersScenario
     private const int Workers = 5;
     private const int Rounds = 5;
 
-    /// <summary>Under all faults of nodes, and some of their own.</summary>
-    public static Scenario Mixed { get; } = new("workers", "workers run the tasks, under every fault of nodes and of workers", PlanMixed);
-
     /// <summary>One fault at a time, so that a worker that lives always finds another node in time.</summary>
     public static Scenario Moves { get; } =
         new("worker-moves", "workers lose their nodes during long tasks, and continue at others", PlanMoves);
-
-    // Two faults of workers: with a third, a task could be POISONED and have no right output.
-    private static ScenarioPlan PlanMixed(Prng prng, int nodes) => new()
-    {
-        Workers = Workers,
-        Faults = FaultMix.Draw(prng, nodes, At(4), At(34))
-            .Add(prng.Between(At(5), At(30)), new WorkerFault(prng.Next(Workers), IsKilled: true, prng.Between(At(0), At(5))))
-            .Add(prng.Between(At(5), At(30)), new WorkerFault(prng.Next(Workers), IsKilled: false, prng.Between(At(0), At(20)))),
-        Work = new WorkloadPlan(20 + prng.Next(30), At(3), At(32)) { UsesWorkers = true, DelayMsMax = 3_000, MajorityPerMille = 200 },
-        HealAt = At(34),
-        Checkers = static work => [.. Promises.All(work), new OneMajorityWorkerChecker(work!)],
-    };
 
     private static ScenarioPlan PlanMoves(Prng prng, int nodes)
     {

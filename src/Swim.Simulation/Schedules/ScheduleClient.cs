@@ -29,6 +29,20 @@ internal sealed class ScheduleClient(ScheduleLedger ledger, ScheduleHistory sche
         foreach (var (index, one) in ledger.Schedules.Index()) new ScheduleClient(ledger, one, index).Start();
     }
 
+    /// <summary>Starts one schedule that stays as it is and one that is changed. Both are paused once they have been judged.</summary>
+    public static void StartTwo(ScheduleLedger ledger, Prng prng)
+    {
+        foreach (var number in (int[])[1 + prng.Next(Steady - 1), Steady])
+        {
+            var schedule = new ScheduleHistory($"s{number}");
+            var client = new ScheduleClient(ledger, schedule, number);
+            ledger.Schedules.Add(schedule);
+            client.Start();
+            var end = TimeSpan.FromMilliseconds(ledger.EndMs + ScheduleLedger.PromptMs);
+            ledger.Cluster.Post(EventKind.Client, -1, end, () => client.Ask(schedule.Command(ScheduleAction.Pause), prng));
+        }
+    }
+
     private void Start()
     {
         At(5_000 + _prng.Next(3_000), ScheduleAction.Create);

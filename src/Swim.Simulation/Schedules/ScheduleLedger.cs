@@ -67,7 +67,7 @@ internal sealed class ScheduleLedger(Simulator cluster, Troubles troubles) : IOb
     private void Add(WorkflowId id, string key)
     {
         if (key.Split('/') is not ["schedule", var name, .., var cause]) return;
-        var schedule = Schedules.Single(one => one.Name == name);
+        if (Schedules.Find(one => one.Name == name) is not { } schedule) return;
         var version = schedule.Edits.First(edit => WorkflowId.FromKey("default", key, edit.Command.Definition.Span, []) == id);
         var isTick = DateTimeOffset.TryParse(cause, CultureInfo.InvariantCulture, out var time);
         var run = _stored[id] = new TickRun(id, cause, isTick ? time.ToUnixTimeMilliseconds() - StartMs : null, version, NowMs)

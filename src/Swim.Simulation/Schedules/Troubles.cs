@@ -76,6 +76,14 @@ internal sealed class Troubles(Prng prng, int nodes)
         return Note((long)from.TotalMilliseconds, (long)until.TotalMilliseconds + SkewMs, All, Stalls, Splits);
     }
 
+    /// <summary>Somebody else has planned faults of every kind until then.</summary>
+    public Troubles Until(TimeSpan end)
+    {
+        SkewMs = 8_600;
+        LagMs = (long)end.TotalMilliseconds;
+        return Note(0, LagMs + SkewMs, All, Stalls, Splits);
+    }
+
     private static TimeSpan Time(long ms) => TimeSpan.FromMilliseconds(ms);
 
     private (long From, long To) Next(int secondsMin, int secondsMax)

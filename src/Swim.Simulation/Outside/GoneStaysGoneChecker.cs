@@ -1,0 +1,50 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Faults;
+
+namespace Swim.Simulation.Outside;
+
+/// <summary>
+/// Where all members own everything and stay, a workflow on two disks is never denied. And while all nodes reach each other, a job that
+/// clients have seen end and go does not run again unless it is submitted again.
+/// </summary>
+internal sealed class GoneStaysGoneChecker(Transcript transcript) : IChecker, IWatcher
+{
+    private readonly Dictionary<string, TimeSpan> _goneSince = [];
+    private string? _violation;
+    private int _judged;
+
+    public string Name => "GoneStaysGone";
+
+    public bool IsEventual => false;
+
+    public string? FindViolation(Simulator cluster) => _violation;
+
+    public void Look(Simulator cluster)
+    {
+        foreach (var job in transcript.Jobs.Where(static job => job.MissingSince is not null))
+        {
+            if (IsDenied(cluster, job)) _violation ??= $"{job} was not found at {job.MissingSince}";
+            if (job.View?.State == WorkflowState.Succeeded && !transcript.WasSentAgain(job)) _goneSince.TryAdd($"{job.Id}", cluster.Elapsed);
+            else _goneSince.Remove($"{job.Id}");
+        }
+
+        foreach (var call in transcript.Calls.Skip(_judged))
+        {
+            var isAgain = _goneSince.TryGetValue(call.Run, out var since) && call.At > since + cluster.World.Forgetting.Grace;
+            if (!isAgain || (cluster.Faults.Exists(Separates) && cluster.Excuses.Use(Excuse.RanAgainAtTakeover, call.Run))) continue;
+            _violation ??= $"{call.Run} was gone at {since}, and ran again at {call.At}";
+        }
+
+        _judged = transcript.Calls.Count;
+    }
+
+    private static bool Separates(Fault fault) => fault is CutFault or CrashFault or PauseFault or DeployFault or FullDiskFault or WorkerFault
+        or LeaveFault or WrongClocksFault or SlowLoopFault;
+
+    private bool IsDenied(Simulator cluster, Job job) => job.Copies == 2 && cluster.Nodes.Count <= Math.Min(3, cluster.Replicas)
+        && job.MissingSince - job.Submitted + transcript.Skew + cluster.Stepped < cluster.World.Forgetting.Retention
+        && !transcript.WasAsked<DeleteCommand>(job, before: job.Submitted) && transcript.DisksLostSince(TimeSpan.Zero) == 0
+        && cluster.Deployment is null && !cluster.Faults.Exists(static fault => fault is AbsentFault or LeaveFault { StayMin: < 3 });
+}
