@@ -8,9 +8,13 @@ internal sealed class Acquaintances : IWatcher
 {
     private readonly SortedDictionary<int, HashSet<NodeId>> _met = [];
 
+    // A sole pod is a whole cluster before its successor comes.
+    private bool _startsAlone;
+
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
+        _startsAlone = cluster.Service.Count == 1;
         foreach (var node in cluster.UpNodes)
         {
             if (node.Members is not { } members) continue;
@@ -23,5 +27,6 @@ internal sealed class Acquaintances : IWatcher
     /// True when the first has met the second. One that has met nobody counts as having met all: it has yet to join. Two that met each other while a split kept
     /// them from the rest are a cluster of their own until they hear of it.
     /// </summary>
-    public bool Met(int node, SimNode other) => !_met.TryGetValue(node, out var met) || met.Count < 2 || met.Contains(other.Id);
+    public bool Met(int node, SimNode other) =>
+        !_met.TryGetValue(node, out var met) || (met.Count < 2 && !_startsAlone) || met.Contains(other.Id);
 }

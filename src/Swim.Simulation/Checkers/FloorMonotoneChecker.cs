@@ -9,6 +9,7 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     private const long SkewMs = 100;
     private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
     private readonly Dictionary<(int Node, int Bucket), Seen> _seen = [];
+    private readonly HashSet<int> _decayed = [];
     private Owners? _owners;
     private string? _violation;
 
@@ -22,7 +23,7 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
+    public void OnDecayed(int node) => _decayed.Add(node);
 
     /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup)
@@ -44,7 +45,8 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
                 var floor = bucket.Forgotten.Floor;
                 var seen = _seen.GetValueOrDefault((node.Index, bucket.Number));
                 var least = seen.Life == node.Replica || cluster.Timeline.Ticks - seen.RaisedTicks > SyncedWithin.Ticks ? seen.Floor : seen.Before;
-                if (floor < least) _violation ??= $"the floor of bucket {bucket.Number} fell on n{node.Index} from {least} to {floor}";
+                if (floor < least && !(_decayed.Contains(node.Index) && cluster.Excuses.Use(Excuse.DiskDamaged, node.Index)))
+                    _violation ??= $"the floor of bucket {bucket.Number} fell on n{node.Index} from {least} to {floor}";
                 if (floor.PhysicalMs > nowMs + SkewMs - cluster.World.Forgetting.Grace.TotalMilliseconds) _violation ??= $"the floor of bucket {bucket.Number} on n{node.Index} is {floor} at {nowMs}";
                 if (floor != seen.Floor) _seen[(node.Index, bucket.Number)] = new Seen(node.Replica, floor, seen.Floor, cluster.Timeline.Ticks);
                 else if (seen.Life != node.Replica) _seen[(node.Index, bucket.Number)] = seen with { Life = node.Replica };

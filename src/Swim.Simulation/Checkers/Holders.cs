@@ -18,7 +18,7 @@ internal static class Holders
         var members = cluster.Nodes.Count(node => node is { HasLeft: false, IsLeaving: false, IsAbsent: false } && isMember(node));
         var needed = Math.Min(Math.Min(2, cluster.Replicas), members);
         if (cluster.Nodes.Count(node => !node.HasLeft && Has(node.LastReplica, run)) >= needed) return true;
-        return cluster.Nodes.Count(node => !node.HasLeft && (Has(node.LastReplica, run) || Had(node.Index))) >= needed
+        return cluster.Nodes.Count(node => (!node.HasLeft && Has(node.LastReplica, run)) || Had(node.Index)) >= needed
             && cluster.Excuses.Use(Excuse.CopyLostBeforeAnswer, run);
 
         bool Had(int node) => isExcused(node) && DiskLosses.Of(cluster).WasOnFormerDisk(node, run);

@@ -1,4 +1,3 @@
-using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Simulation.Workloads;
@@ -20,17 +19,10 @@ internal sealed class NewOwnersAskFirstChecker(Workload work) : IChecker, IObser
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void OnAppended(int node, ReadOnlyMemory<byte> record)
+    public void OnWriting(int node, Cell cell, Now now)
     {
-        if (_violation is not null || work.Cluster.Nodes[node].Replica is not { InitialSyncCount: > 0 } replica) return;
-        var reader = new MessagePackReader(record);
-        reader.ReadArrayHeader();
-        var writerId = reader.ReadUInt64();
-        for (var left = reader.ReadArrayHeader(); left > 0; left--)
-        {
-            var frame = DeltaFrameCodec.Read(ref reader);
-            if (frame.Writer == writerId && frame.Bucket < Buckets.Count && replica.IsInInitialSync(frame.Bucket))
-                _violation ??= $"n{node}, a new owner of bucket {frame.Bucket}, wrote in it before it had heard what is there";
-        }
+        var bucket = Buckets.BucketOf(cell.Key.Workflow.Place);
+        if (cell.Key.Workflow != SystemCells.Id && work.Cluster.Nodes[node].Replica?.IsInInitialSync(bucket) == true)
+            _violation ??= $"n{node}, a new owner of bucket {bucket}, wrote in it before it had heard what is there";
     }
 }

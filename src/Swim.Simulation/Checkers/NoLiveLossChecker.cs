@@ -55,10 +55,21 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     }
 
     /// <inheritdoc/>
-    public void OnDecayed(int node) => _setBack.Add(node);
+    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup) => _setBack.Add(node);
+    public void OnDiskSetBack(int node, bool toBackup)
+    {
+        _setBack.Add(node);
+        // What only that disk had is gone. The next look finds the rest again.
+        _lives.Clear();
+    }
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Tombstone && Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells) Note(node, cells);
+    }
 
     /// <inheritdoc/>
     public void OnAsked(Command command)
@@ -92,7 +103,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         var known = life.Known.Find(tombstone.Key.Workflow)!;
         var ageMs = tombstone.Timestamp.PhysicalMs - known.All.Max(static cell => cell.Timestamp).PhysicalMs;
         if (_deleted.Contains(known.RootId)) return;
-        if (ageMs < forgetting.Retention.TotalMilliseconds - SkewMs) _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";
+        // A child goes with its top-level workflow, whose end begins the retention.
+        if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs) _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";
         if (known.Run?.Outcome.IsTerminal() != true) _violation ??= $"{known.Id} was collected while it was open";
     }
 

@@ -116,7 +116,13 @@ internal sealed class FlowLedger(Workload work) : IObserver
     // The oracle counts no memory, and knows only timestamps that follow the clock.
     private void NoteUnforeseen(int node, Cell cell, Now now)
     {
-        if (RunOf(cell.Key.Workflow)?.Root is not { } root) return;
+        if (cell.Key.Kind == CellKind.Lineage && CellPayloads.Read(cell, Lineage.Read).Root is var top && _unforeseen.Contains(top))
+        {
+            _unforeseen.Add(cell.Key.Workflow);
+            work.Adopt(cell.Key.Workflow, top);
+        }
+
+        if (RunOf(cell.Key.Workflow)?.Root is not { } root || _unforeseen.Contains(root)) return;
         _writes.Add((node, root, cell.Dot));
         if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough }) GiveUp(root, Excuse.TaskLackedMemory);
         var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
