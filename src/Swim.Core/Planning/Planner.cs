@@ -123,9 +123,12 @@ internal sealed class Planner
 
     private void LookAtTouched(WorkflowCells cells, RunState run)
     {
+        var hadEnded = run.Rules.HasMainEnded;
         foreach (var index in run.TakeTouched())
         {
-            if (_store.Budget.IsSpent) run.Touch(index);
+            // A look may open a workflow that had ended. Its timeout and its parent must then be checked before anything starts.
+            var isOpenAgain = hadEnded && !run.Rules.HasMainEnded;
+            if (_store.Budget.IsSpent || isOpenAgain) run.Touch(index);
             else Look(cells, run, run.Definition.Tasks[index], turn: null);
         }
     }
