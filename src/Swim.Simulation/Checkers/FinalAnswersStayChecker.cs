@@ -66,9 +66,20 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
             return $"{before.Id} of {stands.Id} was shown to a client as {EndOf(before)} ({before.Failure?.Code}) and is {EndOf(after)}";
         }
 
-        return changed.Count > 0 || EndOf(shown) == EndOf(stands) || (hasLostKey && excuses.Use(Excuse.KeyLostToRival, stands.Id)) ? null
+        if (changed.Count > 0 || EndOf(shown) == EndOf(stands)) return null;
+        if (HasRetryLiftedStop(shown, stands, cells) && excuses.Use(Excuse.RetryChangedAnswer, stands.Id)) return null;
+        return hasLostKey && excuses.Use(Excuse.KeyLostToRival, stands.Id) ? null
             : $"{stands.Id} was shown to a client as {EndOf(shown)} and is {EndOf(stands)}, though no task has changed";
     }
+
+    // The same cancelled tasks make a workflow CANCELLED after a cancel, and FAILED if it is retried and then times out.
+    private static bool HasRetryLiftedStop(WorkflowView shown, WorkflowView stands, WorkflowCells cells) =>
+        shown.State != stands.State && stands.State is WorkflowState.Cancelled or WorkflowState.Failed or WorkflowState.Partial
+        && shown.Tasks.Any(static task => task.State == TaskState.Cancelled)
+        && Enumerable.Range(0, shown.Tasks.Count).Any(task => IsRetriedSince(shown, cells, task));
+
+    private static bool IsRetriedSince(WorkflowView shown, WorkflowCells cells, int task) =>
+        cells.OfTask(CellKind.Reopened, task).Any(cell => (int)cell.Key.Subkey.B > shown.Tasks[task].Generation);
 
     private static bool IsStopped(TaskView task) => task.State is TaskState.Cancelled or TaskState.Skipped;
 
@@ -89,7 +100,7 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
         bool HasCause(int one) => IsRetried(one) || (mayMerge && IsReported(stands, one));
 
         // Who retries by hand asks for another end.
-        bool IsRetried(int one) => cells.OfTask(CellKind.Reopened, one).Any(cell => (int)cell.Key.Subkey.B > shown.Tasks[one].Generation);
+        bool IsRetried(int one) => IsRetriedSince(shown, cells, one);
     }
 
     private static bool IsReported(WorkflowView stands, int task) => stands.Merges is { } merges && stands.Tasks[task].Id is var id
