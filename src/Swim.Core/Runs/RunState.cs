@@ -306,6 +306,8 @@ public sealed class RunState
         // A success whose result has not arrived yet counts as under way: nobody may be shown it, or build on it, without.
         var (state, ending) = IsWithoutResult(task, status) ? (TaskState.Running, Ending.Open) : Derive(Definition.Tasks[task], status);
         Rules.Set(task, ending);
+        if (Rules.Elements.Admit(task, state, status?.Generation ?? 0) is not { } element) return state;
+        foreach (var admitted in Rules.Elements.TasksOf(element)) Review(admitted);
         return state;
     }
 

@@ -51,7 +51,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         if (_endings[task] is var before && before == after) return;
         _endings[task] = after;
         foreach (var dependent in dependents.Of(task)) Count(definition.Tasks[dependent], task, before, after);
-        foreach (var admitted in Elements.Move(task, before, after)) review(admitted);
+        Elements.Move(task, before, after);
         if (definition.Group?.IsSequential == true && task + 1 < _endings.Length) review(task + 1);
         var section = definition.Tasks[task].Flow.Section;
         var hadEnded = HasEnded(section);

@@ -1,3 +1,4 @@
+using Swim.Core.Primitives;
 using Swim.Simulation.Flows;
 
 namespace Swim.Simulation.Checkers.Flow;
@@ -15,7 +16,26 @@ internal sealed class FlowLimitsHoldChecker(FlowLedger ledger) : FlowChecker(led
         if (!write.IsClaim || write.Written.Section > 0) return null;
         if (write.WallMs > state.DeadlineMs) return "starts after the timeout";
         if (!body.IsLoop || body.MaxConcurrency is not { } most) return null;
-        var open = new FlowCompletion(state).Elements.Take(write.Task / state.Run.Width).Count(static end => end.IsOpen);
-        return open < most ? null : $"starts while {open} earlier elements are open, with a limit of {most}";
+        var (elements, own) = (state.Run.Tasks.Chunk(state.Run.Width).ToList(), write.Task / state.Run.Width);
+
+        // A further task, attempt or round of an active element adds no element to those under way.
+        if (IsActive(state, elements[own])) return null;
+        var goesOn = IsBetweenTasks(state, elements[own]);
+        var ahead = elements.Where(IsAhead).Count();
+        return ahead < most ? null : $"starts while {ahead} other elements are under way or come first, with a limit of {most}";
+
+        bool IsAhead(int[] tasks, int element)
+        {
+            if (IsActive(state, tasks)) return true;
+            if (!tasks.Any(task => state[task].IsOpen)) return false;
+            return goesOn ? element < own && IsBetweenTasks(state, tasks) : element < own || IsBetweenTasks(state, tasks);
+        }
     }
+
+    private static bool IsActive(FlowState state, int[] tasks) => tasks.Any(task => state[task].IsOpen && state.HasStarted(task));
+
+    // An element with a task that was opened again starts anew.
+    private static bool IsBetweenTasks(FlowState state, int[] tasks) =>
+        tasks.Any(task => state[task].State is TaskState.Succeeded or TaskState.Failed)
+        && !tasks.Any(task => state[task].IsOpen && state.Cells.StatusOf(task) is { Generation: > 0 });
 }

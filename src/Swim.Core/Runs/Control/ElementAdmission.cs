@@ -1,0 +1,96 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>
+/// Which elements of a loop have the places that <c>max_concurrency</c> allows. Elements that are under way keep theirs, and the rest go
+/// to the first open ones. So an element that a retry opens again waits for a free place.
+/// </summary>
+internal sealed class ElementAdmission
+{
+    private readonly int _width;
+    private readonly int _most;
+    private readonly Step[] _steps;
+    private readonly Counts[] _counts;
+    private readonly SortedSet<(int Rank, int Element)> _admitted = [];
+    private readonly SortedSet<(int Rank, int Element)> _held = [];
+
+    public ElementAdmission(int elements, int width, int most)
+    {
+        (_width, _most) = (width, most);
+        _steps = new Step[elements * width];
+        _counts = new Counts[elements];
+        for (var element = 0; element < elements; element++) (element < most ? _admitted : _held).Add(KeyOf(element));
+    }
+
+    private enum Step : byte
+    {
+        Pending,
+        Reopened,
+        Active,
+        Done,
+        Skipped,
+    }
+
+    public bool Admits(int element) => _admitted.Contains(KeyOf(element));
+
+    /// <summary>Takes in where a task stands. Gives the element that is admitted because of it, or null.</summary>
+    public int? Set(int task, TaskState state, int generation)
+    {
+        var (element, step) = (task / _width, StepOf(state, generation));
+        if (_steps[task] == step) return null;
+        var wasAdmitted = _admitted.Remove(KeyOf(element));
+        _held.Remove(KeyOf(element));
+        _counts[element].Add(_steps[task], -1);
+        _counts[element].Add(step, 1);
+        _steps[task] = step;
+        if (_counts[element].Ended < _width) _held.Add(KeyOf(element));
+        var next = AdmitNext();
+        return wasAdmitted && next == element ? null : next;
+    }
+
+    private static Step StepOf(TaskState state, int generation) => state switch
+    {
+        TaskState.Pending => generation > 0 ? Step.Reopened : Step.Pending,
+        TaskState.Skipped or TaskState.Cancelled => Step.Skipped,
+        TaskState.Succeeded or TaskState.Failed => Step.Done,
+        _ => Step.Active,
+    };
+
+    // Only one element has moved, so at most one place changes hands.
+    private int? AdmitNext()
+    {
+        if (_held.Count == 0) return null;
+        var next = _held.Min;
+        if (_admitted.Count == _most)
+        {
+            var last = _admitted.Max;
+            if (last.CompareTo(next) < 0) return null;
+            _admitted.Remove(last);
+            _held.Add(last);
+        }
+
+        _held.Remove(next);
+        _admitted.Add(next);
+        return next.Element;
+    }
+
+    // An element between two tasks ranks after those with an active task, since a merge can open any number of such elements.
+    private (int Rank, int Element) KeyOf(int element) => _counts[element] switch
+    {
+        { Active: > 0 } => (0, element),
+        { Done: > 0, Reopened: 0 } => (1, element),
+        _ => (2, element),
+    };
+
+    private record struct Counts(int Reopened, int Active, int Done, int Ended)
+    {
+        public void Add(Step step, int count)
+        {
+            if (step == Step.Reopened) Reopened += count;
+            if (step == Step.Active) Active += count;
+            if (step == Step.Done) Done += count;
+            if (step is Step.Done or Step.Skipped) Ended += count;
+        }
+    }
+}
