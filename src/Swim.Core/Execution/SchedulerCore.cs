@@ -198,7 +198,8 @@ public sealed class SchedulerCore
         var attempt = dispatch.Attempt;
         var isForThisLife = dispatch.ExecutorEpoch == call.Placement.Epoch;
         var group = isForThisLife && dispatch.ForWorker is { } terms ? _workers.Groups.Find(terms.Group) : null;
-        (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
+        if (isForThisLife || InjectedBugs.Is(Mutant.CreditsOfFormerLifeCount))
+            (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
         // Who sends it again asks what became of it. Another life may have begun it: that this is a new one the members say.
         if (_running.ContainsKey(attempt) || _workers.Attempts.Runs(attempt))
             call.Send(from, new AttemptsRunning(call.Placement.Epoch, [attempt]));

@@ -6,6 +6,8 @@ namespace Swim.Core.Membership;
 /// <content>What the node's other parts tell: of the members that are to be saved, and of the language.</content>
 public sealed partial class MembershipCore
 {
+    private int _savedDepartures;
+
     /// <summary>The cluster uses that level of the workflow language: nodes below it do not join any more.</summary>
     public void OnLevelRaised(int level) => _roster.Level = level;
 
@@ -15,5 +17,14 @@ public sealed partial class MembershipCore
         if (!Begin(now, outbox)) return;
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
         Finish(now, outbox);
+    }
+
+    // A member that has left does not say so again. In a small cluster, nobody else may be there to tell this node after a crash.
+    private void SaveDepartures(Outbox outbox)
+    {
+        if (!IsReady || _roster.Live.Count >= _options.FarewellPeers || InjectedBugs.Is(Mutant.DepartureIsSavedLate)) return;
+        var departures = Members.Members.Values.Count(static member => member.State == MemberState.Left);
+        if (departures > _savedDepartures) outbox.Add(new PersistKnown(Members));
+        _savedDepartures = departures;
     }
 }

@@ -287,7 +287,9 @@ public sealed partial class MembershipCore
         if (_roster.News.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
         // A new death shortens the wait for the next probe of the dead.
         if (_roster.Dead.Count > 0) _timers.ArmNoLater(MembershipTimer.DeadProbe, now.After(_detector.DeadProbeWait(now)), outbox);
-        if (Publish(outbox)) ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
+        if (!Publish(outbox)) return;
+        ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
+        SaveDepartures(outbox);
     }
 
     private bool Publish(Outbox outbox)

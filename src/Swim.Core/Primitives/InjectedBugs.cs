@@ -646,6 +646,12 @@ internal enum Mutant : byte
 
     /// <summary>Cells of a deleted workflow are merged with a later use of its key.</summary>
     EarlierUseMergesIn,
+
+    /// <summary>An executor books a dispatch that was meant for its former life, and then recalls credits without end.</summary>
+    CreditsOfFormerLifeCount,
+
+    /// <summary>A node that crashes just after a member has left takes that member for dead.</summary>
+    DepartureIsSavedLate,
 }
 
 /// <summary>

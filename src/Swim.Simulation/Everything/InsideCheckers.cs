@@ -13,7 +13,7 @@ internal static class InsideCheckers
 {
     public static IEnumerable<IChecker> Of(Recipe recipe, Workload work)
     {
-        List<IChecker> all = [.. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker()];
+        List<IChecker> all = [.. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker(), new TrafficEndsChecker(work.Cluster)];
         all.AddRange(recipe.Has(Feature.Flows) ? Promises.OfFlow(work, []) : [new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker()]);
         if (recipe.Has(Feature.Sagas)) all.AddRange(Promises.OfSagas(work));
         if (recipe.Has(Feature.ShortRetention)) all.AddRange([new NoResurrectionChecker(), new NoLiveLossChecker(work), new FloorMonotoneChecker()]);

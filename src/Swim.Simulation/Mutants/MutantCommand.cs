@@ -9,7 +9,7 @@ internal static class MutantCommand
     /// <summary>Gives 0 if each bug that was asked for has an entry, and each of these entries was caught; else 1.</summary>
     public static int Run(CommandLine line, SeedFile file, TextWriter output)
     {
-        var entries = file.Read().FindAll(entry => line.Mutants.Contains(entry.Mutant));
+        var entries = file.Read().FindAll(entry => line.Mutants == MutantHunt.All || line.Mutants.Contains(entry.Mutant));
         var missing = line.Mutants.Except(entries.Select(static entry => entry.Mutant)).ToList();
         foreach (var mutant in missing) output.WriteLine($"FAIL {mutant} has no line in {SeedFile.InRepository}");
         var verdicts = new List<MutantVerdict>();
