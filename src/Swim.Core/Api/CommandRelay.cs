@@ -140,7 +140,9 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
 
     // Owners that have not answered may have what this one lacks.
     private static Reply AsLastResort(Reply refusal) =>
-        refusal is Refused { Reason: RefusalReason.NotFound } && !InjectedBugs.Is(Mutant.FullDiskDeniesWorkflow) ? DiskFull.CannotSay : refusal;
+        refusal is Refused { Reason: RefusalReason.NotFound } && !InjectedBugs.Is(Mutant.FullDiskDeniesWorkflow)
+            ? DiskFull.CannotSay
+            : refusal;
 
     private bool IsUnknownToMost(Relay relay)
     {

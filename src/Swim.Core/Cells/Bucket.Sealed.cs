@@ -135,7 +135,8 @@ public sealed partial class Bucket
 
         foreach (var cell in pack.Cells)
         {
-            if (cell.Key.Kind != CellKind.Tombstone || !Outlives(Find(cell.Key.Workflow)?.Find(CellKind.Lineage, default), cell)) Merge(cell);
+            if (cell.Key.Kind != CellKind.Tombstone || !Outlives(Find(cell.Key.Workflow)?.Find(CellKind.Lineage, default), cell))
+                Merge(cell);
         }
 
         static bool Outlives(Cell? lineage, Cell tombstone) =>

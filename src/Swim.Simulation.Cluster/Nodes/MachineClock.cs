@@ -34,7 +34,8 @@ internal sealed class MachineClock(TimeSpan skew)
     public long BootMs(long nowTicks) => (nowTicks + Drifted(nowTicks)) / Now.TicksPerMs;
 
     /// <summary>Milliseconds since 1970.</summary>
-    public long WallMs(long nowTicks) => StartUnixMs + ((nowTicks + Drifted(nowTicks) + skew.Ticks + Ahead.Ticks + Step.Ticks) / Now.TicksPerMs);
+    public long WallMs(long nowTicks) =>
+        StartUnixMs + ((nowTicks + Drifted(nowTicks) + skew.Ticks + Ahead.Ticks + Step.Ticks) / Now.TicksPerMs);
 
     /// <summary>What a clock without fault would show.</summary>
     public static long TrueMs(long nowTicks) => StartUnixMs + (nowTicks / Now.TicksPerMs);

@@ -25,7 +25,8 @@ internal sealed class BackupClient
         if (Last is { IsWhole: true }) return;
         var node = _cluster.Nodes[_prng.Next(_cluster.Nodes.Count)];
         // One that has met nobody would back up a cluster of its own.
-        if (Last is not { IsOver: false } && node.Serves && _cluster.Service.All(other => other.HasLeft || node.Members!.Members.ContainsKey(other.Id))) Last = new SimBackup(_cluster, node);
+        if (Last is not { IsOver: false } && node.Serves && _cluster.Service.All(other =>
+            other.HasLeft || node.Members!.Members.ContainsKey(other.Id))) Last = new SimBackup(_cluster, node);
         _cluster.Post(EventKind.Client, -1, LookPeriod, Look);
     }
 }

@@ -51,7 +51,8 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
     private string? WhyNotEnded(Simulator cluster, Submission run)
     {
         // Nobody sends events to the restored cluster or resumes its workflows, and it has no workers.
-        if (run.Expected is { IsGraph: false, Effects: 0 } || run.Expected.Read.Tasks.Any(static task => task.Need.IsForWorker)) return null;
+        if (run.Expected is { IsGraph: false, Effects: 0 } || run.Expected.Read.Tasks.Any(static task => task.Need.IsForWorker))
+            return null;
         foreach (var owner in cluster.Owners.Of(run.Id))
         {
             if (Owners.Cells(owner, run.Id) is { } cells && (cells.IsPaused || OutputsAreRightChecker.LackedMemory(work, cells))) continue;
@@ -74,11 +75,14 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var restored = new RestoredCluster(old, backup.File, 2 + prng.Next(4), prng.Chance(300) ? 64 << 20 : 1 + prng.Next(30_000));
         var cluster = restored.Simulator;
         // The second pass goes by timestamps. With wrong clocks, only what the manual promises is left.
-        var promisedTicks = old.Faults.Exists(static fault => fault is WrongClocksFault or ClockStepFault) ? backup.BegunTicks : backup.FirstPassTicks;
+        var promisedTicks = old.Faults.Exists(static fault => fault is WrongClocksFault or ClockStepFault)
+            ? backup.BegunTicks
+            : backup.FirstPassTicks;
         var promised = work.Acked.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= promisedTicks).ToList();
         foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
         cluster.RunFor(Paused);
-        if (promised.Find(run => cluster.Owners.Of(run.Id).Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)
+        if (promised.Find(run => cluster.Owners.Of(run.Id)
+            .Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)
             return $"{lost.Id} was acked before the first pass ended, and an owner in the restored cluster lacks it";
         foreach (var run in work.Acked.Where(run => run.Acked < AckLevel.K && run.AckedTicks <= backup.BegunTicks))
         {

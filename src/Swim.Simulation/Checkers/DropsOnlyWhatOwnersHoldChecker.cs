@@ -88,7 +88,8 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         && cell.Timestamp <= deleted;
 
     // A tombstone is not taken where its workflow is older than the low-water mark.
-    private static HlcTimestamp AgeOf(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
+    private static HlcTimestamp AgeOf(Cell cell) =>
+        cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
 
     private void Take(int node, int bucket, Cell cell)
     {

@@ -68,7 +68,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key.Kind == CellKind.Tombstone && Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells) Note(node, cells);
+        if (cell.Key.Kind == CellKind.Tombstone && Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells)
+            Note(node, cells);
     }
 
     /// <inheritdoc/>
@@ -104,7 +105,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         var ageMs = tombstone.Timestamp.PhysicalMs - known.All.Max(static cell => cell.Timestamp).PhysicalMs;
         if (_deleted.Contains(known.RootId)) return;
         // A child goes with its top-level workflow, whose end begins the retention.
-        if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs) _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";
+        if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs)
+            _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";
         if (known.Run?.Outcome.IsTerminal() != true) _violation ??= $"{known.Id} was collected while it was open";
     }
 

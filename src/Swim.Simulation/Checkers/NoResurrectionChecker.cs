@@ -51,12 +51,14 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
         _lives[node.Index] = (replica, ticks);
         foreach (var bucket in replica.Held.Where(bucket => _owners!.IsHome(node, bucket.Number)))
         {
-            foreach (var (tombstone, _) in bucket.Forgotten.Tombstones) _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks));
+            foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
+                _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks));
             foreach (var workflow in bucket.Workflows)
             {
                 if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
                 // A key that has become free may be used again.
-                if (_buried.TryGetValue((node.Index, workflow.Id), out var buried) && workflow.All.Min(static cell => cell.Timestamp) < buried.Stamp)
+                if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
+                    && workflow.All.Min(static cell => cell.Timestamp) < buried.Stamp)
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }

@@ -27,7 +27,8 @@ internal sealed class OnlyPodsRemainChecker(Workload work) : IChecker
         }
 
         // Where all pods may have been down, giving up is no sign of a refusal.
-        if (cluster.Faults.Exists(static fault => fault is not (RolloutFault or DeletePodsFault or AddPodFault or LosePodFault or SplitPodsFault)))
+        if (cluster.Faults.Exists(static fault =>
+            fault is not (RolloutFault or DeletePodsFault or AddPodFault or LosePodFault or SplitPodsFault)))
             return null;
         return work.Submissions.FirstOrDefault(static one => one.IsGivenUp) is { } refused ? $"nobody took {refused.Id}" : null;
     }

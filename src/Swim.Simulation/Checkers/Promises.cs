@@ -134,7 +134,8 @@ internal static class Promises
         work.Cluster.World.Observers.Add(bank);
         return
         [
-            new RefundsAreRightChecker(work.Cluster, bank), new RollbacksAreJustChecker(work.Cluster), new BalancedOrReportedChecker(work, bank),
+            new RefundsAreRightChecker(work.Cluster, bank), new RollbacksAreJustChecker(work.Cluster),
+            new BalancedOrReportedChecker(work, bank),
         ];
     }
 

@@ -34,7 +34,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
         var frames = new List<DeltaFrame>();
         for (var left = reader.ReadArrayHeader(); left > 0; left--) frames.Add(DeltaFrameCodec.Read(ref reader));
         // A new owner may learn of a write from one that has dropped its tombstone, and then get the tombstone from another.
-        _undurable[node].Enqueue(frames.ConvertAll(frame => frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell))] }));
+        _undurable[node].Enqueue(frames.ConvertAll(frame =>
+            frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell))] }));
         foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
 
         bool IsKnown(int bucket, Cell cell) =>

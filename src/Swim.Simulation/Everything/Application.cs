@@ -24,7 +24,8 @@ internal sealed class Application(Workload work, Transcript transcript)
         _caller.Repeat(2 * Second, () =>
         {
             foreach (var job in transcript.Jobs.Where(IsWorthReading))
-                _caller.After(_caller.Prng.Between(TimeSpan.Zero, Second), () => _caller.Ask(new GetCommand(Caller.Namespace, job.Id, default)));
+                _caller.After(_caller.Prng.Between(TimeSpan.Zero, Second), () =>
+                    _caller.Ask(new GetCommand(Caller.Namespace, job.Id, default)));
             // Whether they may be gone is for the outside model. The checkers that look into nodes judge the rest.
             foreach (var submission in work.Submissions) submission.IsGone = transcript.Find(submission.Id)?.MissingSince is not null;
             return true;
@@ -60,8 +61,10 @@ internal sealed class Application(Workload work, Transcript transcript)
         };
         _caller.After(from, () => _caller.Repeat(2 * Second, () =>
         {
-            if (ticks.SavedMs is null) _caller.Ask(save, reply => ticks.SavedMs ??= reply is ScheduleShown { Acked: >= AckLevel.K } ? Cluster.TrueMs : null);
-            else if (ticks.FirstOnTime(Cluster) is not null) _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
+            if (ticks.SavedMs is null)
+                _caller.Ask(save, reply => ticks.SavedMs ??= reply is ScheduleShown { Acked: >= AckLevel.K } ? Cluster.TrueMs : null);
+            else if (ticks.FirstOnTime(Cluster) is not null)
+                _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
             return true;
         }));
         return ticks;

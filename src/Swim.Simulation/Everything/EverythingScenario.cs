@@ -54,8 +54,11 @@ internal static class EverythingScenario
             new KeyClient(work.Cluster, transcript, $"again-{key}", recipe.Has(Feature.Delete)).Start(WorkFrom);
 
         var application = new Application(work, transcript);
-        List<IChecker> model = [application.Probe(), application.FollowJobs(), new EffectKeysChecker(transcript), new MoneyChecker(transcript)];
-        model.Add(new GoneStaysGoneChecker(transcript));
+        List<IChecker> model =
+        [
+            application.Probe(), application.FollowJobs(),
+            new EffectKeysChecker(transcript), new MoneyChecker(transcript), new GoneStaysGoneChecker(transcript),
+        ];
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
         if (recipe.Has(Feature.SmallMemory)) application.Fill(recipe.Draw("fill").Between(WorkFrom, recipe.HealAt - (15 * Second)));
         if (recipe.Has(Feature.ClockStep)) application.SetAlarm(WorkFrom);

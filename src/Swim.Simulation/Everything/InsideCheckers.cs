@@ -13,10 +13,14 @@ internal static class InsideCheckers
 {
     public static IEnumerable<IChecker> Of(Recipe recipe, Workload work)
     {
-        List<IChecker> all = [.. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker(), new TrafficEndsChecker(work.Cluster)];
-        all.AddRange(recipe.Has(Feature.Flows) ? Promises.OfFlow(work, []) : [new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker()]);
+        List<IChecker> all =
+            [.. Promises.All(work), new OneRingChecker(), new AllChildrenEndChecker(), new TrafficEndsChecker(work.Cluster)];
+        all.AddRange(recipe.Has(Feature.Flows)
+            ? Promises.OfFlow(work, [])
+            : [new WritingEndsChecker(work.Cluster), new NothingStaysQueuedChecker()]);
         if (recipe.Has(Feature.Sagas)) all.AddRange(Promises.OfSagas(work));
-        if (recipe.Has(Feature.ShortRetention)) all.AddRange([new NoResurrectionChecker(), new NoLiveLossChecker(work), new FloorMonotoneChecker()]);
+        if (recipe.Has(Feature.ShortRetention))
+            all.AddRange([new NoResurrectionChecker(), new NoLiveLossChecker(work), new FloorMonotoneChecker()]);
         if (recipe.Sealing is not null) all.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
         if (recipe.Has(Feature.Ephemeral)) all.AddRange([new ListedPodsStayChecker(), new OnlyPodsRemainChecker(work)]);
         if (recipe.Has(Feature.Workers)) all.Add(new OneMajorityWorkerChecker(work));

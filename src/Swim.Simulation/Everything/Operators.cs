@@ -8,7 +8,9 @@ using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Everything;
 
-/// <summary>People who act on workflows during the faults. Afterwards they resume what they paused, and do what the nodes ask for.</summary>
+/// <summary>
+/// People who act on workflows during the faults. Afterwards they resume what they paused, and do what the nodes ask for.
+/// </summary>
 internal sealed class Operators(Recipe recipe, Workload work, Transcript transcript)
 {
     /// <summary>After a smaller step of the clocks, people wait instead of restamping.</summary>

@@ -34,7 +34,8 @@ internal sealed class Recipe
         if (Math.Min(nodes, Replicas) == 1) _features.ExceptWith([Feature.DiskLoss, Feature.Remove]);
         if (Has(Feature.Remove)) _features.Remove(Feature.DiskLoss);
         // The oracle of these schedules knows no large steps of a clock, no lost change and no refused tick.
-        if (_features.Overlaps([Feature.ClockStep, Feature.ClockCorrection, Feature.DiskLoss, Feature.Remove, Feature.Ephemeral, Feature.SmallMemory]))
+        if (_features.Overlaps([Feature.ClockStep, Feature.ClockCorrection, Feature.DiskLoss, Feature.Remove, Feature.Ephemeral,
+            Feature.SmallMemory]))
             _features.Remove(Feature.ScheduleEdits);
         if (nodes < 3 && (Has(Feature.Remove) || Has(Feature.DiskLoss))) _features.Remove(Feature.Leave);
     }

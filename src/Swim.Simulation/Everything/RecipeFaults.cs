@@ -34,7 +34,8 @@ internal sealed class RecipeFaults(Recipe recipe)
         foreach (var entry in mix.Entries.Where(entry => !HasPods || entry[0].Fault is not (LeaveFault or AbsentFault)))
             plan.Add([.. entry]);
         if (recipe.Workers > 0)
-            plan.Add(prng.Between(from, from + length), new WorkerFault(prng.Next(recipe.Workers), prng.Chance(500), prng.Next(12) * Second));
+            plan.Add(prng.Between(from, from + length),
+                new WorkerFault(prng.Next(recipe.Workers), prng.Chance(500), prng.Next(12) * Second));
         return plan.Add(from + length, new WeatherFault(LinkConditions.Calm, StreamManner.Breaks));
     }
 

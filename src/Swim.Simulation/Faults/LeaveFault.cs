@@ -1,6 +1,8 @@
 namespace Swim.Simulation.Faults;
 
-/// <summary>A node is told to leave the cluster: it hands over what it holds, and ends. Nothing happens where too few others would stay.</summary>
+/// <summary>
+/// A node is told to leave the cluster: it hands over what it holds, and ends. Nothing happens where too few others would stay.
+/// </summary>
 public sealed record LeaveFault(int Node) : Fault
 {
     /// <summary>So many others must stay.</summary>

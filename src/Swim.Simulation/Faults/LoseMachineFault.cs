@@ -23,7 +23,8 @@ internal sealed record LoseMachineFault(int Node) : Fault
     private static void Remove(Simulator cluster, NodeId id)
     {
         cluster.Post(EventKind.Client, -1, LookPeriod, () => Remove(cluster, id));
-        var asked = cluster.Nodes.FirstOrDefault(node => node.Serves && node.Members!.Members.GetValueOrDefault(id)?.State == MemberState.Dead);
+        var asked =
+            cluster.Nodes.FirstOrDefault(node => node.Serves && node.Members!.Members.GetValueOrDefault(id)?.State == MemberState.Dead);
         asked?.Ask(new RemoveMemberCommand(id, Force: true), static _ => { });
     }
 }

@@ -124,7 +124,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
         if (RunOf(cell.Key.Workflow)?.Root is not { } root || _unforeseen.Contains(root)) return;
         _writes.Add((node, root, cell.Dot));
-        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough }) GiveUp(root, Excuse.TaskLackedMemory);
+        if (cell is { Key.Kind: CellKind.Status, Status.Detail.Failure.Code: MemoryShares.NotEnough })
+            GiveUp(root, Excuse.TaskLackedMemory);
         var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
         if (isAhead && work.Cluster.Faults.Exists(static fault => fault is WrongClocksFault)) GiveUp(root, Excuse.StampsInFuture);
     }

@@ -26,7 +26,8 @@ internal sealed class GoneStaysGoneChecker(Transcript transcript) : IChecker, IW
         foreach (var job in transcript.Jobs.Where(static job => job.MissingSince is not null))
         {
             if (IsDenied(cluster, job)) _violation ??= $"{job} was not found at {job.MissingSince}";
-            if (job.View?.State == WorkflowState.Succeeded && !transcript.WasSentAgain(job)) _goneSince.TryAdd($"{job.Id}", cluster.Elapsed);
+            if (job.View?.State == WorkflowState.Succeeded && !transcript.WasSentAgain(job))
+                _goneSince.TryAdd($"{job.Id}", cluster.Elapsed);
             else _goneSince.Remove($"{job.Id}");
         }
 
@@ -40,7 +41,8 @@ internal sealed class GoneStaysGoneChecker(Transcript transcript) : IChecker, IW
         _judged = transcript.Calls.Count;
     }
 
-    private static bool Separates(Fault fault) => fault is CutFault or CrashFault or PauseFault or DeployFault or FullDiskFault or WorkerFault
+    private static bool Separates(Fault fault) =>
+        fault is CutFault or CrashFault or PauseFault or DeployFault or FullDiskFault or WorkerFault
         or LeaveFault or WrongClocksFault or SlowLoopFault;
 
     private bool IsDenied(Simulator cluster, Job job) => job.Copies == 2 && cluster.Nodes.Count <= Math.Min(3, cluster.Replicas)

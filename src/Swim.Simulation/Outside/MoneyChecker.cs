@@ -23,7 +23,8 @@ internal sealed class MoneyChecker(Transcript transcript) : IChecker
             from job in transcript.Jobs
             where job is { HasEnded: true, MissingSince: null }
             from charge in charges[$"{job.Id}"]
-            let wrong = Judge(job, charge, refunds[charge.Key].Where(refund => refund.At >= charge.At).DistinctBy(static one => one.Key).Count())
+            let wrong =
+                Judge(job, charge, refunds[charge.Key].Where(refund => refund.At >= charge.At).DistinctBy(static one => one.Key).Count())
             where wrong is not null
             where transcript.DisksLostSince(job.Submitted) == 0 || !cluster.Excuses.Use(Excuse.EffectLostWithDisk, charge.Key)
             select $"{job} is {job.View!.State}, and its charge {charge.Key:x16} at {charge.At.TotalSeconds:0.0} s {wrong}";

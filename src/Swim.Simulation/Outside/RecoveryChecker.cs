@@ -20,7 +20,8 @@ internal sealed class RecoveryChecker(Transcript transcript) : IChecker
     public List<(int Node, string Effect, TimeSpan At)> Probes { get; } = [];
 
     public IEnumerable<SimNode> Unproven(Simulator cluster) =>
-        cluster.Service.Where(node => !node.HasLeft && !Probes.Exists(probe => probe.Node == node.Index && IsOnTime(probe.Effect, probe.At)));
+        cluster.Service.Where(node =>
+            !node.HasLeft && !Probes.Exists(probe => probe.Node == node.Index && IsOnTime(probe.Effect, probe.At)));
 
     public string? FindViolation(Simulator cluster) =>
         Unproven(cluster).Select(static node => $"no new job through n{node.Index} has run on time").FirstOrDefault();

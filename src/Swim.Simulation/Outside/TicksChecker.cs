@@ -44,7 +44,8 @@ internal sealed class TicksChecker(Transcript transcript) : IChecker
         var ran = Ticks().Select(static run => run.Ms).ToHashSet();
         for (var tick = last; tick > saved + skewMs; tick -= PeriodMs)
         {
-            if (!ran.Contains(tick) && !IsExcused(cluster, tick, skewMs)) return $"the tick at {tick - ScheduleLedger.StartMs} ms has not run";
+            if (!ran.Contains(tick) && !IsExcused(cluster, tick, skewMs))
+                return $"the tick at {tick - ScheduleLedger.StartMs} ms has not run";
         }
 
         return null;

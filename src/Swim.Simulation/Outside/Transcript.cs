@@ -85,11 +85,14 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         if (isNewUse) Replaced.Add(job!);
         if (job is not null && !isNewUse) return;
         var sent = isNewUse ? askedAt : _firstSent[submitted.Id];
-        _jobs[submitted.Id] = new Job(submitted.Id, sent) { Acked = submitted.Acked, Copies = CopiesOf(submitted.Acked), ReadAt = cluster.Elapsed };
+        _jobs[submitted.Id] =
+            new Job(submitted.Id, sent) { Acked = submitted.Acked, Copies = CopiesOf(submitted.Acked), ReadAt = cluster.Elapsed };
     }
 
     private int CopiesOf(AckLevel acked) =>
-        acked >= AckLevel.K && cluster.Replicas > 1 && cluster.Service.Count(static node => node is { HasLeft: false, IsAbsent: false }) > 1 ? 2 : 1;
+        acked >= AckLevel.K && cluster.Replicas > 1 && cluster.Service.Count(static node => node is { HasLeft: false, IsAbsent: false }) > 1
+            ? 2
+            : 1;
 
     private void OnRead(Job job, TimeSpan askedAt, Reply reply)
     {

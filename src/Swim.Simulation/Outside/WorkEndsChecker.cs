@@ -5,7 +5,9 @@ using Swim.Simulation.Checkers;
 
 namespace Swim.Simulation.Outside;
 
-/// <summary>Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects.</summary>
+/// <summary>
+/// Acknowledged work is there until it is deleted or expires. It ends, and what was meant to succeed has had its effects.
+/// </summary>
 internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
 {
     // Nodes follow a step of their clocks within this time, unless a fault keeps them from it.
@@ -18,8 +20,9 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     public string? FindViolation(Simulator cluster)
     {
         if (transcript.Jobs.FirstOrDefault(job => job.ReadAt < cluster.HealedAt) is { } unread) return $"{unread} cannot be read";
-        if (transcript.Jobs.Where(static job => job is { HasEnded: false, MissingSince: null }).MinBy(static job => job.Submitted) is { } open)
-            return $"{open} is {open.View?.State}: {string.Join(", ", open.View?.Tasks.Select(static task => $"{task.Id} {task.State}") ?? [])}";
+        if (transcript.Jobs.Where(static job => job is { HasEnded: false, MissingSince: null })
+            .MinBy(static job => job.Submitted) is { } open)
+            return $"{open} is {open.View?.State}: {TasksOf(open)}";
         var effects = transcript.Calls.ToLookup(static call => call.Run);
         return transcript.Replaced.Concat(transcript.Jobs)
             .Select(job => Judge(cluster, job, effects[$"{job.Id}"]) is { } wrong && !MayBeGone(cluster, job) ? $"{job} {wrong}" : null)
@@ -36,7 +39,7 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
         var due = transcript.DocumentOf(job).Effects;
         var done = calls.Where(call => call.At >= job.Submitted).DistinctBy(static call => call.Effect).Count();
         if (due == 0 || (done == due && (!job.HasEnded || job.View!.State == WorkflowState.Succeeded))) return null;
-        var wrong = $"is {job.View?.State} {string.Join(' ', CodesOf(job))} with {done} of {due} effects";
+        var wrong = $"is {job.View?.State} ({TasksOf(job)}) with {done} of {due} effects";
         return job.View?.State == WorkflowState.Succeeded || !MayFail(cluster, job) ? wrong : null;
     }
 
@@ -48,7 +51,8 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     private static bool HasFailedWith(Job job, string code) =>
         job.View?.Tasks.Any(task => $"{task.Failure}".Contains(code, StringComparison.Ordinal)) == true;
 
-    private static IEnumerable<string?> CodesOf(Job job) => job.View?.Tasks.Select(static task => task.Failure?.Code) ?? [];
+    private static string TasksOf(Job job) =>
+        string.Join(", ", job.View?.Tasks.Select(static task => $"{task.Id} {task.State} {task.Failure?.Code}") ?? []);
 
     private bool MayBeGone(Simulator cluster, Job job)
     {

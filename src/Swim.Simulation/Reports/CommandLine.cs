@@ -138,7 +138,8 @@ public sealed record CommandLine
         "--shake" => TryNumber(value, out var shake) && shake <= int.MaxValue ? this with { Cut = Cut with { Shake = (int)shake } } : null,
         "--plant" => MutantHunt.Find(value) is { } bug ? this with { Cut = Cut with { Bug = bug } } : null,
         "--scenario" => WithScenarios(value.Split(',')),
-        "--nodes" => TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes, HasNodes = true } : null,
+        "--nodes" =>
+            TryNumber(value, out var nodes) && nodes is >= 1 and <= 1_000 ? this with { Nodes = (int)nodes, HasNodes = true } : null,
         "--mutants" => this with { Mutants = MutantHunt.All },
         "--mutant" => MutantHunt.Find(value) is { } mutant ? this with { Mutants = [.. Mutants, mutant] } : null,
         "--seed" => TryNumber(value, out var seed) ? this with { First = seed, Last = seed, HasSeeds = true } : null,

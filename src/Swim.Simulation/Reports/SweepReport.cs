@@ -20,7 +20,8 @@ internal static class SweepReport
         var reached = Coverage.All.Where(name => covered.Exists(run => run.Contains(name))).ToList();
         WriteList(to, "never reached", [.. Coverage.All.Except(reached)]);
         foreach (var (at, name) in reached.Index())
-            WriteList(to, $"{name} never met", [.. reached.Take(at).Except(covered.Where(run => run.Contains(name)).SelectMany(static run => run))]);
+            WriteList(to, $"{name} never met",
+                [.. reached.Take(at).Except(covered.Where(run => run.Contains(name)).SelectMany(static run => run))]);
     }
 
     private static void WriteList(TextWriter to, string title, List<string> names)

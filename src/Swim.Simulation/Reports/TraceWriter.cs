@@ -19,7 +19,8 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
         cluster.Timeline.Watch = (_, what) => Write(what.Node, what.Kind.ToString());
         cluster.Notices.Watch = (node, notice) => Write(node, notice.ToString());
         cluster.World.Observers.Add(this);
-        cluster.OnFault = fault => Write(-1, fault is CutFault cut ? $"cut {string.Join(',', cut.From)} to {string.Join(',', cut.To)}" : $"{fault}");
+        cluster.OnFault = fault =>
+            Write(-1, fault is CutFault cut ? $"cut {string.Join(',', cut.From)} to {string.Join(',', cut.To)}" : $"{fault}");
     }
 
     /// <inheritdoc/>
@@ -59,7 +60,8 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
 
     private static string Describe(Reply reply) => reply switch
     {
-        Shown { View: var view } => $"{view.State} [{string.Join(", ", view.Tasks.Select(static task => $"{task.State} {task.Failure?.Code}"))}]",
+        Shown { View: var view } =>
+            $"{view.State} [{string.Join(", ", view.Tasks.Select(static task => $"{task.State} {task.Failure?.Code}"))}]",
         Refused refused => $"{refused.Code}: {refused.Message}",
         _ => $"{reply}",
     };

@@ -107,7 +107,8 @@ public sealed class Workload
 
     /// <summary>Those that were acked and must be there: all but the deleted and those that <see cref="DiskLosses"/> excuses.</summary>
     public IEnumerable<Submission> Acked =>
-        _submissions.Where(submission => submission is { Acked: not null, DeleteAsked: false, IsGone: false } && !_losses.Excuse(submission.Id));
+        _submissions.Where(submission =>
+            submission is { Acked: not null, DeleteAsked: false, IsGone: false } && !_losses.Excuse(submission.Id));
 
     /// <summary>
     /// True when two machines have the submission, or that which answers has never met another member; one that lost its disk so lately that others may not
@@ -175,7 +176,8 @@ public sealed class Workload
     private void ReadEnd(Submission submission, SimNode node, SortedDictionary<WorkflowId, string> waiting) =>
         Read(submission, node, TimeSpan.Zero, reply =>
         {
-            var hasExpired = reply is Refused { Reason: RefusalReason.NotFound } && _cluster.UpNodes.Any(one => one.Replica!.HasTombstone(submission.Id));
+            var hasExpired = reply is Refused { Reason: RefusalReason.NotFound }
+                && _cluster.UpNodes.Any(one => one.Replica!.HasTombstone(submission.Id));
             if (hasExpired || (reply is Shown { View.State: var state } && state.IsTerminal())) waiting.Remove(submission.Id);
             else waiting[submission.Id] = $"n{node.Index} answered about {submission.Id} with {reply}";
             if (reply is Refused { Code: "BUSY" }) After(TimeSpan.FromMilliseconds(300), () => ReadEnd(submission, node, waiting));

@@ -47,7 +47,8 @@ public sealed class EverythingTests
         var spec = new RunSpec(Scenario.Find("restart")!, 2, 0);
         var left = 50;
 
-        var runs = SeedHunt.Run(seed => spec with { Seed = seed, Bug = seed < 9 ? Mutant.None : Mutant.FlushWithoutSync }, 7, () => left-- > 0);
+        var runs =
+            SeedHunt.Run(seed => spec with { Seed = seed, Bug = seed < 9 ? Mutant.None : Mutant.FlushWithoutSync }, 7, () => left-- > 0);
 
         Assert.Equal([(7UL, true), (8UL, true), (9UL, false)], runs.Select(static run => (run.Spec.Seed, run.IsOk)));
     }

@@ -38,7 +38,8 @@ internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameInta
             if (!call.Gossips(rumour.Frame.Bucket) || rumour.Origin == call.Self) continue;
             if (!intake.TryMerge(from, rumour.Frame, () => new GossipCells([rumour]))) continue;
             var isNews = intake.WasNews;
-            if (isNews && !HasSealed(rumour.Frame) && IsTakenWhole(rumour.Frame)) _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
+            if (isNews && !HasSealed(rumour.Frame) && IsTakenWhole(rumour.Frame))
+                _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
             if (isNews || from == rumour.Origin) Acknowledge(rumour);
         }
     }
