@@ -20,4 +20,13 @@ internal sealed partial record Excuse
 
     public static Excuse StampsInFuture { get; } = new(nameof(StampsInFuture), "docs/operations/node.md",
         "new work does not expire, and delays and schedules that began in the future are late");
+
+    public static Excuse RolledBackByHand { get; } = new(nameof(RolledBackByHand), "docs/guide/failures.md",
+        "undoes everything, even after a success");
+
+    public static Excuse RollbackWins { get; } = new(nameof(RollbackWins), "docs/guide/failures.md",
+        "late and so out of order, and SUCCEEDED becomes FAILED");
+
+    public static Excuse UndoSettledByHand { get; } = new(nameof(UndoSettledByHand), "docs/guide/failures.md",
+        "The workflow is FAILED, and cannot be deleted or expire, until the undo is retried with success or waived.");
 }

@@ -67,9 +67,19 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
         }
 
         if (changed.Count > 0 || EndOf(shown) == EndOf(stands)) return null;
+        if (ExcuseOfRollback(shown, stands, cells, mayMerge) is { } excuse && excuses.Use(excuse, stands.Id)) return null;
         if (HasRetryLiftedStop(shown, stands, cells) && excuses.Use(Excuse.RetryChangedAnswer, stands.Id)) return null;
         return hasLostKey && excuses.Use(Excuse.KeyLostToRival, stands.Id) ? null
             : $"{stands.Id} was shown to a client as {EndOf(shown)} and is {EndOf(stands)}, though no task has changed";
+    }
+
+    private static Excuse? ExcuseOfRollback(WorkflowView shown, WorkflowView stands, WorkflowCells cells, bool mayMerge)
+    {
+        var isByHand = cells.Cause == StopCause.RolledBack
+            || cells.OfKind(CellKind.RollbackBegun).Any(static cell => cell.Key.Subkey.B == (ulong)StopCause.RolledBack);
+        if (isByHand) return Excuse.RolledBackByHand;
+        if (shown.Facts?.Rollback is { Failed: > 0 } && stands.Facts?.Rollback is { Failed: 0 }) return Excuse.UndoSettledByHand;
+        return mayMerge && stands.Facts?.Rollback is not null ? Excuse.RollbackWins : null;
     }
 
     // The same cancelled tasks make a workflow CANCELLED after a cancel, and FAILED if it is retried and then times out.

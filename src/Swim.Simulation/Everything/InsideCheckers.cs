@@ -44,7 +44,7 @@ internal static class InsideCheckers
     private static IChecker WithWrongClocks(Simulator cluster, IChecker checker) => checker switch
     {
         HlcMonotoneChecker or NoDotReuseChecker or ContextNeverAheadOfDataChecker or FloorMonotoneChecker or NoLiveLossChecker
-            or SeenOnlyAfterDurableChecker or NoResurrectionChecker =>
+            or SeenOnlyAfterDurableChecker or NoResurrectionChecker or DropsOnlyWhatOwnersHoldChecker =>
             new ExcusedChecker(cluster, checker, Excuse.Restamped, static fault => fault is RestampFault),
         OneMajorityAttemptChecker or OneMajorityWorkerChecker =>
             new ExcusedChecker(cluster, checker, Excuse.ClocksTooFarApart, static fault => fault is WrongClocksFault),
