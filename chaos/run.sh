@@ -4,7 +4,7 @@
 #   chaos/run.sh SCENARIO... [--seconds N] [--seed N] [--timelines FOLDER]
 #   chaos/run.sh --all                    all of those listed below; exits 0 only if each was run and held
 #   chaos/run.sh --compose [SCENARIO...]  the cuts, or those named, between the containers of docker-compose.cluster.yml
-#   chaos/run.sh soak [--minutes N]       a random mix of faults while deletion runs (default 60)
+#   chaos/run.sh soak [--minutes N] [--rounds NAME,...]    all features under one fault after the other (default 60 minutes, all rounds)
 #   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER
 #   chaos/run.sh power-loss --without-sync
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). Below 4, repeated faults have few rounds.
@@ -30,12 +30,13 @@ readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   join-20 clone retry-storm centre)
-PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' TIMELINES='' OLDER='' WITHOUT_SYNC=0 IN_CONTAINERS=0
+PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' ROUNDS='' TIMELINES='' OLDER='' WITHOUT_SYNC=0 IN_CONTAINERS=0
 CHOSEN=() WORK='' NEEDS='' DETECT_MS=-1
 
 usage() {
   sed -n '2,15s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
   echo "SCENARIO: ${PLAIN[*]} ${MIXED[*]}" | fold -sw 140 >&2
+  echo "NAME of a round: ${SOAK_ROUNDS[*]}" | fold -sw 140 >&2
   exit 2
 }
 
@@ -53,6 +54,7 @@ read_value() {
   case "$1" in
     --seconds) PHASE=$2 ;;
     --minutes) MINUTES=$2 ;;
+    --rounds) ROUNDS=$2 ;;
     --seed) SEED=$((10#$2)) ;;
     --timelines) TIMELINES="$(realpath -m -- "$2")" ;;
     --older) OLDER=$2 ;;
@@ -85,7 +87,9 @@ check_options() {
   ((${#CHOSEN[@]} > 0)) || usage
   if [[ ${CHOSEN[*]} == @(upgrade|to-tls) && -z $OLDER || ${CHOSEN[*]} != @(upgrade|to-tls) && -n $OLDER ]]; then usage; fi
   if ((WITHOUT_SYNC)) && [[ ${CHOSEN[*]} != power-loss ]]; then usage; fi
-  if [[ -n $MINUTES && ${CHOSEN[*]} != soak ]]; then usage; fi
+  if [[ -n $MINUTES$ROUNDS && ${CHOSEN[*]} != soak ]]; then usage; fi
+  if [[ -n $ROUNDS ]]; then IFS=, read -ra DECK <<<"$ROUNDS"; fi
+  for scenario in "${DECK[@]}"; do is_among "$scenario" "${SOAK_ROUNDS[@]}" || usage; done
   for scenario in "${CHOSEN[@]}"; do
     if ((IN_CONTAINERS)) && ! is_among "$scenario" "${CUTS[@]}"; then usage; fi
   done

@@ -6,12 +6,14 @@ using Swim.Client;
 //   load SERVERS HISTORY SINK RATE CONSISTENCY plain|mixed    submits until it is told to end
 //   worker SERVERS                           runs the tasks of a mixed load that need a worker
 //   storm SERVERS HISTORY SINK CLIENTS       so many clients repeat one submission
+//   stories SERVERS FOLDER GRACE_S           plays the stories of a soak until it is told to end
+//   survey SERVERS HISTORY                   prints what the cluster shows of each acked workflow
 //   pay SERVERS BANK SECONDS                 submits orders that roll back, and then checks the bank
 //   switch TAP,... SEED MIN_MS MAX_MS PERCENT    delays frames between these devices, and sends so many twice
 //   watch SERVERS                            prints what the nodes notice of each other
 //   detect SERVERS NAME,... STATE SECONDS    how long until each server sees these members in that state
-//   check SERVERS HISTORY SINK SECONDS SCENARIO DETECT_MS PROOF    the scorecard
-//   total CARDS SAMPLES flat|any             one scorecard from those of a soak's rounds
+//   check SERVERS HISTORY SINK SECONDS SCENARIO DETECT_MS PROOF CLOCKS_AHEAD_S    the scorecard
+//   total CARDS SAMPLES PLAYS long|short     one scorecard from those of a soak's rounds
 //   owners SERVERS CARD LOOK...              the scorecard with what `swim log inspect --buckets -o json` said of each node;
 //                                            3: they differ, or a node does not say who they are
 //   timeline TITLE NAME,... HISTORY SINK FAULTS SIGHTINGS    the run as SVG
@@ -27,6 +29,12 @@ switch (args)
     case ["storm", var servers, var history, var sink, var clients]:
         await Storm.RunAsync(Servers(servers), history, sink, Number(clients));
         return 0;
+    case ["stories", var servers, var folder, var grace]:
+        await new Stories(Servers(servers), folder, TimeSpan.FromSeconds(Number(grace))).RunAsync();
+        return 0;
+    case ["survey", var servers, var history]:
+        await Survey.PrintAsync(Servers(servers), History.Read(history));
+        return 0;
     case ["switch", var taps, var seed, var minMs, var maxMs, var percent]:
         using (var ending = new Ending())
         {
@@ -38,8 +46,8 @@ switch (args)
     case ["watch", var servers]:
         await Lookout.RunAsync(Servers(servers));
         return 0;
-    case ["total", var cards, var samples, var growth]:
-        Console.WriteLine(SoakTotal.Of(Scorecard.Read(cards), Growth.Read(samples), growth == "flat").ToJson());
+    case ["total", var cards, var samples, var plays, var length]:
+        Console.WriteLine(SoakTotal.Of(Scorecard.Read(cards), Growth.Read(samples), StoryVerdict.Read(plays), length == "long").ToJson());
         return 0;
     case ["timeline", var title, var names, var history, var sink, var faults, var sightings]:
         Console.Write(Timeline.Draw(title, names.Split(','), History.Read(history), sink, Fault.Read(faults), Sighting.Read(sightings)));
@@ -52,8 +60,11 @@ switch (args)
         var elapsed = await Detection.OfAsync(Servers(servers), names.Split(','), state, patience);
         Console.WriteLine(elapsed is null ? "-1" : ((long)elapsed.Value.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
         return elapsed is null ? 1 : 0;
-    case ["check", var servers, var history, var sink, var seconds, var scenario, var detectMs, var proof]:
-        var checker = new SetChecker(Servers(servers), History.Read(history), sink, TimeSpan.FromSeconds(Number(seconds)));
+    case ["check", var servers, var history, var sink, var seconds, var scenario, var detectMs, var proof, var ahead]:
+        var checker = new SetChecker(Servers(servers), History.Read(history), sink, TimeSpan.FromSeconds(Number(seconds)))
+        {
+            ClocksAheadMs = 1_000L * Number(ahead),
+        };
         var card = await checker.CheckAsync(scenario, scenario.EndsWith("-majority", StringComparison.Ordinal), long.Parse(detectMs, CultureInfo.InvariantCulture));
         Console.WriteLine(card.WithProof(proof).ToJson());
         return card.Ok ? 0 : 1;

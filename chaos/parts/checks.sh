@@ -1,8 +1,13 @@
 # shellcheck shell=bash
 # Sourced by chaos/run.sh: the checks that make the scorecard.
 
+# By so many seconds the clocks of all nodes were set ahead of this machine's.
+CLOCKS_AHEAD=0
+
 # check_load NAME: asks the nodes for all that was acked, and looks into the sink. Prints the scorecard.
-check_load() { chaos check "$(servers "${SERVING[@]}")" "$WORK/history" "$WORK/sink" "$PATIENCE_SECONDS" "$1" "$DETECT_MS" "$WORK/proof"; }
+check_load() {
+  chaos check "$(servers "${SERVING[@]}")" "$WORK/history" "$WORK/sink" "$PATIENCE_SECONDS" "$1" "$DETECT_MS" "$WORK/proof" "$CLOCKS_AHEAD"
+}
 
 # copy_directories FOLDER: the nodes stand still meanwhile.
 copy_directories() {

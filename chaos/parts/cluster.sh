@@ -88,10 +88,10 @@ await_history_files() {
   for name in "${SEALING[@]}"; do until_holds "$name has a history file" has_history "$name"; done
 }
 
-# shuffle: SHUFFLED has all nodes in an order of its own.
+# shuffle WORD...: SHUFFLED has them in an order of its own.
 shuffle() {
   local i j name
-  SHUFFLED=("${NODES[@]}")
+  SHUFFLED=("$@")
   for ((i = ${#SHUFFLED[@]} - 1; i > 0; i--)); do
     j=$((RANDOM % (i + 1))) name="${SHUFFLED[i]}"
     SHUFFLED[i]="${SHUFFLED[j]}" SHUFFLED[j]="$name"

@@ -44,6 +44,9 @@ has_logged() {
   return 1
 }
 
+# times_logged EVENT NODE: in all its lives.
+times_logged() { grep -c "\[$1\]" "$WORK/$2.err" || true; }
+
 # sightings EVENT NODE...: how often a node has told that of one of these, such as Suspected, Died or Refuted.
 sightings() { awk -v what="$1" -v nodes=" ${*:2} " '$3 == what && index(nodes, " " $4 " ") { n++ } END { print n + 0 }' "$WORK/sightings"; }
 

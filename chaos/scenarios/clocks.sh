@@ -60,10 +60,11 @@ prepare_clock_jump() {
   for name in n2 n3; do fake_clock "$name" +0 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_CACHE_DURATION=1; done
 }
 
-fault_clock_jump() {
+# Leaves n2 and n3 with wrong clocks.
+jump_clocks() {
   local name
   fault_begins "n2 +1 h, n3 -1 h"
-  set_clock n2 "+$HOUR"
+  set_clock n2 "+$((HOUR + CLOCKS_AHEAD))"
   set_clock n3 "-$HOUR"
   for name in n2 n3; do until_holds "the clock of $name has jumped" has_jumped "$name"; done
   work_goes_on
@@ -77,6 +78,10 @@ fault_clock_jump() {
   start_member n2
   finds_clock_off n2 -gt $((1000 * (HOUR - 60)))
   work_goes_on
+}
+
+fault_clock_jump() {
+  jump_clocks
   correct_clocks n2 n3
 }
 

@@ -42,7 +42,7 @@ fault_kill_loop() {
   local round kind victims name rounds=$((PHASE < 4 ? 3 : 2 * PHASE)) kinds=(again two all one)
   for ((round = 0; round < rounds; round++)); do
     kind="${kinds[round % 4]}"
-    shuffle
+    shuffle "${NODES[@]}"
     victims=("${SHUFFLED[0]}")
     case "$kind" in two) victims=("${SHUFFLED[@]:0:2}") ;; all) victims=("${SHUFFLED[@]}") ;; esac
     sleep "0.$((RANDOM % 9 + 1))"

@@ -99,7 +99,7 @@ fault_power_loss() {
     # The kernel may have written one of them of its own accord. All of them, where the copies took long: then this was no loss of power.
     if ((gone > 0)); then cuts=$((cuts - 1)); fi
     ((gone > 0 || SECONDS < end)) || { say "no disk ever lost anything"; return 1; }
-    shuffle
+    shuffle "${NODES[@]}"
     for name in "${SHUFFLED[@]}"; do start_member "$name"; done
     for name in "${NODES[@]}"; do wait_member "$name"; done
     fault_ends "all nodes run again"

@@ -1,21 +1,33 @@
 # shellcheck shell=bash disable=SC2034 # Other files of chaos/ read the variables.
-# Sourced by chaos/run.sh: rounds of load, each with a fault chosen at random and with its own check, on one cluster that deletes what
-# has ended within minutes. Memory and disk must not grow.
+# Sourced by chaos/run.sh: rounds of load, each with a fault from a shuffled deck and with its own check, on one cluster that deletes what
+# has ended within minutes. The stories of Swim.Chaos go on through all rounds. Memory and disk must not grow.
 
-readonly SOAK_FAULTS=(kill pause partition-three-way partition-one-way partition-bridged partition-flapping loss-5 loss-20 loss-50 delay
-  thin-link slow-node fsync-fails fsync-slow retry-storm)
+# These may keep running nodes apart, for which the manual promises less.
+readonly SPLITTING=(pause partition-three-way partition-one-way partition-bridged partition-flapping loss-20 loss-50 thin-link retry-storm)
+readonly SOAK_ROUNDS=("${SPLITTING[@]}" kill loss-5 delay slow-node fsync-fails fsync-slow clock-jump clocks-together
+  rollout leave ephemeral remove backup centre)
+DECK=("${SOAK_ROUNDS[@]}")
+readonly GRACE_SECONDS=60 HEAP_MIB=256
 # A round is checked at its end, so the retention has to be longer than any round.
-readonly SOAK_TIMES=(--retention 5m --grace 1m --hint-ttl 45s)
-# No fault restarts these, which would hide a leak.
+readonly SOAK_TIMES=(--retention 5m --grace "${GRACE_SECONDS}s" --hint-ttl 45s)
+# No fault explains these log events: an exception, a loop that stands still, full memory, damaged files, a quarantined workflow.
+readonly ALARMS=(1035 1040 1045 1007 1009 1051 1132)
+# Only the last round restarts these, since a restart would hide a leak.
 readonly LONG_LIVED=(n0 n1)
 # In a shorter soak the cluster still fills during the second quarter, with which the last is compared.
 readonly FLAT_FROM_MINUTES=40 SAMPLE_SECONDS=5
 
-means_soak() { has_firewall && means_delay && means_thin_link && has_tracer; }
+means_soak() { has_firewall && means_delay && means_thin_link && has_tracer && has_faketime; }
 
 prepare_soak() {
-  MINUTES="${MINUTES:-60}"
-  NODE_ARGS+=("${SOAK_TIMES[@]}")
+  MINUTES="${MINUTES:-60}" RATE=3
+  NODE_ARGS+=("${SOAK_TIMES[@]}" --history-after-mib 0)
+  # The guest needs a clock and a place in the network too.
+  local name NODES=("${NODES[@]}" "$GUEST")
+  for name in "${NODES[@]}"; do
+    fake_clock "$name" +0 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_CACHE_DURATION=1
+    NODE_ENV["$name"]+=" DOTNET_GCHeapHardLimit=$(printf '%x' $((HEAP_MIB << 20)))"
+  done
   network_up
 }
 
@@ -41,13 +53,39 @@ sample_until() {
   done
 }
 
+# tell_stories FILE TEXT: the file is replaced whole, since they may read it at any time.
+tell_stories() {
+  echo "$2" >"$WORK/stories/new"
+  mv "$WORK/stories/new" "$WORK/stories/$1"
+}
+
+start_stories() {
+  mkdir "$WORK/stories"
+  tell_stories ahead '0 0'
+  tell_stories split-until 0
+  start_job stories dotnet "$CHAOS" stories "$(servers "${NODES[@]}")" "$WORK/stories" $GRACE_SECONDS >"$WORK/plays"
+}
+
+# The fault of ROUND. A split counts as over when all nodes see each other again.
+soak_fault() {
+  local fault="soak_${ROUND//-/_}"
+  declare -F "$fault" >/dev/null || fault="fault_${ROUND//-/_}"
+  if ! is_among "$ROUND" "${SPLITTING[@]}"; then
+    "$fault"
+    return
+  fi
+  tell_stories split-until "$(date --date tomorrow +%s%3N)"
+  "$fault"
+  all_are_alive
+  tell_stories split-until "$(date +%s%3N)"
+}
+
 # soak_round NAME: adds a line to `cards`. Its history and sink are then moved away, so that the next check has only its own.
 soak_round() {
-  local fault="soak_${1//-/_}"
-  declare -F "$fault" >/dev/null || fault="fault_${1//-/_}"
+  local ROUND="$1"
   DETECT_MS=-1
   : >"$WORK/proof"
-  run_round "$1" "$fault" >"$WORK/card"
+  run_round "$ROUND" soak_fault >"$WORK/card"
   [[ -s $WORK/card ]] || { say "the round has no scorecard"; return 1; }
   tee -a "$WORK/cards" <"$WORK/card" >&2
   cat "$WORK/history" >>"$WORK/earlier/history"
@@ -63,25 +101,56 @@ is_deleted() {
   done
 }
 
-soak() {
-  local first growth=flat rounds=0 end=$((SECONDS + 60 * MINUTES))
-  mkdir -p "$WORK/earlier/sink"
-  start_job samples sample_until "$end" >"$WORK/samples"
-  while ((SECONDS < end)); do
-    rounds=$((rounds + 1))
-    say "round $rounds; $(((end - SECONDS) / 60)) minutes are left"
-    soak_round "${SOAK_FAULTS[RANDOM % ${#SOAK_FAULTS[@]}]}"
+# deal_rounds SECONDS: until that time, and until the whole deck was dealt once.
+deal_rounds() {
+  local rounds hand=()
+  for ((rounds = 0; SECONDS < $1 || rounds < ${#DECK[@]}; rounds++)); do
+    if ((${#hand[@]} == 0)); then
+      shuffle "${DECK[@]}"
+      hand=("${SHUFFLED[@]}")
+    fi
+    say "round $((rounds + 1)), ${hand[0]}; $((SECONDS < $1 ? ($1 - SECONDS) / 60 : 0)) minutes are left"
+    soak_round "${hand[0]}"
+    hand=("${hand[@]:1}")
   done
+}
+
+prove_settings() {
+  local name
+  for name in "${NODES[@]}"; do
+    prove "${name}_heap_mib" $(($(metric "$name" swim_memory_limit_bytes) >> 20)) $HEAP_MIB $HEAP_MIB
+    until_holds "$name reads from history files" metric_is "$name" swim_history_reads_total -gt 0
+  done
+}
+
+has_no_alarms() {
+  local event
+  for event in "${ALARMS[@]}"; do
+    if grep -m 3 "\[$event\]" "$WORK"/*.err >&2; then return 1; fi
+  done
+}
+
+soak() {
+  local first length=long end=$((SECONDS + 60 * MINUTES))
+  mkdir -p "$WORK/earlier/sink"
+  touch "$WORK/earlier/history"
+  start_job samples sample_until "$end" >"$WORK/samples"
+  start_stories
+  deal_rounds "$end"
   await_job samples
+  prove_settings
+  stop_job stories
+  first="$(grep -m 1 -oE '"workflow_id":"[0-9a-f]+' "$WORK/earlier/history" | cut -d '"' -f 4)"
+  until_holds "the first workflow is deleted" is_deleted "$first"
+  say "the first workflow is deleted; n0 has deleted $(metric n0 swim_workflows_collected_total) as their planner"
+  soak_round rollout-rest
   # The timeline is of all rounds.
   rm -r "$WORK/sink"
   mv "$WORK/earlier/history" "$WORK/earlier/sink" "$WORK"
   if ((MINUTES < FLAT_FROM_MINUTES)); then
     say "memory and disk are judged only in a soak of $FLAT_FROM_MINUTES minutes or more"
-    growth=any
+    length=short
   fi
-  chaos total "$WORK/cards" "$WORK/samples" "$growth" | tee "$WORK/card" >&2
-  first="$(grep -m 1 -oE '"workflow_id":"[0-9a-f]+' "$WORK/history" | cut -d '"' -f 4)"
-  until_holds "the first workflow is deleted" is_deleted "$first"
-  say "the first workflow is deleted; n0 has deleted $(metric n0 swim_workflows_collected_total) as their planner"
+  chaos total "$WORK/cards" "$WORK/samples" "$WORK/plays" "$length" | tee "$WORK/card" >&2
+  has_no_alarms
 }

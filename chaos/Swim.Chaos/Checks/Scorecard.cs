@@ -62,6 +62,9 @@ internal sealed record Scores(
     /// <summary>Of memory and disk; null but for a soak.</summary>
     public Dictionary<string, Growth>? Growth { get; init; }
 
+    /// <summary>By the name of the story; null but for a soak.</summary>
+    public Dictionary<string, StoryVerdict>? Stories { get; init; }
+
     /// <summary>What lies on the disks of the owners in the end; null until it was compared.</summary>
     public OwnersVerdict? Owners { get; init; }
 }

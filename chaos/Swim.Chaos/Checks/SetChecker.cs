@@ -15,6 +15,9 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
+    /// <summary>How far the clocks of all nodes were set ahead of this machine's.</summary>
+    public long ClocksAheadMs { get; init; }
+
     public async Task<Scorecard> CheckAsync(string scenario, bool isMajority, long detectMs)
     {
         var acked = history.Where(static operation => operation.WorkflowId is not null).ToLookup(static operation => operation.Tag);
@@ -39,7 +42,8 @@ internal sealed class SetChecker(IReadOnlyList<ServerAddress> servers, IReadOnly
     private async Task<TickVerdict?> ScheduleAsync(List<SwimClient> clients)
     {
         if (history.FirstOrDefault(static operation => Kind.Of(operation.Tag) != Kind.Plain) is not { } mixed) return null;
-        return await new TickCheck(clients, new Ticker(Kind.RunOf(mixed.Tag), sink)).CheckAsync(patience - _watch.Elapsed).ConfigureAwait(false);
+        var ticks = new TickCheck(clients, new Ticker(Kind.RunOf(mixed.Tag), sink), ClocksAheadMs);
+        return await ticks.CheckAsync(patience - _watch.Elapsed).ConfigureAwait(false);
     }
 
     private Scores ScoresOf(string scenario, ILookup<string, Operation> acked, List<End> ends, int mergesDisagreeing, long detectMs)

@@ -3,11 +3,14 @@ namespace Swim.Chaos;
 /// <summary>One scorecard from those of a soak's rounds: the sums of the counts, and the worst of the times.</summary>
 internal static class SoakTotal
 {
-    /// <summary>With <paramref name="mustBeFlat"/>, growth of memory or disk is a failure.</summary>
-    public static Scorecard Of(IReadOnlyList<Scorecard> rounds, Dictionary<string, Growth> growth, bool mustBeFlat)
+    /// <summary>With <paramref name="isLong"/>, growth of memory or disk is a failure, and so is a story that never held.</summary>
+    public static Scorecard Of(
+        IReadOnlyList<Scorecard> rounds, Dictionary<string, Growth> growth, Dictionary<string, StoryVerdict> stories, bool isLong)
     {
-        var isOk = rounds.All(static round => round.Ok) && (!mustBeFlat || growth.Values.All(static one => one.IsFlat));
-        var scores = rounds.Select(static round => round.Scores).Aggregate(Add) with { Growth = growth };
+        var isOk = rounds.All(static round => round.Ok)
+            && stories.Values.All(story => story.Broken == 0 && (!isLong || story.Held > 0))
+            && (!isLong || growth.Values.All(static one => one.IsFlat));
+        var scores = rounds.Select(static round => round.Scores).Aggregate(Add) with { Growth = growth, Stories = stories };
         var faults = rounds.CountBy(static round => round.Scenario).ToDictionary(static one => one.Key, static one => (long)one.Value);
         return new Scorecard("soak", isOk, scores) { Proof = faults };
     }

@@ -20,10 +20,10 @@ internal sealed record TickVerdict(int Ticks, int TicksMissed, int TicksDoubled,
 }
 
 /// <summary>Compares the effects of a schedule's ticks with the calendar, and with the runs that each node lists.</summary>
-internal sealed class TickCheck(IReadOnlyList<SwimClient> clients, Ticker ticker)
+internal sealed class TickCheck(IReadOnlyList<SwimClient> clients, Ticker ticker, long clocksAheadMs)
 {
     // A node finds that its clock is off by half a second only when it next asks the others.
-    private const long EarlyMsMax = 1_000;
+    public const long EarlyMsMax = 1_000;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Looks again while runs may still be under way, for at most <paramref name="patience"/>.</summary>
@@ -51,7 +51,7 @@ internal sealed class TickCheck(IReadOnlyList<SwimClient> clients, Ticker ticker
             taken.Count,
             (int)due - taken.Count,
             taken.Count(static effect => Sink.Keys(effect) > 1),
-            taken.Count(static effect => Sink.TakenAt(effect) < TimeOf(effect) - EarlyMsMax),
+            taken.Count(effect => Sink.TakenAt(effect) + clocksAheadMs < TimeOf(effect) - EarlyMsMax),
             listed.Count(runs => runs != taken.Count));
     }
 

@@ -19,6 +19,8 @@ internal sealed class Callers(IReadOnlyList<ServerAddress> servers, TimeSpan tim
         RoundsMax = 1,
     }))];
 
+    public IReadOnlyList<SwimClient> Clients => _clients;
+
     public int Count => _clients.Count;
 
     /// <summary>Submits to the server with that index, and tells what came of it.</summary>

@@ -15,10 +15,12 @@ internal static class Sink
 
     /// <summary>The fields of a task that has this effect, in YAML of one line. <paramref name="then"/> is added to its script.</summary>
     public static string TaskFields(string effect, string then = "") =>
-        $$"""tool: "shell:exec", retry: { max_attempts: 3, backoff_ms: 100 }, """
-        + $$"""arguments: { argv: [sh, -c, '{{Script}}{{then}}', "{{effect}}"] }""";
+        $$"""tool: "shell:exec", retry: { max_attempts: 3, backoff_ms: 100 }, arguments: {{Arguments(effect, then)}}""";
 
-    /// <summary>The same from a handler.</summary>
+    /// <summary>Only the arguments of such a task.</summary>
+    public static string Arguments(string effect, string then) => $$"""{ argv: [sh, -c, '{{Script}}{{then}}', "{{effect}}"] }""";
+
+    /// <summary>Takes an effect from a handler.</summary>
     public static void Take(string effect, int attempt, string key)
     {
         Directory.CreateDirectory(effect);
