@@ -30,6 +30,7 @@ internal sealed class GarbageCollector(
     private readonly Horizon _horizon = new(call);
     private readonly SortedSet<int> _hastened = [];
     private long _startedMs;
+    private long _lastHorizonMs;
     private long _lastTicks;
     private int _next;
     private bool _lags;
@@ -133,7 +134,9 @@ internal sealed class GarbageCollector(
     private void Watch(HlcTimestamp horizon)
     {
         var grace = call.Settings.Forgetting.Grace;
-        var since = Math.Max(horizon.PhysicalMs, _startedMs - (long)grace.TotalMilliseconds);
+        // After a change of the ring there is no horizon until everybody was heard again, which does not mean that anybody is away.
+        if (horizon != HlcTimestamp.Zero) _lastHorizonMs = horizon.PhysicalMs;
+        var since = Math.Max(_lastHorizonMs, _startedMs - (long)grace.TotalMilliseconds);
         Lag = TimeSpan.FromMilliseconds(call.Now.WallMs - since);
         if (Lag > 2 * grace && !_lags) call.Outbox.Notify(new FloorLagging(Lag));
         _lags = Lag > 2 * grace;

@@ -85,6 +85,20 @@ public sealed class ForgettingTests
         Assert.Equal(3, cluster.Notices.OfType<FloorLagging>().Count());
     }
 
+    [Theory]
+    [InlineData(false, 0, 20)]
+    [InlineData(true, 3, 50)]
+    public void After_a_join_the_lag_counts_from_the_last_horizon(bool isOneDown, int alarms, int lagSeconds)
+    {
+        var cluster = new KernelCluster(4, absent: 1, forgetting: _quick);
+        cluster.RunFor(200_000);
+        if (isOneDown) cluster.Kill(3);
+        cluster.Join(4);
+        cluster.RunFor(30_000);
+        Assert.Equal(alarms, cluster.Notices.OfType<FloorLagging>().Count());
+        Assert.InRange(cluster.Replicas[new NodeId(1)].FloorLag.TotalSeconds, lagSeconds - 1, lagSeconds + 1);
+    }
+
     [Fact]
     public void What_a_split_kept_alone_on_one_side_outlives_any_length_of_it()
     {
