@@ -7,12 +7,12 @@ readonly SPLITTING=(pause partition-three-way partition-one-way partition-bridge
 readonly SOAK_ROUNDS=("${SPLITTING[@]}" kill loss-5 delay slow-node fsync-fails fsync-slow clock-jump clocks-together
   rollout leave ephemeral remove backup centre)
 DECK=("${SOAK_ROUNDS[@]}")
-readonly GRACE_SECONDS=60 HEAP_MIB=256
+readonly RETENTION=5m GRACE_SECONDS=60 HEAP_MIB=256
 # A round is checked at its end, so the retention has to be longer than any round.
-readonly SOAK_TIMES=(--retention 5m --grace "${GRACE_SECONDS}s" --hint-ttl 45s)
+readonly SOAK_TIMES=(--retention "$RETENTION" --grace "${GRACE_SECONDS}s" --hint-ttl 45s)
 # No fault explains these log events: an exception, a loop that stands still, full memory, damaged files, a quarantined workflow.
 readonly ALARMS=(1035 1040 1045 1007 1009 1051 1132)
-# Only the last round restarts these, since a restart would hide a leak.
+# Only the last two rounds restart these, since a restart would hide a leak.
 readonly LONG_LIVED=(n0 n1)
 # In a shorter soak the cluster still fills during the second quarter, with which the last is compared.
 readonly FLAT_FROM_MINUTES=40 SAMPLE_SECONDS=5
@@ -123,6 +123,14 @@ prove_settings() {
   done
 }
 
+# Each owner drops a tombstone in its own time, so their disks can be compared only once nothing expires any more.
+end_deletion() {
+  local name
+  NODE_ARGS=("${NODE_ARGS[@]/#$RETENTION/30m}")
+  soak_round restart-all
+  for name in "${NODES[@]}"; do until_holds "$name has dropped its tombstones" metric_is "$name" swim_tombstones -eq 0; done
+}
+
 has_no_alarms() {
   local event
   for event in "${ALARMS[@]}"; do
@@ -144,6 +152,7 @@ soak() {
   until_holds "the first workflow is deleted" is_deleted "$first"
   say "the first workflow is deleted; n0 has deleted $(metric n0 swim_workflows_collected_total) as their planner"
   soak_round rollout-rest
+  end_deletion
   # The timeline is of all rounds.
   rm -r "$WORK/sink"
   mv "$WORK/earlier/history" "$WORK/earlier/sink" "$WORK"
