@@ -25,7 +25,12 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
     public long SteppedMs(long wallMs, long bootMs) => wallMs - Read(bootMs) is > StepMs and var ahead ? ahead : 0;
 
     /// <summary>Takes over a step forward; one that is gone by now is not followed, nor is any backward.</summary>
-    public void Follow(long wallMs, long bootMs) => _offsetMs += SteppedMs(wallMs, bootMs);
+    public void Follow(long wallMs, long bootMs)
+    {
+        var steppedMs = SteppedMs(wallMs, bootMs);
+        _offsetMs += steppedMs;
+        if (steppedMs > 0) _isSlewing = false;
+    }
 
     /// <summary>How far the wall clock was set back behind them. Once a part of a step is taken back, the rest counts however small.</summary>
     internal long SetBackMs(long wallMs, long bootMs)

@@ -29,4 +29,14 @@ public sealed class PhysicalClockTests
         Assert.Equal(Start + 1_000 + stepped, _clock.Read(6_000));
         Assert.Equal(0, _clock.SteppedMs(Start + 1_000 + ahead, 6_000));
     }
+
+    [Fact]
+    public void A_step_forward_ends_the_slewing()
+    {
+        var clock = new PhysicalClock(100_000, 0);
+        clock.TakeBack(95_000, 0, 1);
+        clock.Follow(105_000, 0);
+        Assert.Equal(105_000, clock.Read(0));
+        Assert.Equal(0, clock.SetBackMs(105_000, 1));
+    }
 }
