@@ -66,6 +66,9 @@ public abstract class ReplicaView
     /// <summary>How far this node's clock is ahead of the others', in milliseconds, behind where negative, while it is off and originates nothing; 0 while it is not.</summary>
     public long ClockOffByMs => Replicator.Clock.OffByMs;
 
+    /// <summary>That time by the others' clocks.</summary>
+    internal Now SharedTime(Now now) => Replicator.Clock.SharedTime(now);
+
     /// <summary>How far this node's latest stamp is ahead of the time, in milliseconds, where that is more than 10 s; else 0.</summary>
     internal long StampsAheadMs => Replicator.Clock.StampsAheadMs;
 

@@ -152,7 +152,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     }
 
     // How long a lease lasts is said by the others' clocks.
-    private Now Shared(Now now) => now with { WallMs = now.WallMs - replica.ClockOffByMs };
+    private Now Shared(Now now) => replica.SharedTime(now);
 
     /// <summary>A timer is due.</summary>
     public void OnTimer(Now now, NodeTimer timer)

@@ -17,6 +17,9 @@ internal sealed partial class ClockMonitor
     private long? _steppedSince;
     private bool _isSlewing;
 
+    // A clock that is off has jumped by so much since OffByMs was measured.
+    private long _unjudgedJumpMs;
+
     private long StepMs => call.Now.SteppedMs - call.Now.SetBackMs;
 
     // A peer agrees if it runs on the new time, or if its own wall clock has made the same step.
@@ -62,6 +65,7 @@ internal sealed partial class ClockMonitor
     private void Jump(Output jump)
     {
         call.Outbox.Add(jump);
+        if (OffByMs != 0) _unjudgedJumpMs = StepMs;
         _steppedSince = null;
         _samples.Clear();
         _askAt = call.Now.Ticks;

@@ -45,7 +45,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
     public bool IsJudged { get; private set; }
 
     /// <summary>The time of the input by the others' clocks. Stamps are judged by it, so merging goes on while this clock is off.</summary>
-    public Now SharedNow => call.Now with { WallMs = call.Now.WallMs - OffByMs };
+    public Now SharedNow => SharedTime(call.Now);
 
     /// <summary>How many members refused what this node wrote, in the last minute, since its stamps were too far ahead of their clocks.</summary>
     public int RefusedBy => _refusedBy.Count;
@@ -61,6 +61,10 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
 
     /// <summary>The members that originate nothing, as they say themselves, with this node where it does not: its clock is off, or its disk full.</summary>
     public IEnumerable<NodeId> Off => AheadMs == 0 && !call.IsDiskFull ? _othersOff.Keys : _othersOff.Keys.Append(call.Self);
+
+    /// <summary>That time by the others' clocks. A jump counts once the host has made it, so that no step is left.</summary>
+    public Now SharedTime(Now now) =>
+        now with { WallMs = now.WallMs - OffByMs - (now is { SteppedMs: 0, SetBackMs: 0 } ? _unjudgedJumpMs : 0) };
 
     /// <summary>The node begins to take part.</summary>
     public void Begin()
@@ -168,6 +172,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         var ahead = -believed[(believed.Count - 1) / 2];
         var was = OffByMs;
         OffByMs = Math.Abs(ahead) > OffMs && !InjectedBugs.Is(Mutant.ClockOffIgnored) ? ahead : 0;
+        if (OffByMs == 0 || StepMs == 0) _unjudgedJumpMs = 0;
         _wasRight |= OffByMs == 0;
         JudgeStamps();
         if ((was == 0) == (OffByMs == 0)) return;

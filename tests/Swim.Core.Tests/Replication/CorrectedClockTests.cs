@@ -105,6 +105,21 @@ public sealed class CorrectedClockTests
         Assert.Equal([true, true, true], Readiness(cluster));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public void A_node_that_has_just_followed_its_corrected_clock_judges_stamps_by_the_right_time(int hours)
+    {
+        var cluster = Started(3);
+        Restart(cluster, hours * Hour, 1);
+        cluster.IsLost = (_, _, message) => message is ClockTell && cluster.AheadMsOf(1) == 0;
+        cluster.SetClocks(TimeSpan.Zero, 1);
+        cluster.RunUntil(() => cluster.AheadMsOf(1) == 0, 3_000);
+        Assert.Equal(WorkflowState.Succeeded, StateOf(cluster, Submit(cluster, Job, door: 2), afterMs: 500, door: 2));
+        Assert.Empty(cluster.Notices.OfType<StampRefused>().ToList());
+        Assert.InRange(cluster.Replicas[new NodeId(1)].SharedTime(new Now(0, cluster.NowMs)).WallMs - cluster.NowMs, -200, 200);
+    }
+
     [Fact]
     public void A_member_whose_stamps_are_refused_is_not_ready_and_all_new_work_has_its_copies()
     {
