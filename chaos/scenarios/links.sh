@@ -102,14 +102,17 @@ packets_held() { on_node n4 tc -s qdisc show dev p | sed -nE 's/.*overlimits ([0
 has_held_packets() { (($(packets_held) >= 100)); }
 
 # In both directions. The load needs more than that.
-# submit_large NODE: a workflow with an input of 64 KB that no compression makes much smaller.
+# submit_large NODE [OPTION...]: a workflow with an input of 64 KB that no compression makes much smaller.
 submit_large() {
   echo "\"$(head -c 48000 /dev/urandom | base64 -w0)\"" >"$WORK/large.json"
   echo 'tasks: [{ id: a, wait_for: { delay: 1s } }]' >"$WORK/large.yaml"
-  swim submit "$WORK/large.yaml" --input "@$WORK/large.json" --server "${NODE_GRPC[$1]}" --timeout 2m
+  swim submit "$WORK/large.yaml" --input "@$WORK/large.json" --server "${NODE_GRPC[$1]}" --timeout 2m "${@:2}"
 }
 
-fault_thin_link() {
+fault_thin_link() { through_thin_link submit_large n4; }
+
+# through_thin_link COMMAND...
+through_thin_link() {
   local thin=(root tbf rate "$THIN_RATE" burst 4kb latency 400ms)
   fault_begins "the link of n4 carries $THIN_RATE/s"
   on_node n4 tc qdisc add dev p "${thin[@]}"
@@ -117,7 +120,7 @@ fault_thin_link() {
   work_goes_on
   until_holds "packets wait for the link" has_held_packets
   prove packets_held "$(packets_held)"
-  submit_large n4
+  "$@"
   on_node n4 tc qdisc delete dev p root
   tc qdisc delete dev "${NETWORK}p4" root
   fault_ends "the link is wide again"

@@ -42,6 +42,21 @@ soak_partition_flapping() {
   prove packets_dropped "$DROPPED"
 }
 
+# try_large KEY: the values of the stories may fill the link for longer than a call waits. Such a call ends with exit code 3 or 4.
+try_large() {
+  local status=0
+  submit_large n4 --key "$1" || status=$?
+  note large_unanswered $((status != 0))
+  is_among "$status" 0 3 4
+}
+
+soak_thin_link() {
+  local id key="thin-$SECONDS"
+  through_thin_link try_large "$key"
+  id="$(until_holds "n4 takes the large workflow" ask n4 submit "$WORK/large.yaml" --input "@$WORK/large.json" --key "$key")"
+  succeeds n4 "$id" >/dev/null
+}
+
 # sample_until SECONDS: prints lines NAME KIB.
 sample_until() {
   local name
