@@ -35,12 +35,17 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
             var owner = work.Cluster.Owners.Of(shown.Key).FirstOrDefault(static node => node.IsUp)?.Replica;
             if (owner?.Peek(shown.Key) is not { } stands) continue;
             var cells = owner.Find(shown.Key)!;
-            var change = shown.Select(view => Compare(view, stands, cells, mayMerge)).FirstOrDefault(static wrong => wrong is not null);
+            var change = shown.Select(view => Compare(view, stands, cells, mayMerge) is { } wrong && !MayBeLost(view) ? wrong : null)
+                .FirstOrDefault(static wrong => wrong is not null);
             if (change is not null) return change;
         }
 
         return null;
     }
+
+    private bool MayBeLost(WorkflowView shown) => shown.Durable < AckLevel.K
+        && work.Cluster.Faults.Exists(static fault => fault is WipeFault or RestoreFault or DecayFault or LoseMachineFault or LosePodFault)
+        && work.Cluster.Excuses.Use(Excuse.EffectLostWithDisk, shown.Id);
 
     // A node that is frozen for long is taken for dead, and its tasks run again. That changes nothing where they give the same each time.
     private bool Divides(Fault fault) => fault switch
