@@ -65,7 +65,8 @@ internal static class FlowScenarios
 
         // Longer than the run, and so short that the collector comes round to the children of what was deleted.
         Forgetting = new() { Retention = 500 * Second, Grace = 200 * Second, HintTtl = 180 * Second },
-        Checkers = static work => Promises.OfFlow(work!, [.. Promises.All(work), new NoResurrectionChecker()]),
+        Checkers = static work =>
+            Promises.OfFlow(work!, [.. Promises.All(work), new NoResurrectionChecker(), new TrafficEndsChecker(work!.Cluster)]),
     };
 
     // Clients read often, so that they see the ends of each side. A lost attempt with 'at_most_once' is awaited for a minute.

@@ -1,6 +1,5 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
-using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Schedules;
 using Swim.Simulation.Workloads;
