@@ -9,12 +9,12 @@ internal sealed class RestoredCluster : IObserver
 {
     private const long MemoryBytes = 1L << 30;
 
-    /// <summary>It has the clock and the history settings of the <paramref name="old"/> one, and the default retention.</summary>
+    /// <summary>It has the clock and the settings of the <paramref name="old"/> one.</summary>
     public RestoredCluster(Simulator old, byte[] file, int nodes, long batchBytes)
     {
         var prng = old.Draw("restore");
         Simulator = new Simulator(prng.NextUInt64(), nodes);
-        (Simulator.World.Sealing, Simulator.World.Forgetting, Simulator.World.HasLongTurns) = (old.World.Sealing ?? new(), new(), true);
+        (Simulator.World.Sealing, Simulator.World.Forgetting, Simulator.World.HasLongTurns) = (old.World.Sealing ?? new(), old.World.Forgetting, true);
         Simulator.World.Observers.Add(this);
         Simulator.Timeline.RunUntil(old.Timeline.Ticks);
         Simulator.StepClocks(old.Stepped);

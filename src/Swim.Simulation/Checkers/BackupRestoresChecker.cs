@@ -74,6 +74,8 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var prng = old.Draw("restored cluster");
         var restored = new RestoredCluster(old, backup.File, 2 + prng.Next(4), prng.Chance(300) ? 64 << 20 : 1 + prng.Next(30_000));
         var cluster = restored.Simulator;
+        // Nothing is to expire before it has been judged.
+        cluster.World.Forgetting = new();
         // The second pass goes by timestamps. With wrong clocks, only what the manual promises is left.
         var promisedTicks = old.Faults.Exists(static fault => fault is WrongClocksFault or ClockStepFault)
             ? backup.BegunTicks
