@@ -49,15 +49,17 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
     public void WriteChild(WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
-        DropOutlivedTombstone(id, lineage);
         var value = parent with { Key = "", Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
         Write(new CellKey(id, CellKind.Lineage, default), lineage);
         Write(new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(Blob.Of(default)));
         Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
     }
 
-    // A key becomes free with the tombstone of its workflow. Those of the children are written later, and may still be here.
-    private void DropOutlivedTombstone(WorkflowId child, byte[] lineage)
+    /// <summary>
+    /// A key becomes free with the tombstone of its workflow. Those of the children are written later, and may still be here. This may end
+    /// the open record, so it comes before <see cref="WriteChild"/> and before any cell that names the child.
+    /// </summary>
+    public void DropOutlivedTombstone(WorkflowId child, byte[] lineage)
     {
         if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
         // A replay reads the pack first, so it has to be told that a tombstone there no longer counts.
