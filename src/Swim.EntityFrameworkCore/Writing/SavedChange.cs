@@ -10,7 +10,7 @@ internal sealed class SavedChange(EntityEntry entry)
     private readonly EntityState _kind = entry.State;
 
     private readonly (IProperty Property, object? Value)[] _replaced =
-        [.. entry.Properties.Where(static one => one.IsModified).Select(static one => (one.Metadata, one.OriginalValue))];
+        [.. entry.Properties.Where(ReplacesKnownValue).Select(static one => (one.Metadata, one.OriginalValue))];
 
     /// <summary>Picks one of the changes that a context is about to save.</summary>
     public static SavedChange? Next(DbContext db) =>
@@ -23,4 +23,9 @@ internal sealed class SavedChange(EntityEntry entry)
         if (entry.GetDatabaseValues() is not { } stored) return _kind == EntityState.Deleted;
         return _kind == EntityState.Added || _replaced.Any(old => !old.Property.GetValueComparer().Equals(old.Value, stored[old.Property]));
     }
+
+    // Entities that announce their changes keep no original values, and EF Core throws if asked. Update() takes the new ones for them.
+    private static bool ReplacesKnownValue(PropertyEntry property) => property.IsModified
+        && property.EntityEntry.Metadata.GetChangeTrackingStrategy() != ChangeTrackingStrategy.ChangingAndChangedNotifications
+        && !property.Metadata.GetValueComparer().Equals(property.OriginalValue, property.CurrentValue);
 }
