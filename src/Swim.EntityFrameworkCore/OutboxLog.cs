@@ -25,7 +25,7 @@ internal static partial class OutboxLog
         "The database of {Context} has READ_COMMITTED_SNAPSHOT off, so one open transaction with a job blocks every relay. Turn it on")]
     public static partial void ReadersWait(ILogger log, string context);
 
-    [LoggerMessage(2036, LogLevel.Warning, "{Context} saves {Name} with the entities that were unsaved beside it, although earlier changes "
-        + "of their transaction were rolled back. If the job is for those, call ChangeTracker.Clear() after the rollback")]
+    [LoggerMessage(2036, LogLevel.Warning, "{Context} saves {Name}, although earlier changes of its transaction may have been rolled back. "
+        + "If the job is for those, call ChangeTracker.Clear() after the rollback")]
     public static partial void PartlyRolledBack(ILogger log, string name, string context);
 }

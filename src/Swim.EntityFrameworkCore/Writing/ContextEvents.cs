@@ -13,7 +13,7 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     private static readonly Dictionary<string, Action<object>> ByName = new()
     {
         [CoreEventId.SaveChangesStarting.Name!] = static data => OnSaving(((DbContextEventData)data).Context!),
-        [CoreEventId.SaveChangesFailed.Name!] = static data => TransactionState.Of(((DbContextEventData)data).Context!)?.FirstChange = null,
+        [CoreEventId.SaveChangesFailed.Name!] = static data => TransactionState.Of(((DbContextEventData)data).Context!)?.HasFailed = true,
         [CoreEventId.SaveChangesCompleted.Name!] = static data => OnSaved((SaveChangesCompletedEventData)data),
         [RelationalEventId.CommandExecuted.Name!] = static data => OnExecuted((CommandExecutedEventData)data),
         [RelationalEventId.TransactionStarted.Name!] = static data => OnBegun((TransactionEventData)data),

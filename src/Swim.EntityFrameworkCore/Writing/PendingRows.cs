@@ -83,7 +83,7 @@ internal sealed class PendingRows(DbContext db)
             var isRepeated = pending.Strategy is not null && pending.Strategy == ExecutionStrategy.Current;
             if (!isRepeated) pending.RestsOn?.Verify(db);
             if (pending.RestsOn is not { IsRolledBack: true }) continue;
-            if (savesCompanions && !isRepeated)
+            if ((savesCompanions || pending.RestsOn.IsInDoubt) && !isRepeated)
             {
                 OutboxLog.PartlyRolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
                 continue;

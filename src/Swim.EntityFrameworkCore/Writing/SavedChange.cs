@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -16,12 +17,21 @@ internal sealed class SavedChange(EntityEntry entry)
     public static SavedChange? Next(DbContext db) =>
         PendingRows.UnsavedEntities(db).FirstOrDefault(static one => !one.Metadata.IsOwned()) is { } first ? new SavedChange(first) : null;
 
-    /// <summary>Asks the database. A change of another context is not looked for, since that context may be in use or disposed.</summary>
-    public bool IsStored(DbContext db)
+    /// <summary>Asks the database. Null where that cannot tell, or the change is of another context, which may be in use.</summary>
+    public bool? IsStored(DbContext db)
     {
-        if (entry.Context != db) return false;
-        if (entry.GetDatabaseValues() is not { } stored) return _kind == EntityState.Deleted;
-        return _kind == EntityState.Added || _replaced.Any(old => !old.Property.GetValueComparer().Equals(old.Value, stored[old.Property]));
+        if (entry.Context != db || (_kind == EntityState.Modified && _replaced.Length == 0)) return null;
+        try
+        {
+            if (entry.GetDatabaseValues() is not { } stored) return _kind == EntityState.Deleted;
+            return _kind == EntityState.Added
+                || _replaced.Any(old => !old.Property.GetValueComparer().Equals(old.Value, stored[old.Property]));
+        }
+        catch (Exception failure) when (failure is DbException or InvalidOperationException)
+        {
+            // The application has not asked for this query, so its save must not fail for it.
+            return null;
+        }
     }
 
     // Entities that announce their changes keep no original values, and EF Core throws if asked. Update() takes the new ones for them.

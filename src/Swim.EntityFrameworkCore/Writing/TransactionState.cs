@@ -25,8 +25,14 @@ internal sealed class TransactionState
 
     public bool IsRolledBack => _isRolledBack;
 
-    /// <summary>The first change that was saved in it. It is null again once a failure or a rollback has been seen.</summary>
+    /// <summary>The first change that was saved in it, until the database has been asked about that.</summary>
     public SavedChange? FirstChange { get; set; }
+
+    /// <summary>True once a save has failed in it.</summary>
+    public bool HasFailed { get; set; }
+
+    /// <summary>True where it looks rolled back, but may have been committed through ADO.NET.</summary>
+    public bool IsInDoubt { get; private set; }
 
     /// <summary>True where EF Core will tell how it ends. It does not for a transaction that ADO.NET has begun.</summary>
     public bool IsFollowed { get; private init; }
@@ -59,16 +65,18 @@ internal sealed class TransactionState
         }
 
         Open.Remove(transaction);
-        if (isCommitted is not null) state.FirstChange = null;
+        state.IsInDoubt = isCommitted is null;
         state.End(isCommitted == true);
     }
 
     /// <summary>Finds out, once, whether a transaction that looks rolled back was committed through ADO.NET.</summary>
     public void Verify(DbContext db)
     {
-        if (!_isRolledBack || FirstChange is null) return;
-        _isRolledBack = !FirstChange.IsStored(db);
+        if (!IsInDoubt) return;
+        var isStored = HasFailed ? false : FirstChange?.IsStored(db);
         FirstChange = null;
+        IsInDoubt = isStored is null;
+        _isRolledBack = isStored != true;
     }
 
     private static Transaction? AmbientOf(DbContext db)

@@ -151,6 +151,25 @@ public sealed class RollbackRowTests(Databases databases)
         }
     }
 
+    [Fact]
+    public async Task A_row_stays_where_the_database_cannot_tell_how_its_transaction_ended()
+    {
+        await using var db = await OpenAsync(Databases.Sqlite);
+        var order = db.Add(new Order()).Entity;
+        await db.SaveChangesAsync();
+
+        await using (var transaction = await db.Database.BeginTransactionAsync())
+        {
+            db.Update(order);
+            await db.SaveChangesAsync();
+            db.Enqueue<Shipping>(s => s.ShipAsync(order.Id, default!));
+            await transaction.GetDbTransaction().CommitAsync();
+        }
+
+        await db.SaveChangesAsync();
+        await AssertOneOrderWithItsRowAsync(db);
+    }
+
     private static Task InTransactionAsync(ShopDb db, Func<Task> work) => new Retrying(db).ExecuteAsync(async () =>
     {
         await using var transaction = await db.Database.BeginTransactionAsync();
