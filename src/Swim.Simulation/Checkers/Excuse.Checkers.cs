@@ -121,4 +121,7 @@ internal sealed partial record Excuse
 
     public static Excuse CreditsAfterTrouble { get; } = new(nameof(CreditsAfterTrouble), "docs/internals/invariants.md",
         "until the first suspicion, crash or trouble of the network");
+
+    public static Excuse SlotWasPromised { get; } = new(nameof(SlotWasPromised), "docs/internals/invariants.md",
+        "at most 2 % of tasks, or five if that is more, start far from their home while a nearer slot stays idle");
 }

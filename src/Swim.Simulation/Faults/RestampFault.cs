@@ -1,4 +1,6 @@
 using Swim.Core.Backups;
+using Swim.Core.Storage;
+using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Faults;
 
@@ -13,8 +15,20 @@ internal sealed record RestampFault : Fault
         {
             node.Crash(losesPower: false);
             cluster.StartNode(node.Index, TimeSpan.FromSeconds(1));
+            Restamp(cluster, node);
+        }
+    }
+
+    private static void Restamp(Simulator cluster, SimNode node)
+    {
+        try
+        {
             new Restamping(node.Disk, node.Id, MemoryBytes).Run(cluster.TrueMs);
             node.CopyPacksFromDisk();
+        }
+        catch (CorruptLogException) when (cluster.Faults.Exists(static fault => fault is RotFault or DecayFault))
+        {
+            // The node has to copy what is damaged from the others first. It then asks for restamping again.
         }
     }
 }

@@ -10,6 +10,8 @@ namespace Swim.Simulation.Outside;
 /// <summary>An order that has succeeded keeps its money. Of any other, each charge is refunded once, or is shown as not undone.</summary>
 internal sealed class MoneyChecker(Transcript transcript) : IChecker
 {
+    private const string Twice = "was refunded twice";
+
     public string Name => "MoneyBalances";
 
     public bool IsEventual => true;
@@ -26,7 +28,8 @@ internal sealed class MoneyChecker(Transcript transcript) : IChecker
             let wrong =
                 Judge(job, charge, refunds[charge.Key].Where(refund => refund.At >= charge.At).DistinctBy(static one => one.Key).Count())
             where wrong is not null
-            where transcript.DisksLostSince(job.Submitted) == 0 || !cluster.Excuses.Use(Excuse.EffectLostWithDisk, charge.Key)
+            where wrong == Twice || transcript.DisksLostSince(job.Submitted) == 0
+                || !cluster.Excuses.Use(Excuse.EffectLostWithDisk, charge.Key)
             select $"{job} is {job.View!.State}, and its charge {charge.Key:x16} at {charge.At.TotalSeconds:0.0} s {wrong}";
         return violations.FirstOrDefault();
     }
@@ -36,7 +39,7 @@ internal sealed class MoneyChecker(Transcript transcript) : IChecker
     private string? Judge(Job job, HandlerCall charge, int refunds)
     {
         var shown = job.View!.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == charge.Key)?.Standing;
-        if (refunds > 1) return "was refunded twice";
+        if (refunds > 1) return Twice;
         if (refunds == 1) return shown is null ? "was refunded, which it does not show" : null;
         if (shown == EffectStanding.Failed && charge.Effect is not null) return "has a failed undo, although its handler never fails";
         if (shown is not null) return shown == EffectStanding.Undone ? "is shown as undone, but was not refunded" : null;

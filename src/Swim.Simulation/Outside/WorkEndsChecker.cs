@@ -37,7 +37,10 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
             return $"is not found since {gone.TotalSeconds:0.0} s";
 
         var due = transcript.DocumentOf(job).Effects;
-        var done = calls.Where(call => call.At >= job.Submitted).DistinctBy(static call => call.Effect).Count();
+        var next =
+            transcript.Replaced.Append(transcript.Find(job.Id)!).FirstOrDefault(use => use.Id == job.Id && use.Submitted > job.Submitted);
+        var done = calls.Where(call => call.At >= job.Submitted && (next is null || call.At < next.Submitted))
+            .DistinctBy(static call => call.Effect).Count();
         if (due == 0 || (done == due && (!job.HasEnded || job.View!.State == WorkflowState.Succeeded))) return null;
         var wrong = $"is {job.View?.State} ({TasksOf(job)}) with {done} of {due} effects";
         return job.View?.State == WorkflowState.Succeeded || !MayFail(cluster, job) ? wrong : null;
