@@ -18,8 +18,12 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(3);
 
+    // A node that could not be restamped gets this time to mend its files.
+    private static readonly TimeSpan RestampPause = TimeSpan.FromSeconds(45);
+
     private readonly Caller _caller = new(work.Cluster, "operators");
     private bool _wasSetBack;
+    private TimeSpan _nextRestamp;
     private int _requests;
 
     private Simulator Cluster => work.Cluster;
@@ -70,6 +74,8 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
 
     private void Restamp()
     {
+        if (Cluster.Elapsed < _nextRestamp) return;
+        _nextRestamp = Cluster.Elapsed + RestampPause;
         _wasSetBack = false;
         Cluster.Inflict(new RestampFault());
     }
