@@ -53,6 +53,9 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
             limit.CancelAfter(timeout);
             var options = await setUp(limit.Token).ConfigureAwait(false);
+            // A command that follows keeps the usual limit of a call, by which it notices that its node hangs.
+            if (patience != Timeout.InfiniteTimeSpan && connection.Timeout(parsed) > options.CallTimeout)
+                options = options with { CallTimeout = timeout < SwimClientOptions.TimeMax ? timeout : SwimClientOptions.TimeMax };
             using var client = new SwimClient(options);
             var run = new CommandRun(client, options, terminal, isJson, connection.SameServers(parsed));
             try

@@ -28,6 +28,17 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Equal(("name: x", "yaml", "k1", AckLevel.All, "n", "{\"a\":1}"), (request.Document, request.Format, request.IdempotencyKey, request.Ack, request.Namespace, request.InputJson));
     }
 
+    [Theory]
+    [InlineData("10m", 5, 11)]
+    [InlineData("7d", 1_000, 10_200)]
+    public async Task A_long_timeout_is_also_that_of_the_call(string timeout, int leastMinutes, int mostMinutes)
+    {
+        var left = TimeSpan.Zero;
+        _node.Answers.Before = context => left = context.Deadline - DateTime.UtcNow;
+        Assert.Equal(0, (await CliRun.OfAsync("x", "submit", "-", "-s", Server, "--timeout", timeout)).ExitCode);
+        Assert.InRange(left.TotalMinutes, leastMinutes, mostMinutes);
+    }
+
     [Fact]
     public async Task An_input_may_be_the_name_of_a_file_with_it()
     {
