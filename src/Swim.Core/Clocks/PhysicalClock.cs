@@ -47,6 +47,13 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
         _isSlewing = behindMs > mostMs;
     }
 
+    /// <summary>Moves forward until it is so far ahead of the wall clock, which then counts as the rest of a step back.</summary>
+    internal void JoinSlew(long wallMs, long bootMs, long aheadMs)
+    {
+        _offsetMs = Math.Max(_offsetMs, wallMs + aheadMs - bootMs);
+        _isSlewing = true;
+    }
+
     /// <summary>The time of an input, with the step that was not followed.</summary>
     internal Now NowAt(long ticks, long wallMs, long bootMs) =>
         new(ticks, Read(bootMs)) { SteppedMs = SteppedMs(wallMs, bootMs), SetBackMs = SetBackMs(wallMs, bootMs) };

@@ -36,6 +36,8 @@ internal sealed partial class ClockMonitor
     // What was asked before the step is as good: offsets are against the clock that did not follow.
     private void FollowStep()
     {
+        if (TryJoinSlew()) return;
+
         if (StepMs == 0)
         {
             _steppedSince = null;
@@ -55,11 +57,36 @@ internal sealed partial class ClockMonitor
         else if (isAlone || IsStepAgreed) Jump(new FollowClockStep());
     }
 
-    // A node that originates nothing can jump to the time of the others. Any other would leave its own stamps in the future.
+    // A node that starts while the others slew has the right time, but would be off until they have reached it.
+    private bool TryJoinSlew()
+    {
+        if (OffByMs is >= 0 or < -HybridLogicalClock.HoldAheadMs || StepMs > 0) return false;
+        if (!MostSay(sample => sample is { IsRight: true, StepMs: < 0 } && IsNearStep(sample.OffsetMs + sample.StepMs))) return false;
+
+        call.Outbox.Add(new JoinSlew(call.Now.SetBackMs - OffByMs));
+        _samples.Clear();
+        Judge();
+        return true;
+    }
+
+    // Slewing keeps the stamps from lying in the future. That is of no use where the others hold them back already.
     private void FollowBack(bool isOnlyMember)
     {
-        if (AheadMs > 0 && MostSay(sample => IsNearStep(sample.OffsetMs))) Jump(new TakeClockBack(long.MaxValue));
+        var isCorrected = AheadMs > 0 && MostSay(sample => IsNearStep(sample.OffsetMs));
+        var isCorrectedAlone = OffByMs > 0 && _samples.Count == 0 && IsNearStep(-OffByMs);
+        var isLeftAhead = IsStepAgreed && MostSay(static sample => sample is { IsRight: true, OffsetMs: < -OffMs, StepMs: <= 0 });
+        if (isCorrected || isCorrectedAlone || isLeftAhead) Jump(new TakeClockBack(long.MaxValue));
         else if (isOnlyMember || (IsStepAgreed && MostSay(static sample => sample.OffsetMs <= SlewLeadMs))) Slew();
+    }
+
+    // No answer comes that could end the verdict. It stands until the clock has made up the difference, or the last other member is gone.
+    private void JudgeAlone()
+    {
+        if (OffByMs == 0 || call.Placement.LivePeers.Any()) return;
+        if (call.Placement.OtherHolders.Any() && (StepMs != 0 || Math.Abs(OffByMs + _unjudgedJumpMs) > OffMs)) return;
+
+        _samples.Clear();
+        Judge();
     }
 
     private void Jump(Output jump)
@@ -84,6 +111,9 @@ public sealed record FollowClockStep : Output;
 
 /// <summary>The wall clock's step back is right: the host's <see cref="PhysicalClock"/> is to follow up to so much of it.</summary>
 internal sealed record TakeClockBack(long MostMs) : Output;
+
+/// <summary>The others still slew: the host's <see cref="PhysicalClock"/> is to be as far ahead of the wall clock as theirs.</summary>
+internal sealed record JoinSlew(long AheadMs) : Output;
 
 /// <summary>The wall clock was set back by so much, and this node's time runs slower until they agree.</summary>
 internal sealed record ClockWasSetBack(long ByMs) : Notice;

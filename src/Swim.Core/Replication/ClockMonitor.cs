@@ -128,6 +128,7 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
         Expire(_refusedBy);
         if (!IsJudged && call.Now.Ticks >= _judgeBy) Judge();
         FollowStep();
+        JudgeAlone();
         if (IsJudged) JudgeStamps();
         if (call.Now.Ticks >= _askAt)
         {

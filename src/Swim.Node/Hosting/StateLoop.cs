@@ -491,6 +491,9 @@ internal sealed class StateLoop : IDisposable
             case TakeClockBack back:
                 HostClock.TakeBack(back.MostMs);
                 break;
+            case JoinSlew slew:
+                HostClock.JoinSlew(slew.AheadMs);
+                break;
             case FollowClockStep:
                 HostClock.FollowStep();
                 break;

@@ -34,6 +34,13 @@ internal static class HostClock
         lock (Gate) Physical.TakeBack(wall, boot, mostMs);
     }
 
+    /// <inheritdoc cref="PhysicalClock.JoinSlew"/>
+    public static void JoinSlew(long aheadMs)
+    {
+        var (wall, boot) = (WallMs, BootMs);
+        lock (Gate) Physical.JoinSlew(wall, boot, aheadMs);
+    }
+
     /// <summary>Milliseconds since the machine started, those it slept included, which .NET's own clocks leave out.</summary>
     internal static long BootMs => HostPlatform.Current.BootMs;
 

@@ -28,6 +28,9 @@ internal sealed class NodeClock(Timeline timeline, MachineClock machine, long or
     /// <summary>Follows up to so much of a step back.</summary>
     public void TakeBack(long mostMs) => _physical.TakeBack(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), mostMs);
 
+    /// <inheritdoc cref="PhysicalClock.JoinSlew"/>
+    public void JoinSlew(long aheadMs) => _physical.JoinSlew(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), aheadMs);
+
     /// <summary>The virtual time at which the monotonic clock shows <paramref name="ticks"/>.</summary>
     public long ToVirtual(long ticks) => ticks - originTicks;
 }

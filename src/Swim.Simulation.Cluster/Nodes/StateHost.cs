@@ -248,6 +248,9 @@ internal sealed class StateHost
             case TakeClockBack back:
                 _clock.TakeBack(back.MostMs);
                 break;
+            case JoinSlew slew:
+                _clock.JoinSlew(slew.AheadMs);
+                break;
             case FollowClockStep:
                 _clock.FollowStep();
                 break;

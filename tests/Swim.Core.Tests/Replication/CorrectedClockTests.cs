@@ -66,6 +66,60 @@ public sealed class CorrectedClockTests
     }
 
     [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_node_that_starts_while_the_others_slew_slews_with_them(int nodes)
+    {
+        var cluster = Started(nodes);
+        cluster.SetClocks(TimeSpan.FromSeconds(2), All(nodes));
+        cluster.RunFor(5_000);
+        cluster.SetClocks(TimeSpan.Zero, All(nodes));
+        cluster.RunFor(5_000);
+
+        Restart(cluster, TimeSpan.Zero, 1);
+
+        Assert.DoesNotContain(false, Readiness(cluster));
+        Assert.All(All(nodes), node => Assert.InRange(cluster.AheadMsOf(node), 1_800, 2_000));
+        cluster.RunFor(220_000);
+        Assert.All(All(nodes), node => Assert.Equal(0, cluster.AheadMsOf(node)));
+    }
+
+    [Fact]
+    public void One_of_two_that_started_alone_with_a_fast_clock_follows_its_correction_within_seconds()
+    {
+        var cluster = Started(2);
+        cluster.Cut(1);
+        Restart(cluster, TimeSpan.FromSeconds(6), 1);
+        cluster.Heal();
+        cluster.RunFor(6_000);
+        Assert.Equal(6_000, cluster.AheadMsOf(1));
+
+        cluster.SetClocks(TimeSpan.Zero, 1);
+        cluster.RunFor(3_000);
+
+        Assert.Equal([0, 0], All(2).Select(cluster.AheadMsOf));
+        Assert.Equal(WorkflowState.Succeeded, StateOf(cluster, Submit(cluster, Job), 8_000));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(-1)]
+    public void A_node_that_is_off_and_left_alone_is_ready_once_its_clock_is_corrected(int hours)
+    {
+        var cluster = Started(2);
+        Restart(cluster, hours * Hour, 1);
+        cluster.Kill(2);
+        cluster.RunFor(30_000);
+        Assert.False(Readiness(cluster)[0]);
+
+        cluster.SetClocks(TimeSpan.Zero, 1);
+        cluster.RunFor(12_000);
+
+        Assert.Equal(0, cluster.AheadMsOf(1));
+        Assert.Equal(WorkflowState.Succeeded, StateOf(cluster, Submit(cluster, Job), 2_000));
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(-1)]
     public void The_step_of_one_clock_of_three_is_not_followed(int hours)
