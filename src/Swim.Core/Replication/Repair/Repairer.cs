@@ -386,12 +386,20 @@ internal sealed class Repairer(
         // The digests to come will name it.
         if (!exchange.Started || exchange.Pending.ContainsKey(repair.Bucket)) return;
         if (repair.IsWhole || !exchange.Queue.ContainsKey(repair.Bucket)) exchange.Queue[repair.Bucket] = repair;
-        Continue(peer, exchange);
+
+        // Further work is no sign of life. Otherwise a peer that keeps asking for a mend would keep a stalled exchange from its timeout.
+        if (exchange.AskedCount == 0) exchange.ProgressTicks = call.Now.Ticks;
+        AskQueued(peer, exchange);
     }
 
     private void Continue(NodeId peer, RepairExchange exchange)
     {
         exchange.ProgressTicks = call.Now.Ticks;
+        AskQueued(peer, exchange);
+    }
+
+    private void AskQueued(NodeId peer, RepairExchange exchange)
+    {
         while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && _pace.MayBegin(exchange))
         {
             // Where each asks the other they begin at both ends: what one has dealt with the other need not ask for.
