@@ -441,7 +441,7 @@ internal sealed class Replicator
         }
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
-        if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells))) return;
+        if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells), cells.Frame.Context)) return;
         Repairer.OnCells(from, cells);
         _writer.CheckRollback(from);
         PassOn();

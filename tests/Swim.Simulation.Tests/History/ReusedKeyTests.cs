@@ -24,6 +24,7 @@ public sealed class ReusedKeyTests
         CopyStillWaits,
         RepairHasSeveralPages,
         SubmittedWhileDown,
+        WriterIsRetired,
     }
 
     public static IEnumerable<object[]> Restores =>
@@ -45,10 +46,12 @@ public sealed class ReusedKeyTests
         Assert.IsType<Submitted>(cluster.Ask(job));
         cluster.Run(2);
         node.Backup();
+        var definition = cluster[0].Find(job.Id)!.Find(CellKind.Definition, default)!;
         cluster.Run(17);
         if (circumstance != Circumstance.CopyStillWaits) node.Backup();
         Assert.IsType<Operated>(cluster.Ask(new DeleteCommand("default", job.Id)));
         cluster.Run(20);
+        if (circumstance == Circumstance.WriterIsRetired) RetireWriter(cluster, job.Id, definition.Dot);
         if (circumstance == Circumstance.RepairHasSeveralPages) FillBucketBehind(cluster, job.Id);
         if (circumstance == Circumstance.SubmittedWhileDown) node.Crash(losesPower: true);
         var submittedMs = cluster.Simulator.TrueMs;
@@ -107,6 +110,18 @@ public sealed class ReusedKeyTests
         Assert.False(cluster[0].HasTombstone(job.Id), "The key is not free.");
         Assert.True(cluster[0].HasTombstone(child) && cluster.OwnBucket(child).MustLoad(child.Place), "The child has no sealed tombstone.");
         return cluster;
+    }
+
+    // A node with a new disk takes a new writer ID, and the others forget the old one once it has written under the new one.
+    private static void RetireWriter(SealingCluster cluster, WorkflowId id, Dot write)
+    {
+        var node = cluster.Nodes.Single(one => one.Replica!.Writer == write.Writer);
+        node.Wipe();
+        node.Start();
+        cluster.Run(10);
+        Assert.IsType<Submitted>(cluster.Ask(Submission(KeysOf(bucket => bucket == BucketOf(id)).First()), node.Index));
+        var isRetired = cluster.RunUntil(() => cluster.Nodes.All(one => !cluster.OwnBucket(id, one.Index).Context.Contains(write)), 90);
+        Assert.True(isRetired, "The writer is not retired.");
     }
 
     private static void FillBucketBehind(SealingCluster cluster, WorkflowId id)

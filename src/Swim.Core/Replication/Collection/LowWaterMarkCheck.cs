@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 
@@ -14,22 +15,21 @@ namespace Swim.Core.Replication.Collection;
 /// </summary>
 internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
 {
+    private readonly EarlierUses _earlierUses = new(call, store);
+
     /// <summary>Workflows refused so far; one that is offered again counts again.</summary>
     public long RefusedCount { get; private set; }
 
     /// <summary>The part of a frame that may be merged. Its cells were checked and ascend by key.</summary>
-    public DeltaFrame Pass(NodeId from, DeltaFrame frame)
+    /// <remarks><paramref name="theirs"/> is the sender's context, also where it must not be learned yet.</remarks>
+    public DeltaFrame Pass(NodeId from, DeltaFrame frame, DotContext? theirs)
     {
         if (store.Find(frame.Bucket) is not { } bucket) return frame;
-        SetAsideEarlierUses(bucket, frame);
+        if (!InjectedBugs.Is(Mutant.EarlierUseMergesIn)) frame = _earlierUses.Separate(from, bucket, frame, theirs);
         if (!IsAboutDeletion(bucket, frame)) return frame;
         DropOutlivedTombstones(bucket, frame);
         var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace);
-        // A push that comes very late may be of an earlier use of a key.
-        var offered = frame.Writer == 0 || InjectedBugs.Is(Mutant.EarlierUseMergesIn)
-            ? frame.Cells
-            : frame.Cells.Where(cell => !IsLate(bucket, cell));
-        foreach (var cells in offered.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
+        foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
         if (!pass.IsWhole) return new DeltaFrame(frame.Bucket, 0, 0, 0, pass.Passed, null);
         return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
@@ -42,7 +42,8 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
         var floor = store.System.Origins.FloorOf(bucket);
         var forgotten = workflows.Where(workflow => workflow.Created < floor).Select(static workflow => workflow.Id)
             .Where(id => bucket.Find(id)?.Submission is null && bucket.Forgotten.Find(id) is null && !bucket.MustLoad(id.Place));
-        Refuse(to, number, [.. forgotten]);
+        var replaced = workflows.Where(workflow => _earlierUses.IsReplaced(to, bucket, workflow)).Select(static workflow => workflow.Id);
+        Refuse(to, number, [.. forgotten, .. replaced]);
     }
 
     private static bool IsAboutDeletion(Bucket bucket, DeltaFrame frame)
@@ -60,27 +61,6 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
     private static bool Outlives(HlcTimestamp written, Cell tombstone, TimeSpan grace) =>
         written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds
         && !InjectedBugs.Is(Mutant.TombstoneBuriesLaterWork);
-
-    private bool IsLate(Bucket bucket, Cell cell) => bucket.Find(cell.Key.Workflow) is { Submission: not null } held
-        && Outlives(held.Created, cell, call.Settings.Forgetting.Grace)
-        && (bucket.Context.Contains(cell.Dot) || cell.Timestamp < store.System.Origins.FloorOf(bucket));
-
-    // The first submission wins every merge. So a sender that has seen this node's and has a later one has deleted the workflow in between.
-    private void SetAsideEarlierUses(Bucket bucket, DeltaFrame frame)
-    {
-        if (frame.Context is not { } seen || InjectedBugs.Is(Mutant.EarlierUseMergesIn)) return;
-        var roots = frame.Cells.Where(Replaces).Select(static cell => cell.Key.Workflow).ToHashSet();
-        if (roots.Count == 0) return;
-        var earlier = bucket.Workflows.Where(cells => roots.Contains(cells.RootId)).Select(static cells => cells.Id);
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], [.. earlier]));
-        // Replay applies the cells of a record before what it forgets.
-        store.Cut?.Invoke();
-
-        bool Replaces(Cell cell) => cell.Key.Kind == CellKind.Definition
-            && bucket.Find(cell.Key.Workflow) is { Lineage: null, Submission.Key.Length: > 0 } held
-            && held.Find(CellKind.Definition, default) is { } own && own.Dot != cell.Dot && seen.Contains(own.Dot)
-            && Outlives(cell.Timestamp, own, call.Settings.Forgetting.Grace);
-    }
 
     private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame)
     {

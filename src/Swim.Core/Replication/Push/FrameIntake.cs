@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Packs;
@@ -52,7 +53,7 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
 
     /// <summary>Merges a frame; false when it was refused, or held: then <paramref name="again"/> is what comes back when it is due, or a push of the frame.</summary>
     /// <remarks>One that <paramref name="mendsLoss"/> may have cells that the context has seen and this node has lost.</remarks>
-    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null, bool mendsLoss = false)
+    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null, bool mendsLoss = false, DotContext? theirs = null)
     {
         var (cells, latest) = WellFormed(frame.Cells, frame.Bucket);
         var verdict = store.Clock.Witness(clock.SharedNow, latest);
@@ -68,7 +69,8 @@ internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonito
 
         MalformedCount += malformed;
         // Writers first: a tombstone that is not taken again names one all the same.
-        WasNews = store.Merge(_guard.Pass(from, _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells })));
+        var learnable = _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells });
+        WasNews = store.Merge(_guard.Pass(from, learnable, theirs));
         return true;
     }
 
