@@ -22,11 +22,14 @@ internal sealed class Mender(ReplicaCall call, CellStore store, Replicator repli
     // A bad checksum does not pass. The short wait lets the other owners say what they have.
     private TimeSpan Patience => replicator.Loads.Options.Patience / (_corrupt.ExplainAllDamage ? 60 : 1);
 
+    // A node whose stamps are refused is not ready until it is restamped, and restamping needs whole files.
+    private bool MayWork => replicator.Readiness.IsReady || replicator.Clock.AreStampsRefused;
+
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
         var suspected = store.History.SuspectedBuckets;
-        if (_isBusy || suspected.Count == 0 || call.IsDiskFull || !replicator.Readiness.IsReady) return;
+        if (_isBusy || suspected.Count == 0 || call.IsDiskFull || !MayWork) return;
         if (_doubtedSinceTicks.Count > 0) _corrupt.Tend();
         var patience = Patience;
         var number = suspected.FirstOrDefault(bucket => MayGiveUp(bucket, patience), -1);

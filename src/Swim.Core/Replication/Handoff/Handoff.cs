@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Crdt;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Repair;
@@ -133,10 +134,21 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     private void Give(NodeId to, Bucket bucket, HandoffAnswer answer, Home home)
     {
         if (home.HasGiven) return;
+        MarkHeldAsSeen(bucket, answer.Context);
         home.HasGiven = !home.IsReported;
         if (!home.IsReported && !supplier.TrySupply(to, bucket, answer.Context, [])) return;
         if (!home.IsReported) repairer.OnToldAll(to, bucket.Number);
         Offer(to, bucket, home);
+    }
+
+    // After damage to its only copy, a cell's write may be in no node's context. No owner could ever confirm it then.
+    private void MarkHeldAsSeen(Bucket bucket, DotContext theirs)
+    {
+        var unseen = bucket.CellsAndTombstones.Select(static cell => cell.Dot)
+            .Where(dot => dot.Writer != store.Writer && !bucket.Context.Contains(dot) && !theirs.Contains(dot));
+        var held = new DotContext();
+        foreach (var dot in unseen.Order()) held.Add(dot);
+        if (!held.IsEmpty) store.Merge(DeltaFrame.Repair(bucket.Number, [], held));
     }
 
     private void OfferIfDue(NodeId to, Bucket bucket)
