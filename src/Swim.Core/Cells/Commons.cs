@@ -11,7 +11,7 @@ internal sealed class Commons(int level = LanguageLevel.Spoken, long memoryBytes
 
     public PageSource Pages { get; } = new();
 
-    public SharedDefinitions Definitions { get; } = new(level, new MemoryShares(memoryBytes).OfDefinitions);
+    public SharedDefinitions Definitions { get; init; } = new(level, new MemoryShares(memoryBytes).OfDefinitions);
 
     public ParsedValues Parsed { get; } = new(new MemoryShares(memoryBytes).OfBuffer);
 

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
+using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
@@ -17,6 +18,7 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
 
     private readonly Queue<HistoryFile> _files = [];
     private readonly Queue<PackAddress> _due = [];
+    private OwnBuckets? _buckets;
     private long _roundTicks;
     private bool _isBusy;
 
@@ -43,8 +45,7 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
         while (_files.TryDequeue(out var file))
         {
             if (file is not { AliveCount: > 0, Table: { } table } || !limits.MayHaveDue(table)) continue;
-            var planned = BucketsWhere(bucket => call.Placement.PlannerOf(bucket, call.Settings.Level) == call.Self);
-            var owned = BucketsWhere(bucket => call.Placement.Map.IsHomeOwner(bucket, call.Self));
+            var (_, planned, owned) = BucketsNow();
             _isBusy = true;
             jobs.Start(new FindDue(file.Snapshot(), limits, planned, owned), due =>
             {
@@ -66,10 +67,21 @@ internal sealed class Expiry(ReplicaCall call, CellStore store, GarbageCollector
         });
     }
 
+    private OwnBuckets BucketsNow()
+    {
+        if (_buckets?.Placement == call.Placement) return _buckets;
+
+        var planned = BucketsWhere(bucket => call.Placement.PlannerOf(bucket, call.Settings.Level) == call.Self);
+        var owned = BucketsWhere(bucket => call.Placement.Map.IsHomeOwner(bucket, call.Self));
+        return _buckets = new OwnBuckets(call.Placement, planned, owned);
+    }
+
     private static BucketSet BucketsWhere(Func<int, bool> holds)
     {
         var set = new BucketSet();
         foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(holds)) set.Add(bucket);
         return set;
     }
+
+    private sealed record OwnBuckets(Placement Placement, BucketSet Planned, BucketSet Owned);
 }

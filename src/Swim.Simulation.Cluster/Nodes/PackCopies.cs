@@ -13,6 +13,7 @@ namespace Swim.Simulation.Nodes;
 internal sealed class PackCopies
 {
     private readonly Dictionary<int, (Bucket Of, (long, long, long, ulong) Stand, Bucket Whole)> _wholes = [];
+    private readonly SharedDefinitions _definitions = new();
 
     /// <summary>The cells of each pack, by the file's number and then by ordinal. A backup keeps it with the disk.</summary>
     public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
@@ -21,9 +22,9 @@ internal sealed class PackCopies
         Files = Files.SetItem(write.File, [.. write.Content.Blocks.SelectMany(static block => block).Select(static pack => pack.ToList())]);
 
     /// <summary>For files that no node of this run has written.</summary>
-    public void AddAll(HistoryDisk disk)
+    public void AddAll(HistoryDisk disk, IReadOnlySet<string> damaged)
     {
-        foreach (var file in disk.ReadTables().ToList())
+        foreach (var file in disk.ReadTables().Where(file => file.Table is not null && !damaged.Contains(file.Name)).ToList())
             Add(file.Number, Enumerable.Range(0, file.Table!.FirstPacks.Length).Select(block => (ReadOnlyMemory<byte>)disk.ReadBlock(file, block)));
     }
 
@@ -31,7 +32,7 @@ internal sealed class PackCopies
     {
         var stand = (bucket.Version, bucket.Context.Version, bucket.Sealed!.Changes, bucket.Forgotten.Floor.Value);
         if (_wholes.TryGetValue(bucket.Number, out var known) && known.Of == bucket && known.Stand == stand) return known.Whole;
-        var whole = new Bucket(bucket.Number);
+        var whole = new Bucket(bucket.Number, new Commons { Definitions = _definitions });
         foreach (var cell in bucket.Sealed.All.SelectMany(pack => Files[pack.File.Number][pack.Ordinal]).Concat(bucket.Unsealed))
             whole.Merge(cell);
         whole.Context.Merge(bucket.Context);

@@ -257,7 +257,7 @@ public sealed class SimNode : IReceiver
     private static bool IsIdentity(string file) => file == MembershipHost.EpochFile;
 
     /// <summary>A restore has written history files to its disk: checkers are to see into them.</summary>
-    internal void CopyPacksFromDisk() => _copies.AddAll(new HistoryDisk(_disk, 0));
+    internal void CopyPacksFromDisk() => _copies.AddAll(new HistoryDisk(_disk, 0), RottenFiles.ToHashSet());
 
     /// <summary>Keeps what would be on the disk if the power failed now.</summary>
     public void Backup()

@@ -1,4 +1,3 @@
-using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
@@ -13,6 +12,9 @@ namespace Swim.Simulation.Checkers;
 internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, IObserver
 {
     private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _logs = [];
+
+    // An owner on a later ring may have handed on what it had confirmed. That drop was checked too.
+    private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _handedOn = [];
     private readonly SortedSet<int> _restarted = [];
     private readonly Dictionary<WorkflowId, HlcTimestamp> _deleted = [];
     private string? _violation;
@@ -33,12 +35,8 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
     {
         if (_restarted.Remove(node)) Begin(node);
-        var reader = new MessagePackReader(record);
-        var fields = reader.ReadArrayHeader();
-        reader.ReadUInt64();
-        var frames = new List<DeltaFrame>();
-        for (var left = reader.ReadArrayHeader(); left > 0; left--) frames.Add(DeltaFrameCodec.Read(ref reader));
-        if (fields > 3) TakeDrops(node, ref reader);
+        var (frames, dropped) = LoggedRecord.Read(record);
+        foreach (var bucket in dropped) TakeDrop(node, bucket);
         foreach (var frame in frames)
         {
             foreach (var cell in frame.Cells) Take(node, frame.Bucket, cell);
@@ -55,15 +53,12 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         }
     }
 
-    private void TakeDrops(int node, ref MessagePackReader reader)
+    private void TakeDrop(int node, int bucket)
     {
-        reader.Skip();
-        for (var left = reader.ReadArrayHeader() / 2; left > 0; left--)
-        {
-            var bucket = reader.ReadInt32();
-            reader.ReadUInt64();
-            if (_logs.Remove((node, bucket), out var cells)) Compare(node, bucket, cells);
-        }
+        if (!_logs.Remove((node, bucket), out var cells)) return;
+
+        Compare(node, bucket, cells);
+        _handedOn[(node, bucket)] = cells;
     }
 
     private void Compare(int node, int bucket, Dictionary<CellKey, Cell> cells)
@@ -71,16 +66,21 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         foreach (var home in work.Cluster.Nodes[node].Replica!.Placement!.Map.HomeOwners(bucket).ToArray())
         {
             var owner = work.Cluster.World.IndexOf(home);
-            var log = _logs.GetValueOrDefault((owner, bucket));
+            var log = _logs.GetValueOrDefault((owner, bucket)) ?? _handedOn.GetValueOrDefault((owner, bucket));
             foreach (var (key, cell) in cells)
             {
                 if (log?.ContainsKey(new CellKey(key.Workflow, CellKind.Tombstone, default)) == true) continue;
-                if (IsForgotten(cell)) continue;
+                if (IsForgotten(cell) || IsOfEarlierUse(cell, log)) continue;
                 if (log?.GetValueOrDefault(key) is not { } held || held.CompareTo(cell) < 0)
                     _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
             }
         }
     }
+
+    // The tombstone of a workflow gives way to a later use of its key.
+    private bool IsOfEarlierUse(Cell cell, Dictionary<CellKey, Cell>? log) =>
+        _deleted.TryGetValue(cell.Key.Workflow, out var deleted) && cell.Timestamp <= deleted
+        && log?.GetValueOrDefault(new CellKey(cell.Key.Workflow, CellKind.Definition, default))?.Timestamp > cell.Timestamp;
 
     // A new owner gets nothing of a workflow whose tombstone has been dropped.
     private bool IsForgotten(Cell cell) => _deleted.TryGetValue(cell.Key.Workflow, out var deleted)

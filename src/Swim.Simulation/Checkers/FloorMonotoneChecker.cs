@@ -26,6 +26,12 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
     public void OnDecayed(int node) => _decayed.Add(node);
 
     /// <inheritdoc/>
+    public void OnAppended(int node, ReadOnlyMemory<byte> record)
+    {
+        foreach (var bucket in LoggedRecord.Read(record).DroppedBuckets) _seen.Remove((node, bucket));
+    }
+
+    /// <inheritdoc/>
     public void OnDiskSetBack(int node, bool toBackup)
     {
         foreach (var key in _seen.Keys.Where(key => key.Node == node).ToList()) _seen.Remove(key);

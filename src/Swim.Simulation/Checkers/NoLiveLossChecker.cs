@@ -44,12 +44,6 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
 
         foreach (var node in cluster.UpNodes)
         {
-            foreach (var tombstone in node.Replica!.Held.SelectMany(static bucket => bucket.Forgotten.Tombstones))
-                Judge(tombstone.Cell, cluster.World.Forgetting);
-        }
-
-        foreach (var node in cluster.UpNodes)
-        {
             foreach (var bucket in node.Replica!.Held.Where(static bucket => bucket.Forgotten.Aside.Count > 0)) JudgeAside(cluster, node, bucket);
         }
     }
@@ -68,8 +62,10 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key.Kind == CellKind.Tombstone && Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells)
-            Note(node, cells);
+        if (cell.Key.Kind != CellKind.Tombstone) return;
+
+        if (Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells) Note(node, cells);
+        Judge(cell, work.Cluster.World.Forgetting);
     }
 
     /// <inheritdoc/>
@@ -104,6 +100,10 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         var known = life.Known.Find(tombstone.Key.Workflow)!;
         var ageMs = tombstone.Timestamp.PhysicalMs - known.All.Max(static cell => cell.Timestamp).PhysicalMs;
         if (_deleted.Contains(known.RootId)) return;
+
+        // A node of which the collector has not heard yet may have accepted the same key.
+        var members = work.Cluster.Nodes[work.Cluster.World.IndexOf(tombstone.Node)].Replica!.Placement!;
+        if (known.All.Any(cell => members.Find(cell.Node) is null) && work.Cluster.Excuses.Use(Excuse.DeletionWins, known.Id)) return;
         // A child goes with its top-level workflow, whose end begins the retention.
         if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs)
             _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";

@@ -1,4 +1,6 @@
+using Swim.Core.Cells;
 using Swim.Core.Clocks;
+using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
@@ -15,6 +17,10 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks)> _buried = [];
     private readonly SortedDictionary<int, (ReplicaCore Life, long LastTicks)> _lives = [];
     private readonly HashSet<(int Node, WorkflowId Workflow)> _buriedOnFormerDisk = [];
+
+    // It holds the time of the last look before each write, since stamps from wrong clocks do not tell the order.
+    private readonly Dictionary<(WorkflowId Workflow, Dot Dot), long> _writtenTicks = [];
+    private long _lookTicks;
     private Owners? _owners;
     private string? _violation;
 
@@ -26,6 +32,9 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
 
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now) => _writtenTicks[(cell.Key.Workflow, cell.Dot)] = _lookTicks;
 
     /// <inheritdoc/>
     public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
@@ -41,6 +50,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     public void Look(Simulator cluster)
     {
         _owners ??= cluster.Owners;
+        _lookTicks = cluster.Timeline.Ticks;
         foreach (var node in cluster.UpNodes) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
     }
 
@@ -58,11 +68,13 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
                 if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
                 // A key that has become free may be used again.
                 if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
-                    && workflow.All.Min(static cell => cell.Timestamp) < buried.Stamp)
+                    && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks))
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }
     }
+
+    private long WrittenTicks(Cell cell) => _writtenTicks.GetValueOrDefault((cell.Key.Workflow, cell.Dot));
 
     // A tombstone that had just come when the power went may not have been on the disk.
     private void ForgetUnsynced(int node, long endedTicks)

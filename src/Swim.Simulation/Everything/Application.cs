@@ -10,7 +10,7 @@ namespace Swim.Simulation.Everything;
 internal sealed class Application(Workload work, Transcript transcript)
 {
     private const int FillersMax = 28;
-    private const int FillerPadding = 3_500;
+    private const int FillerPadding = 1_750;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EndedReadPeriod = 12 * Second;
 

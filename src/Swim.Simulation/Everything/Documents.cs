@@ -23,12 +23,12 @@ internal sealed class Documents(Recipe recipe)
     /// <summary>Makes a workflow of one task.</summary>
     public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call("t", effect, ms));
 
-    /// <summary>Makes a workflow whose task follows a delay. A list of small numbers as padding takes fifty times its size.</summary>
+    /// <summary>Makes a workflow whose task follows a delay. Empty lists as padding take much memory, and are quick to read.</summary>
     public static ExpectedRun Delayed(string effect, TimeSpan delay, int padding = 0)
     {
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
         var call = Call("t", effect, 10);
-        if (padding > 0) ValueOf(call)["padding"] = Formula.ListOf(Enumerable.Range(0, padding).Select(static _ => (JsonNode)0));
+        if (padding > 0) ValueOf(call)["padding"] = Formula.ListOf(Enumerable.Range(0, padding).Select(static _ => new JsonArray()));
         call["depends_on"] = new JsonArray("wait");
         return Of("job", wait, call);
     }

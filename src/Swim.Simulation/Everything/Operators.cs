@@ -2,6 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Replication;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Outside;
 using Swim.Simulation.Sagas;
 using Swim.Simulation.Workloads;
@@ -68,9 +69,15 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         if (!Cluster.IsHealed) return true;
         foreach (var job in transcript.Jobs.Where(static job => job is { View.Facts.IsPaused: true, MissingSince: null }))
             _caller.Ask(new PauseCommand(Caller.Namespace, job.Id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
+        // A node that was found off, and has nobody left to ask, is restarted.
+        foreach (var node in Cluster.UpNodes.Where(IsOffAlone).ToList()) Cluster.Inflict(new DeployFault(node.Index, TimeSpan.Zero));
+
         if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
+
+    private bool IsOffAlone(SimNode node) =>
+        Cluster.Elapsed - Cluster.HealedAt > RestampPause && node.Replica!.ClockOffByMs != 0 && !node.Replica.Placement!.LivePeers.Any();
 
     private void Restamp()
     {

@@ -37,7 +37,7 @@ internal sealed class Recipe
         if (_features.Overlaps([Feature.ClockStep, Feature.ClockCorrection, Feature.DiskLoss, Feature.Remove, Feature.Ephemeral,
             Feature.SmallMemory]))
             _features.Remove(Feature.ScheduleEdits);
-        if (nodes < 3 && (Has(Feature.Remove) || Has(Feature.DiskLoss))) _features.Remove(Feature.Leave);
+        if ((nodes < 3 && LosesDisk) || MayLeave == 0) _features.Remove(Feature.Leave);
     }
 
     public IReadOnlyCollection<Feature> Features => _features;
@@ -47,6 +47,11 @@ internal sealed class Recipe
     public int Replicas { get; }
 
     public TimeSpan HealAt { get; }
+
+    public bool LosesDisk => Has(Feature.Remove) || Has(Feature.DiskLoss);
+
+    /// <summary>How many members may leave. A majority workflow cannot continue once all of its voters are gone.</summary>
+    public int MayLeave => Has(Feature.Majority) ? Math.Min(Nodes, Replicas) - (Has(Feature.Remove) ? 2 : 1) : Nodes;
 
     /// <summary>The machines for one rollout of pods, and for one pod that is lost.</summary>
     public int Spares => Has(Feature.Ephemeral) ? Nodes + 1 : 0;

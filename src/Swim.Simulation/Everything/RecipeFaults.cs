@@ -31,13 +31,22 @@ internal sealed class RecipeFaults(Recipe recipe)
         var from = prng.Between(From, recipe.HealAt - length);
         var mix = FaultMix.Draw(prng, recipe.Nodes + recipe.Spares, from, from + length);
         var plan = new FaultPlan();
-        foreach (var entry in mix.Entries.Where(entry => !HasPods || entry[0].Fault is not (LeaveFault or AbsentFault)))
+        foreach (var entry in mix.Entries.Where(entry => Allows(entry[0].Fault)))
             plan.Add([.. entry]);
         if (recipe.Workers > 0)
             plan.Add(prng.Between(from, from + length),
                 new WorkerFault(prng.Next(recipe.Workers), prng.Chance(500), prng.Next(12) * Second));
         return plan.Add(from + length, new WeatherFault(LinkConditions.Calm, StreamManner.Breaks));
     }
+
+    private bool Allows(Fault fault) => fault switch
+    {
+        LeaveFault => !HasPods && recipe.MayLeave > (recipe.Has(Feature.Leave) ? 1 : 0),
+
+        // A late node and one that leaves would take the second copy of what a lost disk had, or the last voter.
+        AbsentFault => !HasPods && !(recipe.Nodes <= 3 && recipe.Has(Feature.Leave) && (recipe.LosesDisk || recipe.Has(Feature.Majority))),
+        _ => true,
+    };
 
     private void Add(Feature feature, FaultDraw draw)
     {

@@ -44,6 +44,9 @@ internal sealed class FlowLedger(Workload work) : IObserver
 {
     private readonly Dictionary<WorkflowId, FlowRun> _children = [];
     private readonly Dictionary<(WorkflowId Run, int Task, ulong Token), FlowClaim> _claims = [];
+
+    // Two planners may give the same token.
+    private readonly Dictionary<(WorkflowId Run, int Task, ulong Token, NodeId Planner), FlowClaim> _byPlanner = [];
     private readonly List<SimAttempt> _returned = [];
     private readonly HashSet<WorkflowId> _unforeseen = [];
     private readonly List<(int Node, WorkflowId Root, Dot Dot)> _writes = [];
@@ -78,7 +81,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
     public FlowClaim? ClaimOf(FlowState state, int task)
     {
         var token = state.Cells.WinnerOf(task) is { } cell ? RunPayloads.Result(cell).Token : state.Cells.StatusOf(task)?.Detail.Token;
-        return _claims.GetValueOrDefault((state.Run.Id, task, token ?? 0));
+        return _byPlanner.GetValueOrDefault((state.Run.Id, task, token ?? 0, state.Cells.StatusOf(task)?.Node ?? default))
+            ?? _claims.GetValueOrDefault((state.Run.Id, task, token ?? 0));
     }
 
     public void OnWriting(int node, Cell cell, Now now)
@@ -149,6 +153,7 @@ internal sealed class FlowLedger(Workload work) : IObserver
     {
         var (run, task, effect) = (write.State.Run, write.Task, write.State.EffectOf(write.Task, write.Round));
         _claims[(run.Id, task, write.Status.Timestamp.Value)] = claim;
+        _byPlanner[(run.Id, task, write.Status.Timestamp.Value, write.Status.Node)] = claim;
         if (write is not { Child: { } id, Written.Body: { } body }) return;
 
         var value = write.Written.Value?.Value(claim.Scope);

@@ -26,6 +26,9 @@ internal sealed class Job(WorkflowId id, TimeSpan submitted)
     /// <summary>Since when reads have got NOT_FOUND and no view; else null.</summary>
     public TimeSpan? MissingSince { get; set; }
 
+    /// <summary>Since when reads have been told that it was deleted. Before that, it may have been beyond a partition.</summary>
+    public TimeSpan? CollectedSince { get; set; }
+
     public bool HasEnded => View?.State.IsTerminal() == true;
 
     public override string ToString() => $"{id} ({View?.Name}), sent at {submitted.TotalSeconds:0.0} s and acknowledged as {Acked},";

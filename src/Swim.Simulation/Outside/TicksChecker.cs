@@ -16,6 +16,9 @@ internal sealed class TicksChecker(Transcript transcript) : IChecker
 
     public const long PeriodMs = 5_000;
 
+    private readonly List<(long Ms, HandlerCall Call)> _ticks = [];
+    private int _read;
+
     /// <summary>Its catch-up window.</summary>
     public required long WindowMs { get; init; }
 
@@ -56,11 +59,16 @@ internal sealed class TicksChecker(Transcript transcript) : IChecker
     {
         var resumedMs = Ticks().Where(run => run.Ms > tick).Min(static run => run.Call.TrueMs);
         return (resumedMs + skewMs - tick >= WindowMs && cluster.Excuses.Use(Excuse.TickBeyondWindow, resumedMs))
-            || (transcript.DisksLostSince(TimeSpan.Zero) > 0 && cluster.Excuses.Use(Excuse.AllCopiesLost, tick));
+            || (tick - skewMs <= transcript.LastDiskLossMs && cluster.Excuses.Use(Excuse.AllCopiesLost, tick));
     }
 
-    private IEnumerable<(long Ms, HandlerCall Call)> Ticks() =>
-        from call in transcript.Calls
-        where call.Effect?.StartsWith(Prefix, StringComparison.Ordinal) == true
-        select (DateTimeOffset.Parse(call.Effect![Prefix.Length..], CultureInfo.InvariantCulture).ToUnixTimeMilliseconds(), call);
+    private List<(long Ms, HandlerCall Call)> Ticks()
+    {
+        _ticks.AddRange(
+            from call in transcript.Calls.Skip(_read)
+            where call.Effect?.StartsWith(Prefix, StringComparison.Ordinal) == true
+            select (DateTimeOffset.Parse(call.Effect![Prefix.Length..], CultureInfo.InvariantCulture).ToUnixTimeMilliseconds(), call));
+        _read = transcript.Calls.Count;
+        return _ticks;
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Workers;
@@ -33,6 +34,9 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     /// <summary>How far apart two clocks may have been, with the small skew that every node has.</summary>
     public TimeSpan Skew => cluster.Skew + TimeSpan.FromMilliseconds(200);
 
+    /// <summary>When a disk was last lost or damaged, in true time; zero for never.</summary>
+    public long LastDiskLossMs { get; private set; }
+
     public void Expect(WorkflowId id, ExpectedRun document) => _documents[id] = document;
 
     public ExpectedRun DocumentOf(Job job) => _documents[job.Id];
@@ -50,9 +54,9 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public int DisksLostSince(TimeSpan time) => _diskLosses.Count(at => at >= time);
 
-    public void OnDiskSetBack(int node, bool toBackup) => _diskLosses.Add(cluster.Elapsed);
+    public void OnDiskSetBack(int node, bool toBackup) => OnDiskLost();
 
-    public void OnDecayed(int node) => _diskLosses.Add(cluster.Elapsed);
+    public void OnDecayed(int node) => OnDiskLost();
 
     public void OnAsked(Command command)
     {
@@ -77,6 +81,12 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         OnEnded(attempt.End!.Kind, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, given.Arguments);
     }
 
+    private void OnDiskLost()
+    {
+        _diskLosses.Add(cluster.Elapsed);
+        LastDiskLossMs = cluster.TrueMs;
+    }
+
     private void OnSubmitted(Submitted submitted, TimeSpan askedAt)
     {
         var job = Find(submitted.Id);
@@ -99,11 +109,13 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         {
             job.View = view;
             job.MissingSince = null;
+            job.CollectedSince = null;
             job.ReadAt = askedAt;
         }
-        else if (reply is Refused { Reason: RefusalReason.NotFound })
+        else if (reply is Refused { Reason: RefusalReason.NotFound, Code: var code })
         {
             job.MissingSince ??= cluster.Elapsed;
+            if (code == WorkflowFinder.Collected) job.CollectedSince ??= cluster.Elapsed;
             job.ReadAt = askedAt;
         }
     }

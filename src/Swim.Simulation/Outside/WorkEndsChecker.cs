@@ -33,7 +33,8 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     {
         var isDeleted = job.MissingSince is not null && transcript.WasAsked<DeleteCommand>(job);
         var steps = transcript.Skew + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
-        if (job.MissingSince is { } gone && !isDeleted && gone - job.Submitted + steps < cluster.World.Forgetting.Retention)
+        if (!isDeleted && (job.CollectedSince ?? job.MissingSince) is { } gone
+            && gone - job.Submitted + steps < cluster.World.Forgetting.Retention)
             return $"is not found since {gone.TotalSeconds:0.0} s";
 
         var due = transcript.DocumentOf(job).Effects;

@@ -63,6 +63,7 @@ internal sealed class Bank(Workload work) : IObserver
         if (!Payments.TryGetValue(key, out var payment)) return;
         Refunding?.Invoke(payment, value["paid"]);
         payment.Refunds.Add(undoKey);
+        payment.RefundTicks = work.Cluster.Timeline.Ticks;
     }
 }
 
@@ -85,6 +86,9 @@ internal sealed record Payment(
 
     /// <summary>The idempotency keys under which it was paid back.</summary>
     public HashSet<ulong> Refunds { get; } = [];
+
+    /// <summary>When it was last paid back.</summary>
+    public long RefundTicks { get; set; }
 
     public override string ToString() => $"the charge {Key:x16} of {Task} in {Workflow}";
 }

@@ -12,9 +12,6 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
     /// <summary>The one that runs where none is named.</summary>
     public const string Default = "mixed";
 
-    /// <summary>Unless null, the nodes are pods without disks, and for so many of them this gives the machines for those that follow.</summary>
-    internal Func<int, int>? Spares { get; init; }
-
     /// <summary>All scenarios.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [

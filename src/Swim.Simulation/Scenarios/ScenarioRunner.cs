@@ -21,7 +21,7 @@ public static class ScenarioRunner
     private static RunResult RunAsIs(RunSpec spec, Action<Simulator>? prepare)
     {
         var plan = spec.Plan(new Prng(StableHash.Of("plan", spec.Seed)));
-        var spares = spec.Scenario.Spares?.Invoke(spec.PlanNodes ?? spec.Nodes) ?? plan.Spares;
+        var spares = plan.Spares;
         var cluster = new Simulator(spec.Seed, spec.Nodes + spares, spec.Shake);
         if (spares > 0) cluster.Deployment = new Deployment(cluster, spares);
         prepare?.Invoke(cluster);

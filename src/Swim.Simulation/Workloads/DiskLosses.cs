@@ -32,6 +32,9 @@ internal sealed class DiskLosses(Timeline timeline) : IObserver
     /// <summary>True when the run was on a disk of the node that has been replaced or set back.</summary>
     public bool WasOnFormerDisk(int node, WorkflowId run) => _onFormerDisk.Contains((node, run));
 
+    /// <summary>True when some disk was lost or damaged after that time.</summary>
+    public bool AnySince(long ticks) => _setBackAt.Values.Any(at => at >= ticks);
+
     /// <summary>True when no disk holds the run and some disk did.</summary>
     public bool Excuse(WorkflowId run) => _everOnDisk.Contains(run) && !_onDisk.Values.Any(held => held.Contains(run));
 
@@ -77,5 +80,14 @@ internal sealed class DiskLosses(Timeline timeline) : IObserver
         _setBackAt[node] = timeline.Ticks;
         foreach (var run in _onDisk.GetValueOrDefault(node) ?? []) _onFormerDisk.Add((node, run));
         _onDisk[node] = toBackup ? [.. _inBackup[node]] : [];
+    }
+
+    /// <summary>Damage may cost a run that had no second copy.</summary>
+    public void OnDecayed(int node)
+    {
+        _setBackAt[node] = timeline.Ticks;
+        var held = _onDisk.GetValueOrDefault(node) ?? [];
+        foreach (var run in held) _onFormerDisk.Add((node, run));
+        held.RemoveWhere(run => !_onDisk.Any(other => other.Key != node && other.Value.Contains(run)));
     }
 }

@@ -180,7 +180,9 @@ public sealed class Workload
                 && _cluster.UpNodes.Any(one => one.Replica!.HasTombstone(submission.Id));
             if (hasExpired || (reply is Shown { View.State: var state } && state.IsTerminal())) waiting.Remove(submission.Id);
             else waiting[submission.Id] = $"n{node.Index} answered about {submission.Id} with {reply}";
-            if (reply is Refused { Code: "BUSY" }) After(TimeSpan.FromMilliseconds(300), () => ReadEnd(submission, node, waiting));
+            // A handler that ignores its token may report a success late, which is then undone.
+            if (reply is Refused { Code: "BUSY" } or Shown { View.State: WorkflowState.RollingBack })
+                After(TimeSpan.FromMilliseconds(300), () => ReadEnd(submission, node, waiting));
         });
 
     private Submission Draw(Func<int, bool, ExpectedRun> generate, int tasksMax)

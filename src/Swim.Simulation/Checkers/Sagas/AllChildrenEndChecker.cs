@@ -14,7 +14,7 @@ internal sealed class AllChildrenEndChecker : IChecker
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => cluster.UpNodes
         .SelectMany(static node => node.Replica?.Workflows.Select(id => (node.Index, Cells: node.Replica.Find(id)!)) ?? [])
-        .Where(static held => held.Cells is { Definition: not null, Parent: not null, Root: not null })
+        .Where(static held => held.Cells is { Parent: not null, Root: not null, Definition: not null })
         .Where(static held => !Owners.StateOf(held.Cells).Outcome.IsTerminal())
         .Select(static held => $"{held.Cells.Id} ({held.Cells.Definition!.Name}) is open on n{held.Index}").FirstOrDefault();
 }

@@ -45,7 +45,8 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
     private string? Judge(Payment payment, WorkflowCells root, WorkflowView view)
     {
         var hasSucceeded = HasSucceeded(payment, root);
-        if (payment.Refunds.Count > 0) return hasSucceeded == true ? $"{payment} was refunded, and its saga has succeeded" : null;
+        if (payment.Refunds.Count > 0)
+            return hasSucceeded == true && !IsRefundLost(payment) ? $"{payment} was refunded, and its saga has succeeded" : null;
         if (hasSucceeded == true || (root.Cause == StopCause.KeepEffects && Use(Excuse.EffectsKept, payment))) return null;
         // An element that nothing follows stays if it has succeeded.
         if (hasSucceeded is null && root.Cause != StopCause.RolledBack && HasEverSucceeded(payment, root)
@@ -66,6 +67,9 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
         return isExcused
             ? null : $"{payment} stays although {view.Id} is {view.State}, and is shown as {shown?.Standing.ToString() ?? "nothing"}";
     }
+
+    private bool IsRefundLost(Payment payment) =>
+        DiskLosses.Of(work.Cluster).AnySince(payment.RefundTicks) && Use(Excuse.EffectLostWithDisk, payment);
 
     private bool Use(Excuse excuse, Payment payment) => work.Cluster.Excuses.Use(excuse, payment.Key);
 
