@@ -148,6 +148,7 @@ internal sealed class Planner
         if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(run.Definition, cells.Id, task.Index);
         else if (run.Stops(task)) Cancel(cells, run, task, null);
         else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
+        else if (ControlFlow.AwaitPlace(cells, task)) Forget(run.Definition, cells.Id, task.Index);
         else if (NextOf(cells, run, task) is { } next) Start(next, turn);
         // A task of any level may need a trial once it has lost attempts.
         var mayBeHeld = run.Definition.Level >= Scheduling.Level || cells.MayHave(CellKind.AttemptEnd);

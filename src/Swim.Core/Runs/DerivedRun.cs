@@ -130,7 +130,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         if (Summary is null || Report is null) return;
         // It was reopened meanwhile, or holds children back: only its memory knows whom to wake.
-        if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0)) return;
+        if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0 || _state.Memory.Held?.Count > 0)) return;
         if (_state is not null) cells.Charge(-BytesOf(_state.Definition));
         _state = null;
         CountEffects();

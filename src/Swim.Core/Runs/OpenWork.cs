@@ -57,7 +57,7 @@ internal sealed class OpenWork
         if (state.IsTerminal()) return;
         KeepsFailing |= status?.Attempt - (state == TaskState.RetryWait ? 0 : 1) >= AttemptsOfStuck;
         if (state == TaskState.Running && cells.FollowedBy(task.Index, status) is { } followed) Follow(cells, task, status!, followed);
-        if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReady(task)) return;
+        if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReadyByOwnCells(task)) return;
         _ready ??= [];
         _ready[task.Need] = _ready.GetValueOrDefault(task.Need) + 1;
         _dueMs = Math.Min(_dueMs, state == TaskState.RetryWait ? status!.Detail.RetryAtUnixMs : 0);

@@ -106,8 +106,14 @@ public sealed class RunState
     /// <summary>How many tasks have ended.</summary>
     public int EndedCount => CountOf(TaskState.Succeeded) + CountOf(TaskState.Failed) + CountOf(TaskState.Cancelled) + CountOf(TaskState.Skipped);
 
-    /// <summary>True when its dependencies let it start.</summary>
-    public bool IsReady(TaskDefinition task)
+    /// <summary>True when its dependencies and the loops around it let it start.</summary>
+    public bool IsReady(TaskDefinition task) => IsReadyByOwnCells(task) && !IsHeldByOuterLoop(task);
+
+    /// <summary>True while the retried element that it lies in waits for a place.</summary>
+    internal bool IsHeldByOuterLoop(TaskDefinition task) => RetriedElements.HolderOf(_cells, task.Index) is not null;
+
+    /// <summary>True when nothing in its own workflow keeps it from starting.</summary>
+    internal bool IsReadyByOwnCells(TaskDefinition task)
     {
         var status = _cells.StatusOf(task.Index);
         if (IsDecided(task, status)) return Rules.HasValues(task);
@@ -306,7 +312,8 @@ public sealed class RunState
         // A success whose result has not arrived yet counts as under way: nobody may be shown it, or build on it, without.
         var (state, ending) = IsWithoutResult(task, status) ? (TaskState.Running, Ending.Open) : Derive(Definition.Tasks[task], status);
         Rules.Set(task, ending);
-        if (Rules.Elements.Admit(task, state, status?.Generation ?? 0) is not { } element) return state;
+        var resumedAt = RetriedElements.ResumedAt(_cells, task, status);
+        if (Rules.Elements.Admit(task, state, status?.Generation ?? 0, resumedAt) is not { } element) return state;
         foreach (var admitted in Rules.Elements.TasksOf(element)) Review(admitted);
         return state;
     }

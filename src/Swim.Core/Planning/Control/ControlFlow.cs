@@ -85,12 +85,23 @@ internal sealed class ControlFlow
     {
         if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Rounds.KeepSuccess(cells, task);
         if (run.HasMemory && run.Memory.Children.Count > 0) _children.Wake(run, task.Index);
+        if (run.HasMemory) ReleaseHeld(cells, run, task.Index);
         var status = cells.StatusOf(task.Index);
         if (cells.FollowedBy(task.Index, status) is not { } followed) return false;
         _store.Budget.Spend(CallBudget.OfEvaluation);
         Agenda.Drop(cells.Id, task.Index);
         if (followed is FollowedWait wait) _waits.Follow(cells, task, status!, wait);
         else _children.Follow(cells, task, status!, (FollowedChild)followed);
+        return true;
+    }
+
+    /// <summary>True where the task lies in a retried element without a place. The loop wakes it when that changes.</summary>
+    public static bool AwaitPlace(WorkflowCells cells, TaskDefinition task)
+    {
+        if (RetriedElements.HolderOf(cells, task.Index) is not var (loop, holder)) return false;
+        var held = loop.Memory.Held ??= [];
+        if (!held.TryGetValue(holder, out var workflows)) held[holder] = workflows = [];
+        workflows.Add(cells.Id);
         return true;
     }
 
@@ -142,11 +153,17 @@ internal sealed class ControlFlow
         return Math.Max(ageMs, (long)_call.Now.Since(run.Memory.SeenAhead.Ticks).TotalMilliseconds);
     }
 
-    private void Resume(WorkflowCells root, SortedSet<WorkflowId> held)
+    private void ReleaseHeld(WorkflowCells loop, RunState run, int task)
+    {
+        if (run.Memory.Held is not { } held || run.Rules.Elements.HoldsChildOf(task)) return;
+        if (held.Remove(task, out var workflows)) Resume(loop, workflows);
+    }
+
+    private void Resume(WorkflowCells holder, SortedSet<WorkflowId> held)
     {
         foreach (var id in held)
         {
-            root.Relative(id)?.Run!.TouchAll();
+            holder.Relative(id)?.Run!.TouchAll();
             Agenda.Soon(id);
         }
 

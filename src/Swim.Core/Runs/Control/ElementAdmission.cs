@@ -4,7 +4,8 @@ namespace Swim.Core.Runs.Control;
 
 /// <summary>
 /// Which elements of a loop have the places that <c>max_concurrency</c> allows. Elements that are under way keep theirs, and the rest go
-/// to the first open ones. So an element that a retry opens again waits for a free place.
+/// to the first open ones. So an element that a retry opens again waits for a free place. Those that it resumes with their children
+/// get their places in the order of the retries, so that a later retry displaces none of them.
 /// </summary>
 internal sealed class ElementAdmission
 {
@@ -12,8 +13,11 @@ internal sealed class ElementAdmission
     private readonly int _most;
     private readonly Step[] _steps;
     private readonly Counts[] _counts;
-    private readonly SortedSet<(int Rank, int Element)> _admitted = [];
-    private readonly SortedSet<(int Rank, int Element)> _held = [];
+    private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _admitted = [];
+    private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _held = [];
+
+    // This has the stamp of each resumed task, and is null until there is one.
+    private ulong?[]? _resumedAt;
 
     public ElementAdmission(int elements, int width, int most)
     {
@@ -27,6 +31,7 @@ internal sealed class ElementAdmission
     {
         Pending,
         Reopened,
+        Resumed,
         Active,
         Done,
         Skipped,
@@ -34,16 +39,20 @@ internal sealed class ElementAdmission
 
     public bool Admits(int element) => _admitted.Contains(KeyOf(element));
 
+    public bool HoldsChildOf(int task) => _steps[task] == Step.Resumed && !Admits(task / _width);
+
     /// <summary>Takes in where a task stands. Gives the element that is admitted because of it, or null.</summary>
-    public int? Set(int task, TaskState state, int generation)
+    public int? Set(int task, TaskState state, int generation, ulong? resumedAt)
     {
-        var (element, step) = (task / _width, StepOf(state, generation));
-        if (_steps[task] == step) return null;
+        var (element, step) = (task / _width, resumedAt is null ? StepOf(state, generation) : Step.Resumed);
+        if (_steps[task] == step && _resumedAt?[task] == resumedAt) return null;
         var wasAdmitted = _admitted.Remove(KeyOf(element));
         _held.Remove(KeyOf(element));
         _counts[element].Add(_steps[task], -1);
         _counts[element].Add(step, 1);
         _steps[task] = step;
+        if (resumedAt is not null) _resumedAt ??= new ulong?[_steps.Length];
+        _resumedAt?[task] = resumedAt;
         if (_counts[element].Ended < _width) _held.Add(KeyOf(element));
         var next = AdmitNext();
         return wasAdmitted && next == element ? null : next;
@@ -76,18 +85,22 @@ internal sealed class ElementAdmission
     }
 
     // An element between two tasks ranks after those with an active task, since a merge can open any number of such elements.
-    private (int Rank, int Element) KeyOf(int element) => _counts[element] switch
+    private (int Rank, ulong ResumedAt, int Element) KeyOf(int element) => _counts[element] switch
     {
-        { Active: > 0 } => (0, element),
-        { Done: > 0, Reopened: 0 } => (1, element),
-        _ => (2, element),
+        { Active: > 0 } => (0, 0, element),
+        { Resumed: > 0 } => (1, FirstResumedAt(element), element),
+        { Done: > 0, Reopened: 0 } => (2, 0, element),
+        _ => (3, 0, element),
     };
 
-    private record struct Counts(int Reopened, int Active, int Done, int Ended)
+    private ulong FirstResumedAt(int element) => new ArraySegment<ulong?>(_resumedAt!, element * _width, _width).Min()!.Value;
+
+    private record struct Counts(int Reopened, int Resumed, int Active, int Done, int Ended)
     {
         public void Add(Step step, int count)
         {
             if (step == Step.Reopened) Reopened += count;
+            if (step == Step.Resumed) Resumed += count;
             if (step == Step.Active) Active += count;
             if (step == Step.Done) Done += count;
             if (step is Step.Done or Step.Skipped) Ended += count;

@@ -26,10 +26,13 @@ internal sealed class Elements
 
     public bool Admits(int task) => _admission?.Admits(task / _width) ?? true;
 
+    /// <summary>True where a retry has resumed the task with its child, and its element has no place yet.</summary>
+    public bool HoldsChildOf(int task) => _admission?.HoldsChildOf(task) ?? false;
+
     public IEnumerable<int> TasksOf(int element) => Enumerable.Range(element * _width, _width);
 
     /// <summary>Takes in where a task stands. Gives the element that is admitted because of it, or null.</summary>
-    public int? Admit(int task, TaskState state, int generation) => _admission?.Set(task, state, generation);
+    public int? Admit(int task, TaskState state, int generation, ulong? resumedAt) => _admission?.Set(task, state, generation, resumedAt);
 
     public void Move(int task, Ending before, Ending after)
     {

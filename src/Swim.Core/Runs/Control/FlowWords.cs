@@ -52,7 +52,8 @@ internal static class FlowWords
     public static string? WhyHeld(RunState run, TaskDefinition task) => run.Rules switch
     {
         _ when task.DependsOn.Any(other => !run[other].IsTerminal()) => null,
-        { Elements: var elements } when !elements.Admits(task.Index) => "Waits for other elements: the loop has a max_concurrency.",
+        { Elements: var elements } when !elements.Admits(task.Index) || run.IsHeldByOuterLoop(task) =>
+            "Waits for other elements: the loop has a max_concurrency.",
         { HasMainEnded: true, Effects.IsBusy: true } => "Waits for the end of the rollback.",
         _ => "Waits for the end of the tasks before it.",
     };

@@ -14,6 +14,9 @@ internal sealed class RunMemory
     /// <summary>Of a top-level workflow: those of its tree whose tasks its pause holds back.</summary>
     public SortedSet<WorkflowId> Paused => field ??= [];
 
+    /// <summary>Of a loop: the workflows below each task that wait for its element to get a place. Null until one does.</summary>
+    public Dictionary<int, SortedSet<WorkflowId>>? Held { get; set; }
+
     /// <summary>The order of its history, as of the latest change in its tree.</summary>
     public (long Version, History.HistoryMark[] Marks) History { get; set; }
 
