@@ -73,7 +73,10 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     public bool Write(WorkflowCells root, EffectId effect, EffectFact fact)
     {
         var payload = fact.Encode();
-        var key = new Subkey(effect.Saga, effect.Key, StableHash.Of(payload));
+
+        // Undos are ordered by the first success. Under the same key, a second planner's note of it would replace that stamp.
+        var hash = fact.Kind == EffectFactKind.Succeeded ? StableHash.Of(payload, call.Self.Value) : StableHash.Of(payload);
+        var key = new Subkey(effect.Saga, effect.Key, hash);
         if (root.Find(CellKind.Effect, key) is not null) return false;
         writes.Write(new CellKey(root.Id, CellKind.Effect, key), payload);
         // The book has read all facts of the effect again.
