@@ -442,6 +442,7 @@ internal sealed class Replicator
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells), cells.Frame.Context)) return;
+        Collector.InheritFloor(cells);
         Repairer.OnCells(from, cells);
         _writer.CheckRollback(from);
         PassOn();

@@ -25,6 +25,7 @@ public sealed class ReusedKeyTests
         RepairHasSeveralPages,
         SubmittedWhileDown,
         WriterIsRetired,
+        OtherNodeIsNew,
     }
 
     public static IEnumerable<object[]> Restores =>
@@ -51,7 +52,8 @@ public sealed class ReusedKeyTests
         if (circumstance != Circumstance.CopyStillWaits) node.Backup();
         Assert.IsType<Operated>(cluster.Ask(new DeleteCommand("default", job.Id)));
         cluster.Run(20);
-        if (circumstance == Circumstance.WriterIsRetired) RetireWriter(cluster, job.Id, definition.Dot);
+        if (circumstance is Circumstance.WriterIsRetired or Circumstance.OtherNodeIsNew) RetireWriter(cluster, job.Id, definition.Dot);
+        if (circumstance == Circumstance.OtherNodeIsNew) LeaveWithoutHorizon(cluster, other, restored);
         if (circumstance == Circumstance.RepairHasSeveralPages) FillBucketBehind(cluster, job.Id);
         if (circumstance == Circumstance.SubmittedWhileDown) node.Crash(losesPower: true);
         var submittedMs = cluster.Simulator.TrueMs;
@@ -122,6 +124,17 @@ public sealed class ReusedKeyTests
         Assert.IsType<Submitted>(cluster.Ask(Submission(KeysOf(bucket => bucket == BucketOf(id)).First()), node.Index));
         var isRetired = cluster.RunUntil(() => cluster.Nodes.All(one => !cluster.OwnBucket(id, one.Index).Context.Contains(write)), 90);
         Assert.True(isRetired, "The writer is not retired.");
+    }
+
+    // It has never deleted anything itself, and cannot hear every member after its start.
+    private static void LeaveWithoutHorizon(SealingCluster cluster, int node, int absent)
+    {
+        cluster.Nodes[node].Wipe();
+        cluster.Nodes[node].Start();
+        cluster.Run(10);
+        cluster.Nodes[absent].Crash(losesPower: true);
+        cluster.Restart(node);
+        cluster.Run(15);
     }
 
     private static void FillBucketBehind(SealingCluster cluster, WorkflowId id)

@@ -14,38 +14,55 @@ namespace Swim.Core.Replication.Collection;
 internal sealed class EarlierUses(ReplicaCall call, CellStore store)
 {
     /// <summary>Quarantines the workflows that a frame replaces, and gives it without the cells of those that are replaced here.</summary>
-    public DeltaFrame Separate(NodeId from, Bucket bucket, DeltaFrame frame, DotContext? theirs)
+    public DeltaFrame Separate(NodeId sender, Bucket bucket, DeltaFrame frame, DotContext? theirs)
     {
         if (theirs is not null) SetAsideReplaced(bucket, frame, theirs);
         for (var at = 0; at < frame.Cells.Count; at++)
         {
-            if (IsReplaced(from, bucket, frame.Cells[at])) return WithoutReplaced(from, bucket, frame);
+            var cell = frame.Cells[at];
+            if (!IsGraceAfter(store.Clock.Last, cell.Timestamp)) continue;
+            if (IsReplaced(sender, bucket, OwnOrRootOf(cell), cell)) return WithoutReplaced(sender, bucket, frame);
         }
 
         return frame;
     }
 
     /// <summary>True where this node holds a later use in the place of another node's workflow.</summary>
-    public bool IsReplaced(NodeId from, Bucket bucket, OldWorkflow workflow) =>
-        HoldsLater(bucket, workflow.Id, workflow.Created) && workflow.Created < KnownUntil(from, bucket);
+    public bool IsReplaced(NodeId sender, Bucket bucket, OldWorkflow workflow) =>
+        HoldsLater(bucket, workflow.Id, workflow.Created) && workflow.Created < KnownUntil(sender, bucket);
 
-    private DeltaFrame WithoutReplaced(NodeId from, Bucket bucket, DeltaFrame frame) =>
-        frame with { Cells = [.. frame.Cells.Where(cell => !IsReplaced(from, bucket, cell))] };
+    // The later use may not have started its children yet. Those that other frames bring lie below the mark from now on.
+    private DeltaFrame WithoutReplaced(NodeId sender, Bucket bucket, DeltaFrame frame)
+    {
+        if (bucket.Forgotten.Floor == HlcTimestamp.Zero && KnownUntil(sender, bucket) is var horizon && horizon != HlcTimestamp.Zero)
+            store.Forget(new Forgetting(bucket.Number, horizon, [], []));
+
+        var kept = from cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)
+                   let lineage = cells.FirstOrDefault(static cell => cell.Key.Kind == CellKind.Lineage)
+                   let id = lineage is null ? cells.Key : OwnOrRootOf(lineage)
+                   from cell in cells
+                   where !IsReplaced(sender, bucket, id, cell)
+                   select cell;
+        return frame with { Cells = [.. kept] };
+    }
+
+    private static WorkflowId OwnOrRootOf(Cell cell) =>
+        cell.Key.Kind == CellKind.Lineage ? CellPayloads.Read(cell, Lineage.Read).Root : cell.Key.Workflow;
 
     // An old write that this node has never had is of the same use: the submission was repeated during a long partition.
-    private bool IsReplaced(NodeId from, Bucket bucket, Cell cell) =>
-        HoldsLater(bucket, cell.Key.Workflow, cell.Timestamp)
-        && (bucket.Context.Contains(cell.Dot) || cell.Timestamp < KnownUntil(from, bucket));
+    private bool IsReplaced(NodeId sender, Bucket bucket, WorkflowId id, Cell cell) =>
+        HoldsLater(bucket, id, cell.Timestamp)
+        && (bucket.Context.Contains(cell.Dot) || cell.Timestamp < KnownUntil(sender, bucket));
 
     private bool HoldsLater(Bucket bucket, WorkflowId id, HlcTimestamp written) =>
-        IsGraceAfter(store.Clock.Last, written) && id.Content != ScheduleCommand.Content
+        id.Content != ScheduleCommand.Content
         && bucket.Find(id) is { Submission: not null, Root: { Submission.Key.Length: > 0 } root } && IsGraceAfter(root.Created, written);
 
-    // A new owner has no low-water mark, but its horizon says as much of the members that it knows.
-    private HlcTimestamp KnownUntil(NodeId from, Bucket bucket)
+    // A new owner may have no low-water mark, but its horizon says as much of the members that it knows.
+    private HlcTimestamp KnownUntil(NodeId sender, Bucket bucket)
     {
         var floor = store.System.Origins.FloorOf(bucket);
-        var hasHorizon = call.Placement.Map.IsHomeOwner(bucket.Number, call.Self) && call.Placement.OtherHolders.Contains(from);
+        var hasHorizon = call.Placement.Map.IsHomeOwner(bucket.Number, call.Self) && call.Placement.OtherHolders.Contains(sender);
         return hasHorizon && store.Writers.Horizon > floor ? store.Writers.Horizon : floor;
     }
 

@@ -3,6 +3,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
+using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Runs;
 
@@ -69,6 +70,18 @@ internal sealed class GarbageCollector(
     /// <summary>An exchange has brought all that the peer held then.</summary>
     public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
 
+    /// <summary>A new owner takes over the mark of a node with the same cells. It would otherwise accept what was deleted before.</summary>
+    public void InheritFloor(RepairCells merged)
+    {
+        if (!merged.Last || merged.Floor == HlcTimestamp.Zero || merged.Frame.Bucket == Buckets.System) return;
+        if (store.Find(merged.Frame.Bucket) is not { } bucket || bucket.Forgotten.Floor != HlcTimestamp.Zero) return;
+        if (bucket.Digest != merged.Digest || !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
+
+        // A mark from a clock that was ahead must not spread.
+        var ageMs = call.Now.WallMs + ClockMonitor.OffMs - merged.Floor.PhysicalMs;
+        if (ageMs >= call.Settings.Forgetting.Grace.TotalMilliseconds) store.Forget(new Forgetting(bucket.Number, merged.Floor, [], []));
+    }
+
     /// <summary>Something of the bucket may be due, and is in memory only for a moment.</summary>
     public void Hasten(int bucket)
     {
@@ -100,6 +113,7 @@ internal sealed class GarbageCollector(
                 origins.Look(bucket);
                 Drop(bucket, horizon);
                 RenewFloor(bucket, horizon);
+                SetAsideFragments(bucket, horizon);
                 retirement.Tend(bucket);
             }
 
@@ -185,6 +199,21 @@ internal sealed class GarbageCollector(
         var floor = bucket.Forgotten.Floor;
         if (floor == HlcTimestamp.Zero || !Origins.HasJoinAfter(floor) || Origins.HasJoinAfter(horizon)) return;
         if (call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) store.Forget(new Forgetting(bucket.Number, horizon, [], []));
+    }
+
+    // Damage has taken their only definition, or it would be here by now. Owners with a mark never take them, and so would always differ.
+    private void SetAsideFragments(Bucket bucket, HlcTimestamp horizon)
+    {
+        if (!call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
+        var fragments = bucket.Workflows.Where(IsOldFragment).Select(static cells => cells.Id).Take(CollectsMax).ToList();
+        if (fragments.Count == 0) return;
+
+        store.Forget(new Forgetting(bucket.Number, horizon, [], fragments));
+        foreach (var id in fragments) call.Outbox.Notify(new WorkflowSetAside(id));
+
+        bool IsOldFragment(WorkflowCells cells) =>
+            cells.Find(CellKind.Definition, default) is null && bucket.Sealed?.MayHave(cells.Id.Place) != true
+            && cells.All.All(cell => cell.Timestamp < horizon);
     }
 
     private void Drop(Bucket bucket, HlcTimestamp horizon)

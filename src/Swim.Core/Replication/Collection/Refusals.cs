@@ -95,7 +95,9 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
 
     private void SetAside(int bucket, List<WorkflowId> workflows)
     {
-        store.Forget(new Forgetting(bucket, HlcTimestamp.Zero, [], workflows));
+        // An owner without a mark would take them again from the next node that offers them.
+        var floor = call.Placement.Map.IsHomeOwner(bucket, call.Self) ? store.Writers.Horizon : HlcTimestamp.Zero;
+        store.Forget(new Forgetting(bucket, floor, [], workflows));
         SetAsideCount += workflows.Count;
         foreach (var id in workflows) call.Outbox.Notify(new WorkflowSetAside(id));
     }

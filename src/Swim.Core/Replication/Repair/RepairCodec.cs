@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using MessagePack;
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -129,8 +130,13 @@ internal static class RepairCodec
             .Then(
                 LanguageLevel.OfBackups,
                 static cells => cells.Pause is not null,
-                static (ref to, cells) => DeltaFrameCodec.Write(ref to, cells.Pause!),
-                static (ref from, cells) => cells with { Pause = DeltaFrameCodec.Read(ref from) }));
+                static (ref to, cells) => to.WriteOptional(cells.Pause, static (ref inner, pause) => DeltaFrameCodec.Write(ref inner, pause)),
+                static (ref from, cells) => cells with { Pause = from.ReadOptional(DeltaFrameCodec.Read) })
+            .Then(
+                LanguageLevel.OfLongOperation,
+                static cells => cells.Floor != HlcTimestamp.Zero,
+                static (ref to, cells) => to.Write(cells.Floor.Value),
+                static (ref from, cells) => cells with { Floor = new HlcTimestamp(from.ReadUInt64()) }));
 
         table.Add(MessageType.RepairSketchAsk, new WireForm<RepairSketchAsk>(
             5,

@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -83,6 +84,9 @@ public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest,
     /// While the cluster is paused: the cell that says so. It comes with the data, so that no node has restored workflows without it.
     /// </summary>
     public DeltaFrame? Pause { get; init; }
+
+    /// <summary>The sender's low-water mark of the bucket; zero for none.</summary>
+    internal HlcTimestamp Floor { get; init; }
 }
 
 /// <summary>Asks for coded symbols over the digests of the cells of a bucket (<see cref="CodedSymbol"/>).</summary>

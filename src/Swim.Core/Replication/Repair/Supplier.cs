@@ -28,7 +28,8 @@ internal sealed class Supplier(ReplicaCall call, CellStore store)
         }
 
         var frame = DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone());
-        call.Send(to, new RepairCells(0, frame, bucket.Digest, true) { Since = theirs, Pause = store.System.Pause.Frame });
+        var floor = bucket.Forgotten.Floor;
+        call.Send(to, new RepairCells(0, frame, bucket.Digest, true) { Since = theirs, Pause = store.System.Pause.Frame, Floor = floor });
         return true;
     }
 }
