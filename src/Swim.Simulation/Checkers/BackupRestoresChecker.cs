@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Backups;
@@ -11,12 +12,13 @@ namespace Swim.Simulation.Checkers;
 /// A backup comes about, and is restored into a cluster of its own. That one has every workflow acknowledged before the first pass ended, and
 /// starts no task while nodes join it. After the resume each workflow ends as it must, and no task runs that had succeeded before the backup.
 /// </summary>
-internal sealed class BackupRestoresChecker(Workload work, BackupClient client) : IChecker, IWatcher
+internal sealed class BackupRestoresChecker(Workload work, BackupClient client) : IChecker, IObserver, IWatcher
 {
     private static readonly TimeSpan Paused = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(120);
 
     private readonly Dictionary<(WorkflowId Workflow, int Task), long> _succeededTicks = [];
+    private readonly HashSet<WorkflowId> _deleted = [];
     private string? _violation;
     private bool _isJudged;
     private long _lastAwayTicks;
@@ -26,6 +28,12 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
 
     /// <inheritdoc/>
     public bool IsEventual => true;
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Tombstone && client.Last is not { IsWhole: true }) _deleted.Add(cell.Key.Workflow);
+    }
 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
@@ -80,13 +88,14 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var promisedTicks = old.Faults.Exists(static fault => fault is WrongClocksFault or ClockStepFault)
             ? backup.BegunTicks
             : backup.FirstPassTicks;
-        var promised = work.Acked.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= promisedTicks).ToList();
+        var kept = work.Acked.Where(run => !_deleted.Contains(run.Id)).ToList();
+        var promised = kept.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= promisedTicks).ToList();
         foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
         cluster.RunFor(Paused);
         if (promised.Find(run => cluster.Owners.Of(run.Id)
             .Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)
             return $"{lost.Id} was acked before the first pass ended, and an owner in the restored cluster lacks it";
-        foreach (var run in work.Acked.Where(run => run.Acked < AckLevel.K && run.AckedTicks <= backup.BegunTicks))
+        foreach (var run in kept.Where(run => run.Acked < AckLevel.K && run.AckedTicks <= backup.BegunTicks))
         {
             if (cluster.Owners.Of(run.Id).All(owner => Owners.State(owner, run.Id) is not null)) continue;
             if (_lastAwayTicks < backup.BegunTicks) return $"{run.Id} was acked {run.Acked}, and a backup of all members lacks it";

@@ -96,6 +96,11 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         if (cell.Key.Kind == CellKind.Tombstone && cell.Timestamp > _deleted.GetValueOrDefault(cell.Key.Workflow))
             _deleted[cell.Key.Workflow] = cell.Timestamp;
         if (!_logs.TryGetValue((node, bucket), out var cells)) _logs[(node, bucket)] = cells = [];
+        if (cell.Key.Kind == CellKind.Tombstone)
+        {
+            foreach (var key in cells.Keys.Where(key => key.Workflow == cell.Key.Workflow)) cells.Remove(key);
+        }
+
         if (!cells.TryGetValue(cell.Key, out var old) || old.CompareTo(cell) < 0) cells[cell.Key] = cell;
     }
 }

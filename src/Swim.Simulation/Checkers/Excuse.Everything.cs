@@ -29,4 +29,7 @@ internal sealed partial record Excuse
 
     public static Excuse UndoSettledByHand { get; } = new(nameof(UndoSettledByHand), "docs/guide/failures.md",
         "The workflow is FAILED, and cannot be deleted or expire, until the undo is retried with success or waived.");
+
+    public static Excuse CancelWins { get; } = new(nameof(CancelWins), "docs/internals/execution.md",
+        "Each phase of each generation of a workflow is a cell, and the greatest of these cells counts.");
 }

@@ -73,6 +73,8 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
 
         if (changed.Count > 0 || EndOf(shown) == EndOf(stands)) return null;
         if (ExcuseOfRollback(shown, stands, cells, mayMerge) is { } excuse && excuses.Use(excuse, stands.Id)) return null;
+        var hasCancelWon = mayMerge && stands.State == WorkflowState.Cancelled && shown.Tasks.Any(IsStopped);
+        if (hasCancelWon && excuses.Use(Excuse.CancelWins, stands.Id)) return null;
         if (HasRetryLiftedStop(shown, stands, cells) && excuses.Use(Excuse.RetryChangedAnswer, stands.Id)) return null;
         return hasLostKey && excuses.Use(Excuse.KeyLostToRival, stands.Id) ? null
             : $"{stands.Id} was shown to a client as {EndOf(shown)} and is {EndOf(stands)}, though no task has changed";

@@ -1,5 +1,6 @@
 using Swim.Core.Clocks;
 using Swim.Core.Kernel;
+using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
@@ -7,8 +8,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
 {
     private const long SkewMs = 100;
-    private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
-    private readonly Dictionary<(int Node, int Bucket), Seen> _seen = [];
+    private readonly Dictionary<(int Node, int Bucket), HlcTimestamp> _seen = [];
     private readonly HashSet<int> _decayed = [];
     private Owners? _owners;
     private string? _violation;
@@ -44,21 +44,17 @@ internal sealed class FloorMonotoneChecker : IChecker, IObserver, IWatcher
         _owners ??= cluster.Owners;
         // A node that gives a bucket away gives its floor away too.
         foreach (var key in _seen.Keys.Where(key => !_owners.IsHome(cluster.Nodes[key.Node], key.Bucket)).ToList()) _seen.Remove(key);
-        foreach (var node in cluster.UpNodes)
+        foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable))
         {
             foreach (var bucket in node.Replica!.Held.Where(bucket => _owners.IsHome(node, bucket.Number)))
             {
                 var floor = bucket.Forgotten.Floor;
-                var seen = _seen.GetValueOrDefault((node.Index, bucket.Number));
-                var least = seen.Life == node.Replica || cluster.Timeline.Ticks - seen.RaisedTicks > SyncedWithin.Ticks ? seen.Floor : seen.Before;
+                var least = _seen.GetValueOrDefault((node.Index, bucket.Number));
                 if (floor < least && !(_decayed.Contains(node.Index) && cluster.Excuses.Use(Excuse.DiskDamaged, node.Index)))
                     _violation ??= $"the floor of bucket {bucket.Number} fell on n{node.Index} from {least} to {floor}";
                 if (floor.PhysicalMs > nowMs + SkewMs - cluster.World.Forgetting.Grace.TotalMilliseconds) _violation ??= $"the floor of bucket {bucket.Number} on n{node.Index} is {floor} at {nowMs}";
-                if (floor != seen.Floor) _seen[(node.Index, bucket.Number)] = new Seen(node.Replica, floor, seen.Floor, cluster.Timeline.Ticks);
-                else if (seen.Life != node.Replica) _seen[(node.Index, bucket.Number)] = seen with { Life = node.Replica };
+                _seen[(node.Index, bucket.Number)] = floor;
             }
         }
     }
-
-    private readonly record struct Seen(ReplicaCore? Life, HlcTimestamp Floor, HlcTimestamp Before, long RaisedTicks);
 }

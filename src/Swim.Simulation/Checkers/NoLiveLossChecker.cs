@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
 
@@ -79,11 +80,19 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     {
         _owners ??= cluster.Owners;
         var isHome = _owners.IsHome(node, bucket.Number) && !_setBack.Contains(node.Index);
-        var lost = bucket.Forgotten.Aside.FirstOrDefault(cell => isHome || !_collected.Contains(cell.Key.Workflow));
+
+        // A new owner has no low-water mark yet, and may take the workflow from an old disk.
+        if (work.HasOtherClients && cluster.Faults.Exists(static fault => fault is RestoreFault)) isHome = false;
+        var lost = bucket.Forgotten.Aside
+            .FirstOrDefault(cell => (isHome || !_collected.Contains(cell.Key.Workflow)) && !IsRemnant(bucket, cell.Key.Workflow));
         foreach (var cell in bucket.Forgotten.Aside.TakeWhile(_ => lost is null))
             cluster.Excuses.Use(Excuse.DeletedRunOnOldDisk, cell.Key.Workflow);
         if (lost is not null) _violation ??= $"n{node.Index} has set {lost.Key.Workflow} aside, {(isHome ? "as its home owner" : "which was not collected")}";
     }
+
+    private bool IsRemnant(Bucket bucket, WorkflowId id) =>
+        _setBack.Count > 0 && !bucket.Forgotten.Aside.Any(cell => cell.Key.Workflow == id && cell.Key.Kind == CellKind.Definition)
+        && work.Cluster.Excuses.Use(Excuse.DiskDamaged, id);
 
     private void Note(int node, WorkflowCells cells)
     {

@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
+using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
@@ -15,7 +16,6 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
 {
     private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
     private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks)> _buried = [];
-    private readonly SortedDictionary<int, (ReplicaCore Life, long LastTicks)> _lives = [];
     private readonly HashSet<(int Node, WorkflowId Workflow)> _buriedOnFormerDisk = [];
 
     // It holds the time of the last look before each write, since stamps from wrong clocks do not tell the order.
@@ -51,14 +51,12 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     {
         _owners ??= cluster.Owners;
         _lookTicks = cluster.Timeline.Ticks;
-        foreach (var node in cluster.UpNodes) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
+        foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable)) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
     }
 
     private void Look(SimNode node, long ticks, ExcuseCounts excuses)
     {
         var replica = node.Replica!;
-        if (_lives.TryGetValue(node.Index, out var last) && last.Life != replica) ForgetUnsynced(node.Index, last.LastTicks);
-        _lives[node.Index] = (replica, ticks);
         foreach (var bucket in replica.Held.Where(bucket => _owners!.IsHome(node, bucket.Number)))
         {
             foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
@@ -75,11 +73,4 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     }
 
     private long WrittenTicks(Cell cell) => _writtenTicks.GetValueOrDefault((cell.Key.Workflow, cell.Dot));
-
-    // A tombstone that had just come when the power went may not have been on the disk.
-    private void ForgetUnsynced(int node, long endedTicks)
-    {
-        foreach (var key in _buried.Where(entry => entry.Key.Node == node && entry.Value.SinceTicks > endedTicks - SyncedWithin.Ticks).Select(static entry => entry.Key).ToList())
-            _buried.Remove(key);
-    }
 }

@@ -40,6 +40,8 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
     /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message)
     {
+        // One that asks for no buckets has begun alone, and has met the other since.
+        if (message is RepairOpen { Asked: null } && !_hasAsked.Contains(from)) _waitsSince.Remove(from);
         if (message is RepairOpen && _waitsSince.ContainsKey(from) && _hasAsked.Add(from)) _waitsSince[from] = _firstRecord.GetValueOrDefault(from, work.Cluster.Elapsed);
         else if (message is RepairDigests) _waitsSince.Remove(to);
     }

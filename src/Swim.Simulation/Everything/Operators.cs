@@ -18,6 +18,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     public const long LargeStepMs = 10_000;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan BreakerPatience = TimeSpan.FromMinutes(2);
 
     // A node that could not be restamped gets this time to mend its files.
     private static readonly TimeSpan RestampPause = TimeSpan.FromSeconds(45);
@@ -69,6 +70,12 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         if (!Cluster.IsHealed) return true;
         foreach (var job in transcript.Jobs.Where(static job => job is { View.Facts.IsPaused: true, MissingSince: null }))
             _caller.Ask(new PauseCommand(Caller.Namespace, job.Id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
+        // A breaker lets a task that always fails wait for minutes between its attempts.
+        foreach (var job in transcript.Jobs.Where(static job => job is { View.Name: "bad-input", HasEnded: false, MissingSince: null }))
+        {
+            if (Cluster.Elapsed - Cluster.HealedAt > BreakerPatience) _caller.Ask(new CancelCommand(Caller.Namespace, job.Id));
+        }
+
         // A node that was found off, and has nobody left to ask, is restarted.
         foreach (var node in Cluster.UpNodes.Where(IsOffAlone).ToList()) Cluster.Inflict(new DeployFault(node.Index, TimeSpan.Zero));
 

@@ -132,6 +132,8 @@ internal sealed class FlowLedger(Workload work) : IObserver
             GiveUp(root, Excuse.TaskLackedMemory);
         var isAhead = cell.Timestamp.PhysicalMs > Math.Min(now.WallMs, work.Cluster.TrueMs) + HybridLogicalClock.AcceptAheadMs;
         if (isAhead && work.Cluster.Faults.Exists(static fault => fault is WrongClocksFault)) GiveUp(root, Excuse.StampsInFuture);
+        var isSetBack = Math.Max(cell.Timestamp.PhysicalMs, work.Cluster.TrueMs) > now.WallMs + HybridLogicalClock.AcceptAheadMs;
+        if (isSetBack && work.Cluster.Skew > TimeSpan.Zero) GiveUp(root, Excuse.StampsInFuture);
     }
 
     private void GiveUp(WorkflowId root, Excuse excuse)

@@ -90,7 +90,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     private void OnSubmitted(Submitted submitted, TimeSpan askedAt)
     {
         var job = Find(submitted.Id);
-        var isNewUse = !submitted.Existing && job is { HasEnded: true, MissingSince: not null } && askedAt > job.MissingSince;
+        var isNewUse = !submitted.Existing && job is { HasEnded: true } && askedAt > job.CollectedSince;
         if (isNewUse) Replaced.Add(job!);
         if (job is not null && !isNewUse) return;
         var sent = isNewUse ? askedAt : _firstSent[submitted.Id];

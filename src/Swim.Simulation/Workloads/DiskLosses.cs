@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Workloads;
@@ -34,6 +35,9 @@ internal sealed class DiskLosses(Timeline timeline) : IObserver
 
     /// <summary>True when some disk was lost or damaged after that time.</summary>
     public bool AnySince(long ticks) => _setBackAt.Values.Any(at => at >= ticks);
+
+    /// <summary>True when a crash would take nothing from a node that is up.</summary>
+    public bool IsDurable(SimNode node) => _unsynced[node.Index].Count == 0 && !node.Replica!.HasOpenTurn;
 
     /// <summary>True when no disk holds the run and some disk did.</summary>
     public bool Excuse(WorkflowId run) => _everOnDisk.Contains(run) && !_onDisk.Values.Any(held => held.Contains(run));

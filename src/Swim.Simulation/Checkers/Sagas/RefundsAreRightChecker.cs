@@ -15,6 +15,9 @@ internal sealed class RefundsAreRightChecker : IChecker, IObserver
     private readonly Simulator _cluster;
     private readonly Bank _bank;
     private readonly HashSet<ulong> _waived = [];
+
+    // For each effect whose undo has begun, this has the successes that its planner knew of.
+    private readonly Dictionary<ulong, HashSet<ulong>> _knownSuccesses = [];
     private string? _violation;
 
     public RefundsAreRightChecker(Simulator cluster, Bank bank)
@@ -37,9 +40,17 @@ internal sealed class RefundsAreRightChecker : IChecker, IObserver
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key.Kind == CellKind.Effect && CellPayloads.Read(cell, EffectFact.Read).Kind == EffectFactKind.Waived)
-            _waived.Add(cell.Key.Subkey.B);
+        if (cell.Key.Kind != CellKind.Effect) return;
+
+        if (KindOf(cell) == EffectFactKind.Waived) _waived.Add(cell.Key.Subkey.B);
+        if (KindOf(cell) != EffectFactKind.UndoStarted) return;
+
+        var facts = Owners.Cells(_cluster.Nodes[node], cell.Key.Workflow)!.OfKind(CellKind.Effect);
+        var successes = facts.Where(static fact => KindOf(fact) == EffectFactKind.Succeeded).Select(static fact => fact.Key.Subkey.B);
+        _knownSuccesses[cell.Key.Subkey.B] = [.. successes];
     }
+
+    private static EffectFactKind KindOf(Cell cell) => CellPayloads.Read(cell, EffectFact.Read).Kind;
 
     private void OnRefunding(Payment payment, JsonNode? paid)
     {
@@ -49,6 +60,9 @@ internal sealed class RefundsAreRightChecker : IChecker, IObserver
         var later = _bank.Payments.Values.FirstOrDefault(other => other.Workflow == payment.Workflow && other.After == payment.Task
             && other is { HasSucceeded: true, Refunds.Count: 0 } && !_waived.Contains(other.Key));
         if (later is null) return;
+        var wasUnknown = _cluster.Faults.Count > 0 && _knownSuccesses.GetValueOrDefault(payment.Key)?.Contains(later.Key) == false;
+        if (wasUnknown && _cluster.Excuses.Use(Excuse.EffectUnknown, later.Key)) return;
+
         var wasSplit = _cluster.Faults.Exists(static fault => fault is CutFault { OnlyPackets: false });
         if (wasSplit && _cluster.Excuses.Use(Excuse.UndoneOutOfOrder, payment.Key)) return;
         _violation ??= $"{payment} was refunded before {later}";
