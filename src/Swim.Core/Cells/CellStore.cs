@@ -58,6 +58,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// <summary>How often a bucket was opened since the start: with the same number the same ones are held, or fewer.</summary>
     public long OpenedCount { get; private set; }
 
+    /// <summary>How many workflows were quarantined since the start.</summary>
+    public long SetAsideCount { get; private set; }
+
     /// <summary>How many cells are held.</summary>
     public long CellCount => _buckets.Values.Sum(static bucket => (long)bucket.CellCount);
 
@@ -223,6 +226,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     {
         Apply(forgetting);
         _record.AddForgetting(forgetting);
+        SetAsideCount += forgetting.SetAside.Count;
     }
 
     /// <summary>Drops tombstones because workflows with the same IDs are about to be stored.</summary>

@@ -40,7 +40,7 @@ internal sealed class Replicator
         Jobs = new HistoryJobs(call);
         Loads = new PackLoads(call, store, Jobs, packUser);
         Arrivals = new SealedArrivals(call, store, Loads, packUser);
-        Intake = new FrameIntake(call, store, Clock, Arrivals);
+        Intake = new FrameIntake(call, store, Clock, Arrivals, HasCopiedFrom);
         Readiness = new Readiness(call) { Clock = Clock };
         Retirement = new WriterRetirement(call, store, Acks);
         Origins = new OriginWriter(call, store, writes, Readiness);
@@ -116,7 +116,7 @@ internal sealed class Replicator
         var owners = _call.Placement.Map.HomeOwners(bucket.Number).ToArray();
         if (written > 0 && !owners.Any(owner => Acks.IsOnDisk(owner, bucket.Number, new WriteRange(1, written)))) _writer.Renew();
         _store.LoseKnowledgeOf(bucket);
-        Collector.Horizon.Forget();
+        Collector.ForgetHorizon();
         Acks.Forget(bucket.Number);
         var asked = InitialSync.BeginAgain(bucket.Number);
         // An exchange that is under way has compared the bucket as it was.
@@ -442,7 +442,7 @@ internal sealed class Replicator
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells), cells.Frame.Context)) return;
-        Collector.InheritFloor(cells);
+        Collector.OnFloorOffered(cells.Frame.Bucket, cells.Floor);
         Repairer.OnCells(from, cells);
         _writer.CheckRollback(from);
         PassOn();

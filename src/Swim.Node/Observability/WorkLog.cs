@@ -67,7 +67,8 @@ internal sealed partial class WorkLog(ILogger logger)
         "Rejected workflow {Workflow} from {From}: it was probably deleted here already. Check that node's backup and clock")]
     public partial void BelowFloor(WorkflowId workflow, NodeId from);
 
-    [LoggerMessage(1132, LogLevel.Error, "Workflow {Workflow} is quarantined: every other owner rejects it. Its data stays on this node's disk")]
+    [LoggerMessage(1132, LogLevel.Error,
+        "Workflow {Workflow} is quarantined: the other owners have deleted it, or its definition is lost. Its data stays on this node's disk")]
     public partial void SetAside(WorkflowId workflow);
 
     [LoggerMessage(1120, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} starts here: {Tool}")]

@@ -12,6 +12,6 @@ internal static class Intakes
     {
         var user = new NoPackUser();
         var loads = new PackLoads(call, store, new HistoryJobs(call), user);
-        return new FrameIntake(call, store, clock, new SealedArrivals(call, store, loads, user));
+        return new FrameIntake(call, store, clock, new SealedArrivals(call, store, loads, user), static _ => true);
     }
 }

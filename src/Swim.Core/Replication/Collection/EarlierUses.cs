@@ -11,8 +11,10 @@ namespace Swim.Core.Replication.Collection;
 /// finished. The node with the later use passes over those cells and marks their writes as seen. From that, a node with the earlier use
 /// learns that it was deleted. Design: docs/internals/state.md.
 /// </summary>
-internal sealed class EarlierUses(ReplicaCall call, CellStore store)
+internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<NodeId> hasCopiedFrom)
 {
+    private long GraceMs => (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
+
     /// <summary>Quarantines the workflows that a frame replaces, and gives it without the cells of those that are replaced here.</summary>
     public DeltaFrame Separate(NodeId sender, Bucket bucket, DeltaFrame frame, DotContext? theirs)
     {
@@ -29,7 +31,7 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store)
 
     /// <summary>True where this node holds a later use in the place of another node's workflow.</summary>
     public bool IsReplaced(NodeId sender, Bucket bucket, OldWorkflow workflow) =>
-        HoldsLater(bucket, workflow.Id, workflow.Created) && workflow.Created < KnownUntil(sender, bucket);
+        LaterUse(bucket, workflow.Id, workflow.Created) is { } later && WasKnown(sender, bucket, workflow.Created, later);
 
     // The later use may not have started its children yet. Those that other frames bring lie below the mark from now on.
     private DeltaFrame WithoutReplaced(NodeId sender, Bucket bucket, DeltaFrame frame)
@@ -43,7 +45,9 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store)
                    from cell in cells
                    where !IsReplaced(sender, bucket, id, cell)
                    select cell;
-        return frame with { Cells = [.. kept] };
+
+        // The sender may be of a cluster that is joining, which only a whole exchange shows. Until then nothing counts as seen.
+        return hasCopiedFrom(sender) ? frame with { Cells = [.. kept] } : DeltaFrame.Repair(bucket.Number, [.. kept], null);
     }
 
     private static WorkflowId OwnOrRootOf(Cell cell) =>
@@ -51,12 +55,22 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store)
 
     // An old write that this node has never had is of the same use: the submission was repeated during a long partition.
     private bool IsReplaced(NodeId sender, Bucket bucket, WorkflowId id, Cell cell) =>
-        HoldsLater(bucket, id, cell.Timestamp)
-        && (bucket.Context.Contains(cell.Dot) || cell.Timestamp < KnownUntil(sender, bucket));
+        LaterUse(bucket, id, cell.Timestamp) is { } later && !IsRestamped(bucket, cell)
+        && (bucket.Context.Contains(cell.Dot) || WasKnown(sender, bucket, cell.Timestamp, later));
 
-    private bool HoldsLater(Bucket bucket, WorkflowId id, HlcTimestamp written) =>
-        id.Content != ScheduleCommand.Content
-        && bucket.Find(id) is { Submission: not null, Root: { Submission.Key.Length: > 0 } root } && IsGraceAfter(root.Created, written);
+    private static bool IsRestamped(Bucket bucket, Cell cell) =>
+        bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.Dot == cell.Dot;
+
+    private WorkflowCells? LaterUse(Bucket bucket, WorkflowId id, HlcTimestamp written) =>
+        id.Content != ScheduleCommand.Content && bucket.Find(id) is { Submission: not null, Root: { Submission.Key.Length: > 0 } root }
+        && IsGraceAfter(root.Created, written)
+            ? root
+            : null;
+
+    // Two clusters that have joined since may each have used the key.
+    private bool WasKnown(NodeId sender, Bucket bucket, HlcTimestamp written, WorkflowCells later) =>
+        written < KnownUntil(sender, bucket)
+        && !store.System.Origins.HasJoinAfter(HlcTimestamp.From(later.Created.PhysicalMs - GraceMs, 0));
 
     // A new owner may have no low-water mark, but its horizon says as much of the members that it knows.
     private HlcTimestamp KnownUntil(NodeId sender, Bucket bucket)
@@ -67,26 +81,32 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store)
     }
 
     // A key stays taken for the grace period after its workflow was deleted.
-    private bool IsGraceAfter(HlcTimestamp later, HlcTimestamp earlier) =>
-        later.PhysicalMs - earlier.PhysicalMs > call.Settings.Forgetting.Grace.TotalMilliseconds;
+    private bool IsGraceAfter(HlcTimestamp later, HlcTimestamp earlier) => later.PhysicalMs - earlier.PhysicalMs > GraceMs;
 
     // The first submission wins every merge. So a sender that has seen this node's and has a later one has deleted the workflow in between.
     private void SetAsideReplaced(Bucket bucket, DeltaFrame frame, DotContext theirs)
     {
-        var roots = frame.Cells.Where(Replaces).Select(static cell => cell.Key.Workflow).ToHashSet();
-        if (roots.Count == 0) return;
-
-        var earlier = bucket.Workflows.Where(cells => roots.Contains(cells.RootId)).Select(static cells => cells.Id).ToList();
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], earlier));
-        foreach (var id in earlier) call.Outbox.Notify(new WorkflowSetAside(id));
-
-        // Replay applies the cells of a record before what it forgets.
-        store.Cut?.Invoke();
+        foreach (var definition in frame.Cells.Where(Replaces)) SetAside(bucket, definition);
 
         bool Replaces(Cell cell) =>
             cell.Key.Kind == CellKind.Definition
             && bucket.Find(cell.Key.Workflow) is { Lineage: null, Submission.Key.Length: > 0 } held
             && held.Find(CellKind.Definition, default) is { } own
             && own.Dot != cell.Dot && theirs.Contains(own.Dot) && IsGraceAfter(cell.Timestamp, own.Timestamp);
+    }
+
+    // Cells of the later use may have come before its definition. A page of them stays, and repair has to find any more.
+    private void SetAside(Bucket bucket, Cell definition)
+    {
+        var tree = bucket.Workflows.Where(cells => cells.RootId == definition.Key.Workflow).ToList();
+        var later = tree.SelectMany(static cells => cells.All).Where(cell => cell.Timestamp >= definition.Timestamp).ToList();
+        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], [.. tree.Select(static cells => cells.Id)]));
+        foreach (var cells in tree) call.Outbox.Notify(new WorkflowSetAside(cells.Id));
+
+        // Replay applies the cells of a record before what it forgets.
+        store.Cut?.Invoke();
+        store.Merge(DeltaFrame.Repair(bucket.Number, [definition], null));
+        if (later.Sum(static cell => (long)DeltaFrame.BytesOf(cell)) <= DeltaFrame.CellsBytesMax)
+            store.Merge(DeltaFrame.Repair(bucket.Number, later, null));
     }
 }

@@ -3,7 +3,6 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
-using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Runs;
 
@@ -30,6 +29,7 @@ internal sealed class GarbageCollector(
 
     private readonly Horizon _horizon = new(call);
     private readonly SortedSet<int> _hastened = [];
+    private readonly SortedDictionary<int, HlcTimestamp> _offeredFloors = [];
     private long _startedMs;
     private long _lastHorizonMs;
     private long _lastTicks;
@@ -70,16 +70,18 @@ internal sealed class GarbageCollector(
     /// <summary>An exchange has brought all that the peer held then.</summary>
     public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
 
-    /// <summary>A new owner takes over the mark of a node with the same cells. It would otherwise accept what was deleted before.</summary>
-    public void InheritFloor(RepairCells merged)
+    /// <summary>Another node has a mark in the bucket. An owner without one would accept what was deleted before it came.</summary>
+    public void OnFloorOffered(int bucket, HlcTimestamp floor)
     {
-        if (!merged.Last || merged.Floor == HlcTimestamp.Zero || merged.Frame.Bucket == Buckets.System) return;
-        if (store.Find(merged.Frame.Bucket) is not { } bucket || bucket.Forgotten.Floor != HlcTimestamp.Zero) return;
-        if (bucket.Digest != merged.Digest || !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
+        if (floor == HlcTimestamp.Zero || bucket == Buckets.System) return;
+        if (store.Find(bucket)?.Forgotten.Floor == HlcTimestamp.Zero) _offeredFloors[bucket] = floor;
+    }
 
-        // A mark from a clock that was ahead must not spread.
-        var ageMs = call.Now.WallMs + ClockMonitor.OffMs - merged.Floor.PhysicalMs;
-        if (ageMs >= call.Settings.Forgetting.Grace.TotalMilliseconds) store.Forget(new Forgetting(bucket.Number, merged.Floor, [], []));
+    /// <summary>This node has lost some of what it had heard.</summary>
+    public void ForgetHorizon()
+    {
+        _horizon.Forget();
+        store.Writers.Horizon = _horizon.Value;
     }
 
     /// <summary>Something of the bucket may be due, and is in memory only for a moment.</summary>
@@ -96,6 +98,7 @@ internal sealed class GarbageCollector(
         Watch(horizon);
         origins.Tend();
         if (store.System.Pause.IsOn) return;
+        if (_offeredFloors.Count > 0 && horizon != HlcTimestamp.Zero) InheritFloors(horizon);
         if (IsHastened)
         {
             TendHastened(horizon, isComplete);
@@ -135,6 +138,19 @@ internal sealed class GarbageCollector(
             if (collected > 0) continue;
             _hastened.Remove(number);
             if (bucket is not null) Drop(bucket, horizon);
+        }
+    }
+
+    // The other's mark may be wrong, so it counts only up to this node's own horizon.
+    private void InheritFloors(HlcTimestamp horizon)
+    {
+        foreach (var (bucket, floor) in _offeredFloors.Take(CollectsMax).ToList())
+        {
+            _offeredFloors.Remove(bucket);
+            if (!call.Placement.Map.IsHomeOwner(bucket, call.Self)) continue;
+
+            store.CutIfWide();
+            store.Forget(new Forgetting(bucket, floor < horizon ? floor : horizon, [], []));
         }
     }
 

@@ -13,9 +13,9 @@ namespace Swim.Core.Replication.Collection;
 /// sender told. Where anything is refused nothing is marked seen: the context stays behind the cells. A key that has become free gives
 /// the same ID again, while other owners may still have the old tombstone. That tombstone gives way to the new workflow.
 /// </summary>
-internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store)
+internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predicate<NodeId> hasCopiedFrom)
 {
-    private readonly EarlierUses _earlierUses = new(call, store);
+    private readonly EarlierUses _earlierUses = new(call, store, hasCopiedFrom);
 
     /// <summary>Workflows refused so far; one that is offered again counts again.</summary>
     public long RefusedCount { get; private set; }

@@ -17,7 +17,7 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     private readonly SortedDictionary<int, SortedDictionary<WorkflowId, (HlcTimestamp Created, NodeId[] By)>> _words = [];
 
     /// <summary>Workflows set aside here since the start.</summary>
-    public long SetAsideCount { get; private set; }
+    public long SetAsideCount => store.SetAsideCount;
 
     // The refusing owner may not have heard of the join yet.
     private bool IsJoining => store.System.Origins.HasJoinAfter(GraceAgo);
@@ -93,12 +93,13 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
 
     private List<NodeId> OtherOwners(int bucket) => [.. call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self)];
 
-    private void SetAside(int bucket, List<WorkflowId> workflows)
+    private void SetAside(int bucket, List<WorkflowId> refused)
     {
-        // An owner without a mark would take them again from the next node that offers them.
-        var floor = call.Placement.Map.IsHomeOwner(bucket, call.Self) ? store.Writers.Horizon : HlcTimestamp.Zero;
-        store.Forget(new Forgetting(bucket, floor, [], workflows));
-        SetAsideCount += workflows.Count;
+        // Ended children are not asked about, and would be taken for those of a later use of the key.
+        var roots = refused.ToHashSet();
+        var workflows = store.Find(bucket)!.Workflows.Where(cells => roots.Contains(cells.Id) || roots.Contains(cells.RootId))
+            .Select(static cells => cells.Id).ToList();
+        store.Forget(new Forgetting(bucket, HlcTimestamp.Zero, [], workflows));
         foreach (var id in workflows) call.Outbox.Notify(new WorkflowSetAside(id));
     }
 }

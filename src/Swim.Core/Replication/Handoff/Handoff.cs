@@ -119,9 +119,16 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     // names does not learn it: its writer was given up.
     private static bool Covers(HandoffAnswer answer, Bucket bucket, bool hasGiven)
     {
-        if (bucket.Sealed?.Sums.IsWithin(answer.Context) == false && !InjectedBugs.Is(Mutant.HandoffSkipsSealed)) return false;
-        if (!bucket.CellsAndTombstones.All(cell => answer.Context.Contains(cell.Dot))) return false;
+        if (!HasCells(answer, bucket)) return false;
         return answer.Context.Covers(bucket.Context) || (hasGiven && Unlearned(answer, bucket));
+    }
+
+    // A digest says nothing of tombstones.
+    private static bool HasCells(HandoffAnswer answer, Bucket bucket)
+    {
+        if (answer.Digest == bucket.Digest && bucket.TombstoneCount == 0) return true;
+        if (bucket.Sealed?.Sums.IsWithin(answer.Context) == false && !InjectedBugs.Is(Mutant.HandoffSkipsSealed)) return false;
+        return bucket.CellsAndTombstones.All(cell => answer.Context.Contains(cell.Dot));
     }
 
     private static bool Unlearned(HandoffAnswer answer, Bucket bucket)
@@ -148,7 +155,9 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
             .Where(dot => dot.Writer != store.Writer && !bucket.Context.Contains(dot) && !theirs.Contains(dot));
         var held = new DotContext();
         foreach (var dot in unseen.Order()) held.Add(dot);
-        if (!held.IsEmpty) store.Merge(DeltaFrame.Repair(bucket.Number, [], held));
+
+        // Most of them lie beyond a gap that never closes, and must leave room for others.
+        if (!held.IsEmpty && held.Cloud.Count <= DotContext.CloudMax / 4) store.Merge(DeltaFrame.Repair(bucket.Number, [], held));
     }
 
     private void OfferIfDue(NodeId to, Bucket bucket)

@@ -15,12 +15,12 @@ namespace Swim.Core.Replication.Push;
 /// <see cref="HybridLogicalClock.AcceptAheadMs"/> ahead a frame is merged, up to <see cref="HybridLogicalClock.HoldAheadMs"/> it is
 /// held until due, beyond that it is refused; no such stamp moves the clock.
 /// </summary>
-internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals)
+internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals, Predicate<NodeId> hasCopiedFrom)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
 
     private readonly HeldFrames _held = new();
-    private readonly LowWaterMarkCheck _guard = new(call, store);
+    private readonly LowWaterMarkCheck _guard = new(call, store, hasCopiedFrom);
     private readonly WriterGuard _writers = new(call, store);
     private readonly SortedDictionary<NodeId, long> _toldAt = [];
 
