@@ -41,11 +41,14 @@ internal sealed record NodeSetup(
         var meta =
             new MemberMeta($"n{index}", HostOf(index), GrpcPort, 7401, 7402, zone, 2 + prng.Next(7)) { Level = LanguageLevel.Spoken };
         var seeds = Enumerable.Range(0, Math.Min(SeedNodes, nodes)).Where(seed => seed != index || nodes == 1)
-            .Select(seed => $"{HostOf(seed)}:{GrpcPort}").ToArray();
+            .Select(AddressOf).ToArray();
         var syncMax = prng.Chance(100) ? TimeSpan.FromMilliseconds(20) : TimeSpan.FromMilliseconds(2);
         return new NodeSetup(
             index, id, meta, nodes == 1 ? [] : seeds, Cluster, prng.Between(-SkewMax, SkewMax), TimeSpan.FromMilliseconds(0.1), syncMax);
     }
+
+    /// <summary>The address by which others name a node as their seed.</summary>
+    public static string AddressOf(int index) => $"{HostOf(index)}:{GrpcPort}";
 
     /// <summary>The node that has this address; -1 when nobody has.</summary>
     public static int IndexOf(string address)

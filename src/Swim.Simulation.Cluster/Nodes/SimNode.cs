@@ -204,6 +204,9 @@ public sealed class SimNode : IReceiver
         });
     }
 
+    /// <summary>Its next lives have these nodes as seeds.</summary>
+    internal void UseSeeds(IEnumerable<int> seeds) => _setup = _setup with { Seeds = [.. seeds.Select(NodeSetup.AddressOf)] };
+
     /// <summary>It is ephemeral, and finds the others by the name of all pods; before its first start.</summary>
     internal void MakePod(int initialMembers) =>
         _setup = _setup with { Meta = _setup.Meta with { IsEphemeral = true }, Seeds = [NodeSetup.SeedName], InitialMembers = initialMembers };

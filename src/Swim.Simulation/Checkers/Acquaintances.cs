@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 
 namespace Swim.Simulation.Checkers;
@@ -8,13 +9,13 @@ internal sealed class Acquaintances : IWatcher
 {
     private readonly SortedDictionary<int, HashSet<NodeId>> _met = [];
 
-    // A sole pod is a whole cluster before its successor comes.
+    // A sole pod is a whole cluster before its successor comes, and so is a founder.
     private bool _startsAlone;
 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        _startsAlone = cluster.Service.Count == 1;
+        _startsAlone = cluster.Service.Count == 1 || cluster.Faults.Exists(static fault => fault is SeedsFault);
         foreach (var node in cluster.UpNodes)
         {
             if (node.Members is not { } members) continue;

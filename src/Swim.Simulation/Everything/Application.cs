@@ -24,8 +24,7 @@ internal sealed class Application(Workload work, Transcript transcript)
         _caller.Repeat(2 * Second, () =>
         {
             foreach (var job in transcript.Jobs.Where(IsWorthReading))
-                _caller.After(_caller.Prng.Between(TimeSpan.Zero, Second), () =>
-                    _caller.Ask(new GetCommand(Caller.Namespace, job.Id, default)));
+                _caller.After(_caller.Prng.Between(TimeSpan.Zero, Second), () => Read(job));
             // Whether they may be gone is for the outside model. The checkers that look into nodes judge the rest.
             foreach (var submission in work.Submissions) submission.IsGone = transcript.Find(submission.Id)?.MissingSince is not null;
             return true;
@@ -100,6 +99,14 @@ internal sealed class Application(Workload work, Transcript transcript)
         var id = WorkflowId.FromRandom(_caller.Prng.NextUInt64(), document.Definition, []);
         transcript.Expect(id, document);
         return new SubmitCommand(id, Caller.Namespace, "", document.Definition, default, AckLevel.K);
+    }
+
+    // A job that one node does not know may be beyond a partition, and expire there unseen.
+    private void Read(Job job)
+    {
+        var get = new GetCommand(Caller.Namespace, job.Id, default);
+        if (job is { MissingSince: not null, CollectedSince: null }) _caller.AskEach(get);
+        else _caller.Ask(get);
     }
 
     private bool IsWorthReading(Job job) => job is { HasEnded: false, MissingSince: null }

@@ -18,6 +18,11 @@ internal sealed class Caller(Simulator cluster, string name)
         if (nodes.Count > 0) nodes[Prng.Next(nodes.Count)].Ask(command, reply => onReply?.Invoke(reply));
     }
 
+    public void AskEach(Command command)
+    {
+        foreach (var node in cluster.Service.Where(static node => node.Serves)) node.Ask(command, static _ => { });
+    }
+
     public void After(TimeSpan delay, Action act) => cluster.Post(EventKind.Client, -1, delay, act);
 
     /// <summary>Acts about once in each period, until that returns false.</summary>

@@ -21,6 +21,7 @@ internal static class Coverage
         nameof(MemoryFull), nameof(WorkflowCollected), nameof(WorkflowRefused), nameof(WorkflowSetAside), nameof(WinnerFlipped),
         nameof(KeyYielded), nameof(AttemptLost), nameof(AttemptPreempted), nameof(BreakerMoved), nameof(RollbackBegun),
         nameof(RollbackDetected), nameof(HistoryFileDamaged), nameof(ClockIsOff), nameof(StampsAreAhead), nameof(CopyLacksMemory),
+        nameof(ClustersJoined),
     ];
 
     public static IReadOnlyList<string> All { get; } = [.. Enum.GetNames<Feature>(), .. Faults, .. Notices];

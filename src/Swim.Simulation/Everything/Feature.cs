@@ -46,4 +46,6 @@ internal enum Feature
     LateFrames,
     ClockStep,
     ClockCorrection,
+    ShortDisk,
+    SeparateStart,
 }

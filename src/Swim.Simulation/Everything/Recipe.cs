@@ -30,12 +30,17 @@ internal sealed class Recipe
         // Pods come and go by their platform, and refuse majority workflows.
         if (Has(Feature.Ephemeral)) _features.ExceptWith([Feature.Majority, Feature.Leave, Feature.Remove]);
         if (nodes == 1) _features.Remove(Feature.Leave);
+        // Each of two clusters has its own voters and keys, and may have a single copy.
+        if (nodes == 1 || LosesDisk || _features.Overlaps([Feature.Ephemeral, Feature.Majority, Feature.Leave]))
+            _features.Remove(Feature.SeparateStart);
+        if (Has(Feature.SeparateStart)) _features.Remove(Feature.Keys);
+
         // One disk may be lost where there is a second copy. Nothing is promised beyond that.
         if (Math.Min(nodes, Replicas) == 1) _features.ExceptWith([Feature.DiskLoss, Feature.Remove]);
         if (Has(Feature.Remove)) _features.Remove(Feature.DiskLoss);
         // The oracle of these schedules knows no large steps of a clock, no lost change and no refused tick.
         if (_features.Overlaps([Feature.ClockStep, Feature.ClockCorrection, Feature.DiskLoss, Feature.Remove, Feature.Ephemeral,
-            Feature.SmallMemory]))
+            Feature.SmallMemory, Feature.ShortDisk, Feature.SeparateStart]))
             _features.Remove(Feature.ScheduleEdits);
         if ((nodes < 3 && LosesDisk) || MayLeave == 0) _features.Remove(Feature.Leave);
     }
@@ -82,8 +87,9 @@ internal sealed class Recipe
         Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete => 500,
         Feature.SmallMemory => 250,
         Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop => 150,
-        Feature.Backup => 80,
+        Feature.Backup or Feature.ShortDisk => 80,
         Feature.Leave or Feature.Centre or Feature.Weights or Feature.DiskLoss or Feature.LongOutage or Feature.LateFrames => 200,
+        Feature.SeparateStart => 200,
         _ => 350,
     };
 }

@@ -41,6 +41,7 @@ internal sealed class RecipeFaults(Recipe recipe)
 
     private bool Allows(Fault fault) => fault switch
     {
+        LeaveFault or AbsentFault when recipe.Has(Feature.SeparateStart) => false,
         LeaveFault => !HasPods && recipe.MayLeave > (recipe.Has(Feature.Leave) ? 1 : 0),
 
         // A late node and one that leaves would take the second copy of what a lost disk had, or the last voter.
@@ -67,6 +68,8 @@ internal sealed class RecipeFaults(Recipe recipe)
                 (at, new SlowLoopFault(node, draw.Prng.Between(Second / 10, 4 * Second))), (at + length, new SlowLoopFault(node, default))),
             Feature.ClockStep => draw.Plan.Add(at, new ClockStepFault(DrawStep(draw.Prng))),
             Feature.ClockCorrection => WrongClocks(draw, at, length),
+            Feature.ShortDisk => draw.Plan.Add((at, new ShortDiskFault(node, true)), (at + length, new ShortDiskFault(node, false))),
+            Feature.SeparateStart => SeparateStart(draw),
             _ => draw.Plan,
         };
     }
@@ -91,6 +94,19 @@ internal sealed class RecipeFaults(Recipe recipe)
         return draw.Plan;
     }
 
+    // Two clusters work for a while, until one founder is restarted with the other as its seed.
+    private static FaultPlan SeparateStart(FaultDraw draw)
+    {
+        var (one, other) = draw.Sides();
+        var at = draw.Prng.Between(draw.Until / 2, draw.Until - Second);
+        var apart = one.Select(node => new SeedsFault(node, one[0])).Concat(other.Select(node => new SeedsFault(node, other[0])));
+        return draw.Plan.Add(
+        [
+            .. apart.Select(static fault => (TimeSpan.Zero, (Fault)fault)),
+            (at, new SeedsFault(other[0], one[0])), (at, new CrashFault(other[0], LosesPower: false)), (at + Second, new RestartFault(other[0])),
+        ]);
+    }
+
     // It may outlast the grace and the retention.
     private FaultPlan LongOutage(FaultDraw draw)
     {
@@ -108,7 +124,7 @@ internal sealed class RecipeFaults(Recipe recipe)
 
     private FaultPlan DiskLoss(FaultDraw draw, int node)
     {
-        var (copied, age) = draw.Window(4, 80);
+        var (copied, age) = draw.Window(draw.Prng.Chance(500) ? 4 : draw.Until.TotalSeconds * 0.75, 80);
         var at = copied + age;
         (TimeSpan, Fault) restart = (at + Second, new RestartFault(node));
         return draw.Prng.Next(recipe.Has(Feature.History) ? 4 : 3) switch

@@ -48,5 +48,5 @@ internal sealed class GoneStaysGoneChecker(Transcript transcript) : IChecker, IW
     private bool IsDenied(Simulator cluster, Job job) => job.Copies == 2 && cluster.Nodes.Count <= Math.Min(3, cluster.Replicas)
         && job.MissingSince - job.Submitted + transcript.Skew + cluster.Stepped < cluster.World.Forgetting.Retention
         && !transcript.WasAsked<DeleteCommand>(job, before: job.Submitted) && transcript.DisksLostSince(TimeSpan.Zero) == 0
-        && cluster.Deployment is null && !cluster.Faults.Exists(static fault => fault is AbsentFault or LeaveFault { StayMin: < 3 });
+        && cluster.Deployment is null && !cluster.Faults.Exists(static fault => fault is AbsentFault or SeedsFault or LeaveFault { StayMin: < 3 });
 }

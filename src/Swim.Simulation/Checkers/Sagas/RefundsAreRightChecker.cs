@@ -63,7 +63,7 @@ internal sealed class RefundsAreRightChecker : IChecker, IObserver
         var wasUnknown = _cluster.Faults.Count > 0 && _knownSuccesses.GetValueOrDefault(payment.Key)?.Contains(later.Key) == false;
         if (wasUnknown && _cluster.Excuses.Use(Excuse.EffectUnknown, later.Key)) return;
 
-        var wasSplit = _cluster.Faults.Exists(static fault => fault is CutFault { OnlyPackets: false });
+        var wasSplit = _cluster.Faults.Exists(static fault => fault is SeedsFault or CutFault { OnlyPackets: false });
         if (wasSplit && _cluster.Excuses.Use(Excuse.UndoneOutOfOrder, payment.Key)) return;
         _violation ??= $"{payment} was refunded before {later}";
 
