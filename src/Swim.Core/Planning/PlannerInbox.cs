@@ -13,9 +13,10 @@ internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties dut
     {
         switch (message)
         {
-            case AttemptEnded ended:
-                if (Commits(ended.Attempt) && planner.Commits.Commit(from, ended))
+            case AttemptEnded ended when Commits(ended.Attempt):
+                if (planner.Commits.Commit(from, ended))
                     call.Send(from, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = planner.Commits.AwaitsHandler(ended) });
+                else if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) planner.Waiting.Gates.Vacate(ended.Attempt);
                 break;
             case AttemptsRunning running:
                 planner.Claims.OnRunning(from, running with { Attempts = [.. running.Attempts.Where(Commits)] });

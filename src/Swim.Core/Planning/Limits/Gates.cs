@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
@@ -61,6 +62,18 @@ internal sealed class Gates(ReplicaCall call, CellStore store)
 
     /// <summary>The attempt of the task has ended so. The owners of its limits hear of it with the release.</summary>
     public void OnEnded(TaskRef task, AttemptHealth health) => _passages.GetValueOrDefault(task)?.End = health;
+
+    /// <summary>
+    /// The attempt has ended, but its end waits for a value. It gives up its limits, since a retried task may need them to make that value.
+    /// </summary>
+    public void Vacate(AttemptId attempt)
+    {
+        var task = new TaskRef(attempt.Workflow, attempt.Task);
+        if (Find(task, attempt.Generation, attempt.Attempt) is not { HasStarted: true } passage) return;
+
+        _places.Leave(passage);
+        GiveUp(passage, from: 0, tells: true);
+    }
 
     /// <summary>The task neither runs nor is ready.</summary>
     public void Release(TaskRef task)
