@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
-using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;

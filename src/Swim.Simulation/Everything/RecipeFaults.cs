@@ -103,7 +103,9 @@ internal sealed class RecipeFaults(Recipe recipe)
         return draw.Plan.Add(
         [
             .. apart.Select(static fault => (TimeSpan.Zero, (Fault)fault)),
-            (at, new SeedsFault(other[0], one[0])), (at, new CrashFault(other[0], LosesPower: false)), (at + Second, new RestartFault(other[0])),
+            (at, new SeedsFault(other[0], one[0])),
+            (at, new CrashFault(other[0], LosesPower: false)),
+            (at + Second, new RestartFault(other[0])),
         ]);
     }
 

@@ -20,7 +20,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     private readonly Dictionary<WorkflowId, ExpectedRun> _documents = [];
     private readonly Dictionary<WorkflowId, TimeSpan> _firstSent = [];
     private readonly List<(TimeSpan DoneBy, WorkflowCommand Command)> _acts = [];
-    private readonly HashSet<WorkflowId> _sentAgain = [];
+    private readonly Dictionary<WorkflowId, TimeSpan> _lastSent = [];
     private readonly List<TimeSpan> _diskLosses = [];
 
     /// <summary>The latest job of each ID.</summary>
@@ -50,7 +50,8 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     /// <summary>True if another document with a lower ID was sent under the same key.</summary>
     public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other.CompareTo(job.Id) < 0);
 
-    public bool WasSentAgain(Job job) => _sentAgain.Contains(job.Id);
+    /// <summary>True if a submission of the job may have reached a node since that time.</summary>
+    public bool MayHaveArrivedSince(Job job, TimeSpan time) => _lastSent[job.Id] + CommandLife >= time;
 
     public int DisksLostSince(TimeSpan time) => _diskLosses.Count(at => at >= time);
 
@@ -60,7 +61,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public void OnAsked(Command command)
     {
-        if (command is SubmitCommand again && Find(again.Id) is not null) _sentAgain.Add(again.Id);
+        if (command is SubmitCommand latest) _lastSent[latest.Id] = cluster.Elapsed;
         if (command is SubmitCommand submit) _firstSent.TryAdd(submit.Id, cluster.Elapsed);
         else if (command is WorkflowCommand { IsRead: false } act) _acts.Add((cluster.Elapsed + CommandLife, act));
     }

@@ -21,10 +21,12 @@ internal static class PodScenarios
     /// <summary>As on the command line.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        new("rollouts", "three rollouts of pods without disks under load; one pod is lost meanwhile, and removed once it is not listed", Few),
+        new("rollouts", "three rollouts of pods without disks under load; one pod is lost meanwhile, and removed once it is not listed",
+            Few),
         new("rollouts-100", "a hundred rollouts of pods without disks within one retention, all writing in one bucket", Many),
         new("pods-deleted", "all pods without disks are stopped at once, and hand their data to successors that start meanwhile", Deleted),
-        new("pods-split", "pods without disks are split for five minutes, both sides grow, one pod is lost: only that one is removed", Split),
+        new("pods-split", "pods without disks are split for five minutes, both sides grow, one pod is lost: only that one is removed",
+            Split),
     ];
 
     private static ScenarioPlan Few(Prng prng, int pods)

@@ -38,7 +38,12 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         // What has met 'until' stands.
         var due = DueOf(state, task, claim);
         if (Compare(state[task], due) is not { } wrong) return null;
-        return claim.Written.Until is not null && state[task].IsSuccess && Use(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
+
+        // So does what an event has met, if a merge brings an earlier copy of that event.
+        var hasCopies = state.Cells.Root!.OfKind(CellKind.Event).GroupBy(static cell => (cell.Key.Subkey.A, cell.Key.Subkey.B))
+            .Any(static copies => copies.Count() > 1);
+        var stands = claim.Written.Until is not null || (hasCopies && EventFor(state, task, claim) is null);
+        return stands && state[task].IsSuccess && Use(Excuse.SuccessOutlivesMerge, state, task) ? null : wrong;
     }
 
     private static string? Compare(FlowEnd end, FlowEnd due) => $"{end}" == $"{due}" ? null : $"is {end} and must be {due}";
