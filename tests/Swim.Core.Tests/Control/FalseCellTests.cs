@@ -137,7 +137,7 @@ public sealed class FalseCellTests
         var effect = Root.OfKind(CellKind.Effect).First().Key.Subkey;
         // The fact fits into a cell. The lineage of its undo would not.
         var fact = new AttemptFact(EffectFactKind.Succeeded, _cluster.Id, 0, 0, 0) { Given = [.. new GivenEnd[16_372]] };
-        Tell(False(_cluster.Id, CellKind.Effect, effect with { C = 1 }, fact.Encode(), new HlcTimestamp(1)));
+        Tell(False(_cluster.Id, CellKind.Effect, effect with { C = 1 }, fact.Encode(), Root.Created));
         Assert.Equal(WorkflowState.Failed, _cluster.End().State);
         Assert.DoesNotContain("undo", _cluster.Values);
     }

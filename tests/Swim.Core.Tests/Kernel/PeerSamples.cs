@@ -170,6 +170,7 @@ internal static class PeerSamples
             new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
             new WorkflowsRefused(17, [Workflow]) { Origins = ulong.MaxValue },
             new RepairAsk(1, 17, withGap, null, []),
+            new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { Floor = new(ulong.MaxValue) },
             new MemoryReport(1L << 36, 1) { CanSeal = true },
             new MemoryReport(1L << 36, 1) { AwaitsCheckpoint = true },
             new Forward(1, new BackupCommand(17, 0) { SkipsUnreadable = true }),

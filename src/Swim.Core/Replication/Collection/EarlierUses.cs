@@ -55,7 +55,7 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
 
     // An old write that this node has never had is of the same use: the submission was repeated during a long partition.
     private bool IsReplaced(NodeId sender, Bucket bucket, WorkflowId id, Cell cell) =>
-        LaterUse(bucket, id, cell.Timestamp) is { } later && !IsRestamped(bucket, cell)
+        cell.Key.Kind != CellKind.Tombstone && LaterUse(bucket, id, cell.Timestamp) is { } later && !IsRestamped(bucket, cell)
         && (bucket.Context.Contains(cell.Dot) || WasKnown(sender, bucket, cell.Timestamp, later));
 
     private static bool IsRestamped(Bucket bucket, Cell cell) =>

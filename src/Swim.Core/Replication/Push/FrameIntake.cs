@@ -15,7 +15,8 @@ namespace Swim.Core.Replication.Push;
 /// <see cref="HybridLogicalClock.AcceptAheadMs"/> ahead a frame is merged, up to <see cref="HybridLogicalClock.HoldAheadMs"/> it is
 /// held until due, beyond that it is refused; no such stamp moves the clock.
 /// </summary>
-internal sealed class FrameIntake(ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals, Predicate<NodeId> hasCopiedFrom)
+internal sealed class FrameIntake(
+    ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals, Predicate<NodeId> hasCopiedFrom)
 {
     private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
 

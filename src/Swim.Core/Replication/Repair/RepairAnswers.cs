@@ -56,8 +56,11 @@ internal sealed class RepairAnswers(ReplicaCall call, CellStore store, PackLoads
         if (InjectedBugs.Is(Mutant.RepairSendsNothing)) page.Clear();
         if (InjectedBugs.Is(Mutant.RepairContextFirst)) call.Send(from, new RepairCells(0, DeltaFrame.Repair(ask.Bucket, [], bucket?.Context.Clone()), 0, true));
         var frame = DeltaFrame.Repair(ask.Bucket, page, bucket?.Context.Clone() ?? new DotContext());
-        var floor = bucket?.Forgotten.Floor ?? default;
-        call.Send(from, new RepairCells(ask.Request, frame, bucket?.Digest ?? 0, isLast) { Pause = store.System.Pause.Frame, Floor = floor });
+        call.Send(from, new RepairCells(ask.Request, frame, bucket?.Digest ?? 0, isLast)
+        {
+            Pause = store.System.Pause.Frame,
+            Floor = bucket?.Forgotten.Floor ?? default,
+        });
         if (isLast && ask.After is null && wants.Count == 0) onToldAll(from, ask.Bucket);
         return true;
     }

@@ -130,7 +130,8 @@ internal static class RepairCodec
             .Then(
                 LanguageLevel.OfBackups,
                 static cells => cells.Pause is not null,
-                static (ref to, cells) => to.WriteOptional(cells.Pause, static (ref inner, pause) => DeltaFrameCodec.Write(ref inner, pause)),
+                static (ref to, cells) =>
+                    to.WriteOptional(cells.Pause, static (ref inner, pause) => DeltaFrameCodec.Write(ref inner, pause)),
                 static (ref from, cells) => cells with { Pause = from.ReadOptional(DeltaFrameCodec.Read) })
             .Then(
                 LanguageLevel.OfLongOperation,
