@@ -283,6 +283,7 @@ internal sealed class Replicator
                 Handoff.OnAnswer(from, answer);
                 break;
             case WorkflowsRefused refused:
+                Origins.OnRefused(refused);
                 Refusals.OnRefused(from, refused);
                 break;
             case WritersRetired retired:

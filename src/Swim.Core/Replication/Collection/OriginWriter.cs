@@ -18,6 +18,9 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
 
     private long? _mayWriteSinceTicks;
 
+    // These are the members of a cluster whose work was too young for an origin when others came, and the stamp up to which it reaches.
+    private (List<NodeId> Members, HlcTimestamp Until)? _young;
+
     private ClusterOrigins Origins => store.System.Origins;
 
     private bool WritesOrigins => call.Settings.Level >= LanguageLevel.OfLongOperation;
@@ -33,6 +36,7 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     {
         var isOwed = call.Settings.OwesOrigin && !InjectedBugs.Is(Mutant.CrashLosesOrigin);
         if ((isOwed || LacksOrigin(call.Now.WallMs)) && !InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) Note(call.Settings.KnownMembers);
+        RememberYoung(call.Settings.KnownMembers);
     }
 
     /// <summary>The members changed. The work may have grown old since the collector's last round, as during a sleep.</summary>
@@ -40,6 +44,14 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     {
         if (Origins.Count > 0 || call.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
         if (WouldKnowOrigin(previous) && LacksOrigin(call.Now.WallMs) && !InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) Note(MembersOf(previous));
+        if (WouldKnowOrigin(previous)) RememberYoung(MembersOf(previous));
+    }
+
+    /// <summary>Work that was young by this node's clock may be old by the other cluster's. Its origin is noted then after all.</summary>
+    public void OnRefused(WorkflowsRefused refused)
+    {
+        if (_young is not var (members, until) || Origins.Own.Count > 0 || InjectedBugs.Is(Mutant.JoinsWithoutOrigin)) return;
+        if (refused.Workflows.Any(id => store.Find(id) is { Submission: not null } cells && cells.Created <= until)) Note(members);
     }
 
     /// <summary>The collector's round has come to the bucket.</summary>
@@ -78,6 +90,12 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
         return bucket.HasSealed
             || bucket.Forgotten.Floor != HlcTimestamp.Zero
             || bucket.Workflows.Any(cells => cells.Submission is not null && cells.Created.PhysicalMs < oldMs);
+    }
+
+    private void RememberYoung(IEnumerable<NodeId> members)
+    {
+        if (Origins.Count == 0 && store.WorkflowBuckets.Any(static bucket => bucket.WorkflowCount > 0))
+            _young = (_young?.Members ?? [.. members], store.Clock.Last);
     }
 
     private void Note(IEnumerable<NodeId> members)
