@@ -1,8 +1,12 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Kernel;
 using Swim.Core.Primitives;
+using Swim.Core.Replication.Handoff;
 using Swim.Core.Runs;
+using Swim.Simulation.Time;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 
@@ -130,6 +134,8 @@ public sealed class HistoryRuleTests
         }
 
         cluster.Join();
+        foreach (var owner in cluster.Nodes.Skip(1)) owner.SlowLoop(TimeSpan.FromMinutes(1));
+        cluster.Simulator.World.Observers.Add(new EmptyOwners(cluster.Simulator));
         cluster.Run(5);
         return cluster[0].Handoff is { Left: > 0, Dropped: 0 };
     }
@@ -226,7 +232,7 @@ public sealed class HistoryRuleTests
         foreach (var key in Keys().Take(700)) cluster.Nodes[0].Ask(Submission(key), static _ => { });
         cluster.Run(10);
         cluster.Join();
-        cluster.Nodes[2].SlowLoop(TimeSpan.FromMilliseconds(400));
+        foreach (var owner in cluster.Nodes.Skip(1)) owner.SlowLoop(TimeSpan.FromMilliseconds(400));
         cluster.Run(4);
         var (map, joiner) = (cluster[0].Placement!.Map, cluster.Nodes[2].Id);
         var lacked = Enumerable.Range(0, Buckets.Count).Where(one => cluster[2].IsInInitialSync(one) && map.HomeOwners(one)[0] == joiner)
@@ -236,5 +242,18 @@ public sealed class HistoryRuleTests
         cluster.Nodes[0].Ask(job, static _ => { });
         cluster.RunUntil(() => cluster[0].Find(job.Id)?.Run?.Outcome == WorkflowState.Succeeded);
         return cluster[2].IsInInitialSync(bucket);
+    }
+
+    // It answers each offer as an owner that has seen a later write, and has not copied anything yet.
+    private sealed class EmptyOwners(Simulator cluster) : IObserver
+    {
+        public void OnSent(int from, int to, PeerMessage message)
+        {
+            if (message is not HandoffOffer offer) return;
+            var seen = new DotContext();
+            seen.Add(new Dot(77, 1));
+            var answer = PeerCodec.Encode(new HandoffAnswer(offer.Request, offer.Bucket, true, 0, seen));
+            cluster.Post(EventKind.Client, from, default, () => cluster.Nodes[from].Process!.State.OnFrame(cluster.Nodes[to].Id, answer));
+        }
     }
 }

@@ -13,6 +13,9 @@ namespace Swim.Core.Replication.Collection;
 /// </summary>
 internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<NodeId> hasCopiedFrom)
 {
+    // For each sender and bucket, this has the earlier use with which the last page ended. Its rest comes on the next one.
+    private readonly Dictionary<(NodeId Sender, int Bucket), WorkflowId> _split = [];
+
     private long GraceMs => (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
 
     /// <summary>Quarantines the workflows that a frame replaces, and gives it without the cells of those that are replaced here.</summary>
@@ -33,21 +36,33 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     public bool IsReplaced(NodeId sender, Bucket bucket, OldWorkflow workflow) =>
         LaterUse(bucket, workflow.Id, workflow.Created) is { } later && WasKnown(sender, bucket, workflow.Created, later);
 
-    // The later use may not have started its children yet. Those that other frames bring lie below the mark from now on.
     private DeltaFrame WithoutReplaced(NodeId sender, Bucket bucket, DeltaFrame frame)
     {
+        var kept = frame.Cells.GroupBy(static cell => cell.Key.Workflow)
+            .SelectMany(cells => KeptOf(sender, bucket, cells, frame)).ToList();
+        if (kept.Count == frame.Cells.Count) return frame;
+
+        // Earlier children that other frames bring lie below the mark from now on.
         if (bucket.Forgotten.Floor == HlcTimestamp.Zero && KnownUntil(sender, bucket) is var horizon && horizon != HlcTimestamp.Zero)
             store.Forget(new Forgetting(bucket.Number, horizon, [], []));
 
-        var kept = from cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)
-                   let lineage = cells.FirstOrDefault(static cell => cell.Key.Kind == CellKind.Lineage)
-                   let id = lineage is null ? cells.Key : OwnOrRootOf(lineage)
-                   from cell in cells
-                   where !IsReplaced(sender, bucket, id, cell)
-                   select cell;
-
         // The sender may be of a cluster that is joining, which only a whole exchange shows. Until then nothing counts as seen.
-        return hasCopiedFrom(sender) ? frame with { Cells = [.. kept] } : DeltaFrame.Repair(bucket.Number, [.. kept], null);
+        return hasCopiedFrom(sender) ? frame with { Cells = kept } : DeltaFrame.Repair(bucket.Number, kept, null);
+    }
+
+    // A sender gives way only where it has an earlier definition. Without one, the owners would differ for ever.
+    private IEnumerable<Cell> KeptOf(NodeId sender, Bucket bucket, IGrouping<WorkflowId, Cell> cells, DeltaFrame frame)
+    {
+        var id = OwnOrRootOf(cells.FirstOrDefault(static cell => cell.Key.Kind == CellKind.Lineage, cells.First()));
+        var kept = cells.Where(cell => !IsReplaced(sender, bucket, id, cell));
+        if (frame.Writer != 0) return kept;
+
+        var stream = (sender, bucket.Number);
+        var isRest = _split.GetValueOrDefault(stream) == cells.Key && _split.Remove(stream);
+        if (!isRest && !cells.Any(cell => cell.Key.Kind == CellKind.Definition && IsReplaced(sender, bucket, id, cell))) return cells;
+
+        if (frame.Context is null && frame.Cells[^1].Key.Workflow == cells.Key) _split[stream] = cells.Key;
+        return kept;
     }
 
     private static WorkflowId OwnOrRootOf(Cell cell) =>
