@@ -1,4 +1,6 @@
 using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
@@ -18,12 +20,13 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     public const long LargeStepMs = 10_000;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan BreakerPatience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     // A node that could not be restamped gets this time to mend its files.
     private static readonly TimeSpan RestampPause = TimeSpan.FromSeconds(45);
 
     private readonly Caller _caller = new(work.Cluster, "operators");
+    private readonly HashSet<NodeId> _heardToLeave = [];
     private bool _wasSetBack;
     private TimeSpan _nextRestamp;
     private int _requests;
@@ -33,7 +36,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     public void Start()
     {
         foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) Start(submission);
-        Cluster.Notices.Watch += (_, notice) => _wasSetBack |= notice is ClockWasSetBack { ByMs: > LargeStepMs };
+        Cluster.Notices.Watch += (_, notice) => OnNotice(notice);
         _caller.Repeat(LookPeriod, Look);
     }
 
@@ -65,6 +68,12 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         });
     }
 
+    private void OnNotice(Notice notice)
+    {
+        _wasSetBack |= notice is ClockWasSetBack { ByMs: > LargeStepMs };
+        if (notice is MemberLeft left) _heardToLeave.Add(left.Id);
+    }
+
     private bool Look()
     {
         if (!Cluster.IsHealed) return true;
@@ -73,8 +82,10 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         // A breaker lets a task that always fails wait for minutes between its attempts.
         foreach (var job in transcript.Jobs.Where(static job => job is { View.Name: "bad-input", HasEnded: false, MissingSince: null }))
         {
-            if (Cluster.Elapsed - Cluster.HealedAt > BreakerPatience) _caller.Ask(new CancelCommand(Caller.Namespace, job.Id));
+            if (Cluster.Elapsed - Cluster.HealedAt > Patience) _caller.Ask(new CancelCommand(Caller.Namespace, job.Id));
         }
+
+        foreach (var node in Cluster.Nodes.Where(HasLeftUnheard)) _caller.Ask(new RemoveMemberCommand(node.Id, Force: true));
 
         // A node that was found off, and has nobody left to ask, is restarted.
         foreach (var node in Cluster.UpNodes.Where(IsOffAlone).ToList()) Cluster.Inflict(new DeployFault(node.Index, TimeSpan.Zero));
@@ -82,6 +93,10 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
+
+    // Its farewell was lost, so the others list it as dead.
+    private bool HasLeftUnheard(SimNode node) =>
+        Cluster.Elapsed - Cluster.HealedAt > Patience && node is { HasLeft: true, HasVanished: false } && !_heardToLeave.Contains(node.Id);
 
     private bool IsOffAlone(SimNode node) =>
         Cluster.Elapsed - Cluster.HealedAt > RestampPause && node.Replica!.ClockOffByMs != 0 && !node.Replica.Placement!.LivePeers.Any();
