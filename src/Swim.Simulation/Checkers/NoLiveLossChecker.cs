@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -20,6 +21,7 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     private readonly HashSet<WorkflowId> _collected = [];
     private readonly HashSet<int> _setBack = [];
     private readonly HashSet<WorkflowId> _deleted = [];
+    private readonly Dictionary<WorkflowId, HlcTimestamp> _replacedAt = [];
     private Owners? _owners;
     private string? _violation;
 
@@ -63,6 +65,7 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
+        if (cell.Key.Kind == CellKind.Definition && _collected.Contains(cell.Key.Workflow)) _replacedAt[cell.Key.Workflow] = cell.Timestamp;
         if (cell.Key.Kind != CellKind.Tombstone) return;
 
         if (Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells) Note(node, cells);
@@ -84,11 +87,15 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         // A new owner has no low-water mark yet, and may take the workflow from an old disk.
         if (work.HasOtherClients && cluster.Faults.Exists(static fault => fault is RestoreFault)) isHome = false;
         var lost = bucket.Forgotten.Aside
-            .FirstOrDefault(cell => (isHome || !_collected.Contains(cell.Key.Workflow)) && !IsRemnant(bucket, cell.Key.Workflow));
+            .FirstOrDefault(cell => ((isHome && !WasUsedAgain(cell)) || !_collected.Contains(cell.Key.Workflow))
+                && !IsRemnant(bucket, cell.Key.Workflow));
         foreach (var cell in bucket.Forgotten.Aside.TakeWhile(_ => lost is null))
             cluster.Excuses.Use(Excuse.DeletedRunOnOldDisk, cell.Key.Workflow);
         if (lost is not null) _violation ??= $"n{node.Index} has set {lost.Key.Workflow} aside, {(isHome ? "as its home owner" : "which was not collected")}";
     }
+
+    // An owner that was down may meet the next use of a key in the place of the tombstone.
+    private bool WasUsedAgain(Cell aside) => aside.Timestamp < _replacedAt.GetValueOrDefault(aside.Key.Workflow);
 
     private bool IsRemnant(Bucket bucket, WorkflowId id) =>
         _setBack.Count > 0 && !bucket.Forgotten.Aside.Any(cell => cell.Key.Workflow == id && cell.Key.Kind == CellKind.Definition)
