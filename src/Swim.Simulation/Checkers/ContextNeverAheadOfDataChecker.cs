@@ -50,6 +50,12 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
     }
 
     /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Tombstone) _collected.Add(cell.Key.Workflow);
+    }
+
+    /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message)
     {
         foreach (var frame in Frames.Of(message)) Take(frame);
