@@ -41,8 +41,11 @@ internal static class PodScenarios
     {
         var end = Begin + (ManyRollouts * pods * PodTime);
         var work = new WorkloadPlan(ManyRollouts * pods * 2, Begin / 2, end, TasksMax: 2) { Buckets = 1 };
-        return Plan(new FaultPlan().Add(Begin, new RolloutFault(ManyRollouts)), work, end)
-            with { LookEvery = PodTime, Spares = ManyRollouts * pods };
+        return Plan(new FaultPlan().Add(Begin, new RolloutFault(ManyRollouts)), work, end) with
+        {
+            LookEvery = PodTime,
+            Spares = ManyRollouts * pods,
+        };
     }
 
     // A sole member does not wait for a successor.
