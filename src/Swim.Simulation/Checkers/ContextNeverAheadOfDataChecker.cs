@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Simulation.Nodes;
+using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
 
@@ -38,6 +39,7 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
         foreach (var node in cluster.UpNodes)
         {
             foreach (var tombstone in node.Replica!.Held.SelectMany(static bucket => bucket.Forgotten.Tombstones)) _collected.Add(tombstone.Cell.Key.Workflow);
+            _collected.UnionWith(node.Replica.Held.Where(static bucket => bucket.Forgotten.Aside.Count > 0).SelectMany(RemnantsOf));
         }
 
         foreach (var node in cluster.UpNodes)
@@ -69,6 +71,13 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
             foreach (var dot in writes.Keys.Where(dot => !LostWrites.IsSeen(cluster, node, bucket, dot)).ToList()) writes.Remove(dot);
         }
     }
+
+    // They were quarantined because their definitions were lost with a disk.
+    private IEnumerable<WorkflowId> RemnantsOf(Bucket bucket) =>
+        from cells in bucket.Forgotten.Aside.GroupBy(static cell => cell.Key.Workflow)
+        where cells.All(static cell => cell.Key.Kind != CellKind.Definition)
+        where DiskLosses.Of(cluster).AnySince(0) && cluster.Excuses.Use(Excuse.AllCopiesLost, cells.Key)
+        select cells.Key;
 
     private void Take(DeltaFrame frame)
     {

@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Replication.Repair;
 using Swim.Simulation.Workloads;
 
@@ -44,6 +45,13 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
         if (message is RepairOpen { Asked: null } && !_hasAsked.Contains(from)) _waitsSince.Remove(from);
         if (message is RepairOpen && _waitsSince.ContainsKey(from) && _hasAsked.Add(from)) _waitsSince[from] = _firstRecord.GetValueOrDefault(from, work.Cluster.Elapsed);
         else if (message is RepairDigests) _waitsSince.Remove(to);
+    }
+
+    /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        // A member may appear between this write and the end of its turn.
+        if (work.Cluster.Nodes[node].Replica?.Placement?.LivePeers.Any() == false) _waitsSince.Remove(node);
     }
 
     /// <inheritdoc/>
