@@ -82,6 +82,9 @@ public sealed partial class Bucket
     /// <summary>True when there is something to compare with other replicas.</summary>
     public bool IsInUse => CellCount > 0 || !Context.IsEmpty || Forgotten.TombstoneCount > 0 || HasSealed;
 
+    /// <summary>True where it has a low-water mark, which its next owners need even if it is empty.</summary>
+    internal bool HasMark => Forgotten.Floor != HlcTimestamp.Zero;
+
     /// <summary>A signature of cells and writes seen: equal when there is nothing to repair.</summary>
     public ulong Signature()
     {

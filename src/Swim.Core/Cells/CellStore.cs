@@ -19,6 +19,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 {
     private const ulong GapSpanMax = 4_096;
     private const int MetaFields = 4;
+    private readonly Dictionary<WorkflowId, HlcTimestamp> _quarantinedUses = [];
     private readonly Bucket?[] _byNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
     private readonly SortedList<int, Bucket> _buckets = [];
     private readonly OpenRecord _record = new();
@@ -224,10 +225,18 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// <summary>Forgets something of a bucket; becomes part of this call's record.</summary>
     public void Forget(Forgetting forgetting)
     {
+        foreach (var id in forgetting.SetAside)
+        {
+            if (Find(id) is { Submission: not null } cells) _quarantinedUses[id] = cells.Created;
+        }
+
         Apply(forgetting);
         _record.AddForgetting(forgetting);
         SetAsideCount += forgetting.SetAside.Count;
     }
+
+    /// <summary>True where an earlier use of the workflow's key has been quarantined here since the start.</summary>
+    internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var old) && old != cells.Created;
 
     /// <summary>Drops tombstones because workflows with the same IDs are about to be stored.</summary>
     public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows)

@@ -443,6 +443,8 @@ internal sealed class Replicator
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells), cells.Frame.Context)) return;
+        var isCopy = InitialSync.IsUnderWay(cells.Frame.Bucket) || !_call.Placement.Holds(from, cells.Frame.Bucket);
+        if (isCopy && cells is { Last: true, Frame.Context: { } seen }) Collector.OnCopied(cells.Frame.Bucket, cells.Floor, seen);
         Collector.OnFloorOffered(cells.Frame.Bucket, cells.Floor);
         Repairer.OnCells(from, cells);
         _writer.CheckRollback(from);

@@ -72,6 +72,67 @@ public sealed class ReusedKeyTests
     }
 
     [Theory]
+    [InlineData(0, 1, 2)]
+    [InlineData(1, 2, 0)]
+    [InlineData(2, 0, 1)]
+    public void The_new_use_runs_although_both_other_disks_were_replaced_while_the_old_copy_was_away(int away, int first, int second)
+    {
+        var cluster = new SealingCluster(3, adjust: static world => world.Forgetting = Keeping(200));
+        var job = Submission("k", Loops);
+        Assert.IsType<Submitted>(cluster.Ask(job));
+        cluster.Run(2);
+        cluster.Nodes[away].Backup();
+        var definition = cluster[0].Find(job.Id)!.Find(CellKind.Definition, default)!;
+        Assert.IsType<Operated>(cluster.Ask(new DeleteCommand("default", job.Id)));
+        cluster.Run(20);
+        RetireWriter(cluster, job.Id, definition.Dot);
+        cluster.Nodes[away].Crash(losesPower: true);
+        foreach (var node in (int[])[first, second])
+        {
+            cluster.Run(15);
+            cluster.Nodes[node].Wipe();
+            cluster.Nodes[node].Start();
+        }
+
+        cluster.Run(20);
+        var submittedMs = cluster.Simulator.TrueMs;
+        Assert.False(Assert.IsType<Submitted>(cluster.Ask(job, first)).Existing);
+        cluster.Nodes[away].Restore();
+        cluster.Nodes[away].Start();
+        cluster.Run(35);
+
+        AssertRanSince(cluster, job.Id, submittedMs);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(0, 2)]
+    [InlineData(1, 0)]
+    [InlineData(1, 2)]
+    [InlineData(2, 0)]
+    [InlineData(2, 1)]
+    public void A_late_refusal_of_the_earlier_use_does_not_hold_up_the_new_one(int restored, int stopped)
+    {
+        var cluster = new SealingCluster(3, adjust: static world => world.Forgetting = Keeping(200));
+        var job = Submission("k", WaitsAndLoops);
+        Assert.IsType<Submitted>(cluster.Ask(job));
+        cluster.Run(2);
+        cluster.Nodes[restored].Backup();
+        cluster.Run(17);
+        Assert.IsType<Operated>(cluster.Ask(new DeleteCommand("default", job.Id)));
+        cluster.Run(20);
+        Assert.False(Assert.IsType<Submitted>(cluster.Ask(job)).Existing);
+
+        cluster.Nodes[restored].Restore();
+        cluster.Nodes[restored].Start();
+        cluster.Run(4);
+        cluster.Nodes[stopped].Crash(losesPower: true);
+        cluster.Run(40);
+
+        Assert.Equal(WorkflowState.Succeeded, Assert.IsType<Shown>(cluster.Ask(Get(job.Id), restored)).View.State);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void The_new_child_outlives_a_sealed_tombstone_whenever_the_node_crashes(bool losesPower)

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Writers;
@@ -75,6 +76,19 @@ internal sealed class GarbageCollector(
     {
         if (floor == HlcTimestamp.Zero || bucket == Buckets.System) return;
         if (store.Find(bucket)?.Forgotten.Floor == HlcTimestamp.Zero) _offeredFloors[bucket] = floor;
+    }
+
+    /// <summary>
+    /// A new owner has copied a bucket. It takes the sender's mark with it, since it gets no horizon of its own while a member is down.
+    /// </summary>
+    public void OnCopied(int number, HlcTimestamp floor, DotContext theirs)
+    {
+        if (floor == HlcTimestamp.Zero || number == Buckets.System || store.System.Pause.IsOn || Origins.HasJoinAfter(floor)) return;
+        if (call.Now.WallMs - floor.PhysicalMs < call.Settings.Forgetting.Grace.TotalMilliseconds) return;
+        if (store.Find(number) is not { HasMark: false } bucket || !call.Placement.Map.IsHomeOwner(number, call.Self)) return;
+        if (!bucket.Context.Covers(theirs)) return;
+        store.Forget(new Forgetting(number, floor, [], []));
+        store.Cut?.Invoke();
     }
 
     /// <summary>This node has lost some of what it had heard.</summary>

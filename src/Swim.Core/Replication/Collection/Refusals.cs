@@ -30,7 +30,8 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
     {
         if (IsJoining || !call.Placement.Map.IsHomeOwner(refused.Bucket, from) || store.Find(refused.Bucket) is not { } bucket) return;
         if (!_words.TryGetValue(refused.Bucket, out var words)) _words[refused.Bucket] = words = [];
-        var held = refused.Workflows.Where(id => bucket.Find(id) is not null).Distinct().ToList();
+        // A refusal names only the ID, and may arrive after a later use of the key has taken the place of the refused one.
+        var held = refused.Workflows.Where(id => bucket.Find(id) is { } cells && !store.FollowsQuarantined(cells)).Distinct().ToList();
         foreach (var id in held) words[id] = (bucket.Find(id)!.Created, [.. RefusersOf(id).Union([from])]);
         // An exchange brings the origin of the other's cluster. Before it, nobody knows whose mark has refused.
         var others = OtherOwners(refused.Bucket);
@@ -101,5 +102,7 @@ internal sealed class Refusals(ReplicaCall call, CellStore store, InitialSync in
             .Select(static cells => cells.Id).ToList();
         store.Forget(new Forgetting(bucket, HlcTimestamp.Zero, [], workflows));
         foreach (var id in workflows) call.Outbox.Notify(new WorkflowSetAside(id));
+        // Replay applies the cells of a record before what it forgets, so a later use needs a later record.
+        store.Cut?.Invoke();
     }
 }

@@ -119,7 +119,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     // names does not learn it: its writer was given up.
     private static bool Covers(HandoffAnswer answer, Bucket bucket, bool hasGiven)
     {
-        if (!HasCells(answer, bucket)) return false;
+        if (!HasCells(answer, bucket) || (IsEmpty(bucket) && !hasGiven)) return false;
         return answer.Context.Covers(bucket.Context) || (hasGiven && Unlearned(answer, bucket));
     }
 
@@ -187,12 +187,15 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
 
     private bool IsWithAll(Bucket bucket)
     {
-        if (bucket.CellCount == 0 && bucket.TombstoneCount == 0) return true;
+        // An empty bucket hands on only its mark, for which no owner that is down is awaited.
+        if (IsEmpty(bucket)) return !bucket.HasMark || Unacked(bucket).TrueForAll(call.Placement.IsDown);
         // On a ring without members there is nobody to have it.
         var homes = call.Placement.Map.HomeOwners(bucket.Number).Length;
         var unacked = Unacked(bucket).Count;
         return homes > 0 && (InjectedBugs.Is(Mutant.DropsAfterFirstAck) ? unacked < homes : unacked == 0);
     }
+
+    private static bool IsEmpty(Bucket bucket) => bucket is { CellCount: 0, TombstoneCount: 0 };
 
     private List<NodeId> Unacked(Bucket bucket)
     {
@@ -216,7 +219,7 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
                 [.. store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(number => !call.Placement.Holds(number))];
         }
 
-        return [.. _foreign.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse)];
+        return [.. _foreign.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse || bucket.HasMark)];
     }
 
     private void Tell(SortedDictionary<NodeId, int> waiting)

@@ -9,7 +9,9 @@ internal sealed class SharedBuckets(ReplicaCall call, CellStore store)
 {
     /// <summary>What this node holds and the peer should, as an owner or as a former one, and what else of its own the peer asks for.</summary>
     public List<Bucket> OfferedTo(NodeId peer, BucketSet? asked) =>
-        [.. store.Buckets.Where(bucket => bucket.IsInUse && (call.Placement.Holds(peer, bucket.Number) || IsAsked(asked, bucket.Number)))];
+        [.. store.Buckets.Where(bucket => IsAsked(asked, bucket.Number)
+            ? bucket.IsInUse || bucket.HasMark
+            : bucket.IsInUse && call.Placement.Holds(peer, bucket.Number))];
 
     /// <summary>What both should hold, and this node does. What it should not it hands over, and needs no news of.</summary>
     public IEnumerable<Bucket> CommonWith(NodeId peer) => OfferedTo(peer, null).Where(bucket => call.Placement.Holds(bucket.Number));
