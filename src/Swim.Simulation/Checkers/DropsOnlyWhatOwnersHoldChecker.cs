@@ -13,8 +13,8 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
 {
     private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _logs = [];
 
-    // An owner on a later ring may have handed on what it had confirmed. That drop was checked too.
-    private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _handedOn = [];
+    // An owner may have lost with its disk what it had confirmed. Or it has handed that on, and that drop was checked too.
+    private readonly Dictionary<(int Node, int Bucket), Dictionary<CellKey, Cell>> _former = [];
     private readonly SortedSet<int> _restarted = [];
     private readonly Dictionary<WorkflowId, HlcTimestamp> _deleted = [];
     private string? _violation;
@@ -43,6 +43,15 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         }
     }
 
+    /// <inheritdoc/>
+    public void OnDiskSetBack(int node, bool toBackup) => OnDecayed(node);
+
+    /// <inheritdoc/>
+    public void OnDecayed(int node)
+    {
+        foreach (var (key, cells) in _logs.Where(log => log.Key.Node == node)) _former[key] = cells;
+    }
+
     // What a crash took from the log it does not hold; what it found it does, with what this first record wrote.
     private void Begin(int node)
     {
@@ -58,7 +67,7 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         if (!_logs.Remove((node, bucket), out var cells)) return;
 
         Compare(node, bucket, cells);
-        _handedOn[(node, bucket)] = cells;
+        _former[(node, bucket)] = cells;
     }
 
     private void Compare(int node, int bucket, Dictionary<CellKey, Cell> cells)
@@ -66,16 +75,15 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
         foreach (var home in work.Cluster.Nodes[node].Replica!.Placement!.Map.HomeOwners(bucket).ToArray())
         {
             var owner = work.Cluster.World.IndexOf(home);
-            var log = _logs.GetValueOrDefault((owner, bucket)) ?? _handedOn.GetValueOrDefault((owner, bucket));
-            foreach (var (key, cell) in cells)
-            {
-                if (log?.ContainsKey(new CellKey(key.Workflow, CellKind.Tombstone, default)) == true) continue;
-                if (IsForgotten(cell) || IsOfEarlierUse(cell, log)) continue;
-                if (log?.GetValueOrDefault(key) is not { } held || held.CompareTo(cell) < 0)
-                    _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
-            }
+            var (log, former) = (_logs.GetValueOrDefault((owner, bucket)), _former.GetValueOrDefault((owner, bucket)));
+            if (cells.Values.FirstOrDefault(cell => !Holds(log, cell) && !Holds(former, cell) && !IsForgotten(cell)) is { Key: var key })
+                _violation ??= $"n{node} dropped bucket {bucket}, and n{owner}, who owns it, lacks a {key.Kind} cell of {key.Workflow}";
         }
     }
+
+    private bool Holds(Dictionary<CellKey, Cell>? log, Cell cell) =>
+        log?.ContainsKey(new CellKey(cell.Key.Workflow, CellKind.Tombstone, default)) == true
+        || IsOfEarlierUse(cell, log) || log?.GetValueOrDefault(cell.Key)?.CompareTo(cell) >= 0;
 
     // The tombstone of a workflow gives way to a later use of its key.
     private bool IsOfEarlierUse(Cell cell, Dictionary<CellKey, Cell>? log) =>

@@ -62,7 +62,9 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     {
         if (job.MissingSince is null) return false;
         if (transcript.DisksLostSince(job.Submitted) >= job.Copies) return cluster.Excuses.Use(Excuse.AllCopiesLost, job);
-        var isKeyTaken = transcript.WasAsked<DeleteCommand>(job, before: cluster.World.Forgetting.Grace + transcript.Skew);
+        var taken = cluster.World.Forgetting.Grace + transcript.Skew;
+        var isKeyTaken = transcript.WasAsked<DeleteCommand>(job, before: taken)
+            || transcript.Replaced.Exists(use => use.Id == job.Id && use.Submitted < job.Submitted && use.ShownAt + taken >= job.Submitted);
         return isKeyTaken && cluster.Faults.Count > 0 && cluster.Excuses.Use(Excuse.DeletionWins, job);
     }
 }

@@ -117,9 +117,9 @@ public sealed class Workload
     internal bool HaveTwo(WorkflowId run, int answering) =>
         Holders.HaveTwo(_cluster, run, node => _losses.WasSetBackWithin(node, ForgottenWithin), node => IsMemberFor(answering, node));
 
-    // One that has crashed while it left is off the ring until it says otherwise.
+    // One that has crashed while it left is off the ring until it says otherwise. The answer may only have been passed on.
     private bool IsMemberFor(int answering, SimNode node) => _acquaintances.Met(answering, node)
-        && (_cluster.Nodes[answering].Replica?.Placement?.Find(node.Id)?.Meta.IsLeaving != true);
+        && !_cluster.Nodes.Any(owner => owner.Replica?.Placement?.Find(node.Id)?.Meta.IsLeaving == true);
 
     /// <summary>How many were acked and are gone with all the disks that had them.</summary>
     public int ExcusedCount => _submissions.Count(submission => submission.Acked is not null && _losses.Excuse(submission.Id));
