@@ -114,6 +114,11 @@ internal sealed class Transcript(Simulator cluster) : IObserver
             job.CollectedSince = null;
             job.ReadAt = askedAt;
         }
+        else if (reply is Refused { Code: "HISTORY_UNREADABLE" } && job.MissingSince is not null)
+        {
+            // That node still has it, whatever a node of another cluster has said.
+            job.MissingSince = cluster.Elapsed;
+        }
         else if (reply is Refused { Reason: RefusalReason.NotFound, Code: var code })
         {
             job.MissingSince ??= cluster.Elapsed;
