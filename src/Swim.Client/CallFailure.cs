@@ -40,6 +40,16 @@ internal static class CallFailure
         static int Rank(SwimException failure) => failure.Code switch { Unreachable => 0, Timeout => 1, _ => 2 };
     }
 
+    /// <summary>A timeout that also quotes the refusal of an earlier try, which is its likely cause.</summary>
+    public static SwimException After(SwimException refusal, SwimException timeout)
+    {
+        var message = $"{timeout.Message} An earlier try was refused with {refusal.Code}: {refusal.Message}";
+        return new SwimException(StatusCode.DeadlineExceeded, Timeout, message, true, inner: timeout.InnerException)
+        {
+            MayHaveArrived = timeout.MayHaveArrived,
+        };
+    }
+
     /// <summary>What <paramref name="failure"/> is to the caller; <paramref name="server"/> names the server or servers that were asked.</summary>
     public static SwimException Describe(RpcException failure, string server, string? advice = null)
     {

@@ -94,11 +94,14 @@ internal sealed class Caller : IDisposable
     {
         var budget = new CallBudget((timeout ?? _options.CallTimeout) + wait, _options.Clock);
         var mayHaveArrived = false;
+        SwimException? refusal = null;
         for (var round = 1; ; round++)
         {
             var (answer, failure) = await RoundAsync(call, TimeOfOneTry(round, wait), budget, cancel).ConfigureAwait(false);
             if (answer is not null) return answer;
-            mayHaveArrived = failure!.MayHaveArrived |= mayHaveArrived;
+            if (failure!.Code is not (CallFailure.Timeout or CallFailure.Unreachable)) refusal = failure;
+            else if (refusal is not null && failure.Code == CallFailure.Timeout) failure = CallFailure.After(refusal, failure);
+            mayHaveArrived = failure.MayHaveArrived |= mayHaveArrived;
             var pause = _backoff.After(round, failure.RetryAfter);
             if (round >= _options.RoundsMax || pause >= budget.Left) throw failure;
             ClientLog.Pausing(Log, round, pause, failure.Code);

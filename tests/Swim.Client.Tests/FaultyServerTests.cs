@@ -73,6 +73,22 @@ public sealed class FaultyServerTests
     }
 
     [Fact]
+    public async Task A_timeout_quotes_the_refusal_of_an_earlier_try()
+    {
+        await using var node = await FakeNode.StartAsync();
+        var tries = 0;
+        node.Answers.Get = (_, _) => throw (tries++ == 0
+            ? FakeNode.Refusal(StatusCode.Unavailable, "STARTING", "later", true)
+            : new RpcException(new Status(StatusCode.DeadlineExceeded, "")));
+        using var client = new SwimClient(node.Options() with { RoundsMax = 2 });
+
+        var failure = await Assert.ThrowsAsync<SwimException>(() => client.GetAsync("a"));
+
+        Assert.Equal("TIMEOUT", failure.Code);
+        Assert.EndsWith("An earlier try was refused with STARTING: later", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_pause_that_is_longer_than_the_time_left_is_not_made()
     {
         await using var node = await FakeNode.StartAsync();

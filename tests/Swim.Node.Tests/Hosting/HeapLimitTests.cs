@@ -1,6 +1,7 @@
 using Swim.Client;
 using Swim.V1;
 using Xunit;
+using Xunit.Abstractions;
 using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Node.Tests.Hosting;
@@ -10,7 +11,7 @@ namespace Swim.Node.Tests.Hosting;
 /// </summary>
 [Trait("Needs", "Linux")]
 [Trait("Speed", "Slow")]
-public sealed class HeapLimitTests : IDisposable
+public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
 {
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
     private static readonly TimeSpan Patience = LimitedNode.Patience;
@@ -20,7 +21,11 @@ public sealed class HeapLimitTests : IDisposable
 
     private SwimClient Client => _node.Client;
 
-    public void Dispose() => _node.Dispose();
+    public void Dispose()
+    {
+        _node.Dispose();
+        output.WriteLine(_node.Log[^Math.Min(_node.Log.Length, 4_000)..]);
+    }
 
     [Fact]
     public async Task Outputs_that_would_fill_the_heap_fail_their_workflow_and_the_node_goes_on_also_after_a_restart()

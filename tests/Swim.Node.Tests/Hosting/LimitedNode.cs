@@ -23,13 +23,17 @@ internal sealed class LimitedNode : IDisposable
     /// <summary>Where it serves gRPC. Each start takes other ports.</summary>
     public string Address { get; private set; } = "";
 
+    /// <summary>What the last process has logged, once it has ended.</summary>
+    public string Log => _log.GetAwaiter().GetResult();
+
     public Uri Http { get; private set; } = null!;
 
     /// <summary>Starts the node, and waits until it is ready. One that runs is killed first.</summary>
     public async Task StartAsync(params string[] options)
     {
         Kill();
-        _process = Launch(["node", "--log-level=error", "--checkpoint-mib=16", "--slots=16", "--grpc-port=0", "--http-port=0", "--udp-port=0", .. options]);
+        string[] ports = ["--grpc-port=0", "--http-port=0", "--udp-port=0"];
+        _process = Launch(["node", "--log-level=warning", "--checkpoint-mib=16", "--slots=16", .. ports, .. options]);
         _log = _process.StandardError.ReadToEndAsync();
         var ready = await _process.StandardOutput.ReadLineAsync().WaitAsync(Patience) ?? throw Ended();
         Address = $"127.0.0.1:{PortOf("grpc")}";
@@ -38,7 +42,8 @@ internal sealed class LimitedNode : IDisposable
         {
             Servers = [new ServerAddress("127.0.0.1", PortOf("grpc"))],
             RoundsMax = 30,
-            CallTimeout = TimeSpan.FromMinutes(1),
+            // This is longer than the watchdog needs to end a node whose loop stands still, so that its log names the cause.
+            CallTimeout = Patience,
         });
 
         int PortOf(string name) => int.Parse(Regex.Match(ready, name + @"=[^:]+:(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
@@ -71,7 +76,7 @@ internal sealed class LimitedNode : IDisposable
         using (_directory) Kill();
     }
 
-    private InvalidOperationException Ended() => new($"The node has ended by itself:\n{_log.GetAwaiter().GetResult()}");
+    private InvalidOperationException Ended() => new($"The node has ended by itself:\n{Log}");
 
     private Process Launch(string[] arguments) => Process.Start(
         new ProcessStartInfo(Environment.ProcessPath!, [Path.Combine(AppContext.BaseDirectory, "swim.dll"), .. arguments, "--data", _directory.Path])
