@@ -103,7 +103,7 @@ internal sealed class Caller : IDisposable
             else if (refusal is not null && failure.Code == CallFailure.Timeout) failure = CallFailure.After(refusal, failure);
             mayHaveArrived = failure.MayHaveArrived |= mayHaveArrived;
             var pause = _backoff.After(round, failure.RetryAfter);
-            if (round >= _options.RoundsMax || pause >= budget.Left) throw failure;
+            if (round >= _options.RoundsMax || pause >= budget.Left || CallFailure.AwaitsMember(failure)) throw failure;
             ClientLog.Pausing(Log, round, pause, failure.Code);
             await Task.Delay(pause, _options.Clock, cancel).ConfigureAwait(false);
         }

@@ -41,7 +41,7 @@ internal sealed class KeptSchedule(DeclaredSchedule declared, SwimClient client,
         }
     }
 
-    // Gives the problem. Only most owners can say that there is no such schedule, so an instance that is cut off creates nothing.
+    // Gives the problem. An instance that has started alone cannot learn that there is no such schedule, and so creates nothing.
     private async Task<string?> KeepAsync(CancellationToken cancel)
     {
         var stored = await FindAsync(cancel).ConfigureAwait(false);

@@ -9,7 +9,7 @@ namespace Swim.Core.Api;
 /// Passes each command of this node to the owners of its bucket in turn, which may include this node, until one answers. Every command is
 /// answered exactly once, at the latest with a refusal when its time is up.
 /// </summary>
-internal sealed class CommandRelay(ReplicaCall call, CellStore store)
+internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence absence)
 {
     /// <summary>Commands that may wait here at once; more are refused.</summary>
     public const int PendingMax = 50_000;
@@ -51,8 +51,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
     public void OnAnswer(NodeId from, ForwardAnswer answer)
     {
         if (!_relays.TryGetValue(answer.Request, out var relay)) return;
-        if (answer.Reply is Refused { Reason: RefusalReason.NotFound }) relay.Strangers.Add(from);
-        if (IsFinal(answer.Reply) || IsUnknownToMost(relay)) Finish(relay, relay.Complete(answer.Reply));
+        if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
+        else if (CountUnknown(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
         else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
         else if (relay.Asked == from && relay.HasNext) AskNext(relay);
         else if (relay.Asked == from) relay.IsRefused = true;
@@ -65,7 +65,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
         {
             var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
             if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, Unreachable);
-            else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay)) AskNext(relay);
+            else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay) || AwaitsDownOwner(relay)) AskNext(relay);
         }
     }
 
@@ -107,9 +107,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
         var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
         if (relay.Command is GetCommand get) return timeout + get.Wait;
         // An owner that is up may be waiting for acknowledgements.
-        var isUp = relay.Asked is { } owner && !call.Placement.IsDown(owner);
         var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
-        return isUp ? timeout + settings.AckTimeout + relay.Command.OwnTime + transfer : timeout;
+        return relay.Asked is null ? timeout : timeout + settings.AckTimeout + relay.Command.OwnTime + transfer;
     }
 
     private void AskNext(Relay relay)
@@ -144,9 +143,12 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store)
             ? DiskFull.CannotSay
             : refusal;
 
-    private bool IsUnknownToMost(Relay relay)
+    private bool AwaitsDownOwner(Relay relay) => relay.Asked is { } owner && call.Placement.IsDown(owner);
+
+    private Refused? CountUnknown(Relay relay, NodeId from, Reply reply)
     {
-        var homes = call.Placement.Map.HomeOwners(relay.Command.Bucket).ToArray();
-        return homes.Count(relay.Strangers.Contains) > homes.Length / 2;
+        if (reply is not Refused { Reason: RefusalReason.NotFound } unknown) return null;
+        relay.Strangers.Add(from);
+        return absence.Judge(relay, unknown);
     }
 }

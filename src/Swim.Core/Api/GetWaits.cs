@@ -104,7 +104,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     // A new end is shown once it is as durable as the submission asked, or a second later with what was reached.
     private bool IsDurableEnough(WorkflowCells cells, AckLevel level)
     {
-        if (level < cells.Submission!.Ack.OrDefault())
+        if (level < cells.Submission!.Ack.OrDefault() && !acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites))
         {
             _endedAt.TryAdd(cells.Id, call.Now.Ticks);
             if (call.Now.Since(_endedAt[cells.Id]) < call.Settings.AckTimeout) return false;

@@ -82,7 +82,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         // What was collected meanwhile every owner had.
         var isCollected = !wait.IsDeletion && store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
-        if (level < wait.Level && call.Now.Ticks < wait.Deadline) return false;
+        if (level < wait.Level && call.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;
         var isHere = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
         Reply(wait, isHere ? wait.AnswerAt(level) : OwnerRefusals.NotOwner);
         return true;

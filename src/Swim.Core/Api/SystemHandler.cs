@@ -5,6 +5,7 @@ using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
+using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Api;
 
@@ -12,7 +13,7 @@ namespace Swim.Core.Api;
 /// Takes in the commands that write the system bucket, on one of its home owners or, where those are down, on a stand-in: the removal of
 /// a member, another language level, and the like. Answers once the write is on two disks, or after a while with what was reached.
 /// </summary>
-internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks)
+internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied)
 {
     private readonly List<Wait> _waits = [];
 
@@ -94,9 +95,10 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         if (_waits.Count == 0) return;
         var cells = store.Find(Buckets.System)!.Find(SystemCells.Id)!;
         var level = acks.LevelOf(cells);
+        var mayRise = level < AckLevel.K && !acks.LacksOnlyDownOwners(Buckets.System, cells.LastWrites);
         _waits.RemoveAll(wait =>
         {
-            if (level < AckLevel.K && call.Now.Ticks < wait.Deadline) return false;
+            if (mayRise && call.Now.Ticks < wait.Deadline) return false;
             wait.Asker.Answer(call, wait.Reply(level));
             return true;
         });
@@ -123,7 +125,7 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
         }
 
         var (live, all) = (placement.LiveMembers, placement.Map.Members.Length);
-        return live * 2 > all || command.Force ? null : new Refused(RefusalReason.FailedPrecondition, "NO_MAJORITY",
+        return copied.MayRemove(command.Node) || command.Force ? null : new Refused(RefusalReason.FailedPrecondition, "NO_MAJORITY",
             $"Only {live} of {all} members can be reached; the others may still be running. With --force the member is removed anyway, but 'consistency: majority' is not guaranteed until most members are connected again.");
     }
 

@@ -16,7 +16,7 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
 
     public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
 
-    /// <summary>Says which workflow has a key. The asking node believes that none has only when most owners say so.</summary>
+    /// <summary>Says which workflow has a key. <see cref="Absence"/> decides when the asking node believes that none has.</summary>
     public Reply FindByKey(FindCommand find)
     {
         if (!call.Placement.Acts(find.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;

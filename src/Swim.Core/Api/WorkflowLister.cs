@@ -84,6 +84,7 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
     private WorkflowState StateOf(WorkflowCells cells, RunSummary run)
     {
         if (!run.Outcome.IsTerminal() || call.Now.WallMs - run.FinishedMs >= call.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
+        if (acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites)) return run.Outcome;
         return acks.LevelOf(cells) >= cells.Submission!.Ack.OrDefault() ? run.Outcome : run.Open;
     }
 }

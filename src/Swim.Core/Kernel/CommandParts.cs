@@ -27,7 +27,7 @@ internal sealed class CommandParts
     {
         var (call, store, writes, replicator) = (parts.Call, parts.Store, parts.Writes, parts.Replicator);
         (_call, _store, _runs) = (call, store, parts.Runs);
-        _relay = new CommandRelay(call, store);
+        _relay = new CommandRelay(call, store, new Absence(call, replicator.Copied));
         _writesAwaited = new SubmitWaits(call, store, replicator.Acks);
         Offenders = new Offenders(call, store, writes);
         Finder = new WorkflowFinder(call, store);
@@ -35,7 +35,7 @@ internal sealed class CommandParts
         Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties);
         Changes = new WorkflowChanges(call, store, writes, Finder, _writesAwaited, parts.Due);
         Accounts = new NamespaceAccounts(call, store);
-        System = new SystemHandler(call, store, writes, replicator.Acks);
+        System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, _relay.AskForPart);
         ScheduleServer = new ScheduleServer(call, store, writes, Schedules, _writesAwaited, _relay);
         Backups = new BackupServer(call, store, replicator);

@@ -156,6 +156,13 @@ public abstract class ReplicaView
     /// <summary>Why a rollout should not stop the next node yet, as a sentence. Null from the first time since the start that it may.</summary>
     public string? WhyUnsettled => Replicator.Settling.WhyNot;
 
+    /// <summary>What needs an operator although this node works, with the remedies; null for nothing.</summary>
+    internal string? WhyDegraded => (Replicator.MissingCopies.Report, Parts.Planner.Waiting.Unserved.Report) switch
+    {
+        ({ } copies, { } work) => $"{copies} {work}",
+        var (copies, work) => copies ?? work,
+    };
+
     private protected ReplicaParts Parts { get; }
 
     private protected CellStore Store => Parts.Store;

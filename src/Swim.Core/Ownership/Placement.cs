@@ -148,6 +148,13 @@ public sealed class Placement
         return _members.StoppedEpochs.TryGetValue(node, out var stopped) && stopped == epoch && !InjectedBugs.Is(Mutant.OrderlyStopCounts);
     }
 
+    /// <summary>True for a dead member at whose address another one runs now, as after a start with an empty directory.</summary>
+    internal bool IsReplaced(NodeId node) => Find(node) is { State: MemberState.Dead, Meta: var dead }
+        && _members.Live.Any(live => (live.Meta.Host, live.Meta.GrpcPort, live.Meta.UdpPort) == (dead.Host, dead.GrpcPort, dead.UdpPort));
+
+    /// <summary>The other member of a cluster of two; null in any other cluster.</summary>
+    internal NodeId? Partner => Map.Members.Length == 2 && OtherHolders.Take(2).ToList() is [var other] ? other : null;
+
     /// <summary>What is known of a member; null for a stranger.</summary>
     public MemberRecord? Find(NodeId node) => _byId.GetValueOrDefault(node);
 

@@ -22,6 +22,9 @@ internal sealed class UnservedWork(ReplicaCall call, SlotQueue queue, Offers off
     /// <summary>How many tasks wait for what nobody has served for <see cref="Patience"/>.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Names one such tool and the remedy; null if there is none.</summary>
+    public string? Report { get; private set; }
+
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
@@ -33,6 +36,10 @@ internal sealed class UnservedWork(ReplicaCall call, SlotQueue queue, Offers off
         _lacks = unserved.ToDictionary(static one => one.Need, one => _lacks.GetValueOrDefault(one.Need) ?? new(call.Now.After(Patience)));
         unserved.RemoveAll(one => call.Now.Ticks < _lacks[one.Need].CountsFromTicks);
         Count = unserved.Sum(static one => one.Tasks);
+        Report = unserved is [var (first, _), ..]
+            ? $"Tasks of {first.Tool} have waited for over five minutes. {PoolWords.Missing(first, groups)} "
+                + "Deploy their handler, or cancel their workflows."
+            : null;
         foreach (var (need, tasks) in unserved.Where(one => call.Now.Ticks >= _lacks[one.Need].NoticeTicks).Take(NoticesMax))
         {
             _lacks[need].NoticeTicks = call.Now.After(NoticePeriod);

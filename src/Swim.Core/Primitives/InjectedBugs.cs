@@ -652,6 +652,15 @@ internal enum Mutant : byte
 
     /// <summary>A node that crashes just after a member has left takes that member for dead.</summary>
     DepartureIsSavedLate,
+
+    /// <summary>One of two members denies a key although it has not repaired with the other since its start.</summary>
+    PairAnswersUnrepaired,
+
+    /// <summary>An answer waits for the acknowledgement of a member that is known to be down.</summary>
+    DownMemberIsAwaited,
+
+    /// <summary>A member that is only cut off counts as stopped, so its workflows are denied.</summary>
+    CutOffMemberCountsAsStopped,
 }
 
 /// <summary>

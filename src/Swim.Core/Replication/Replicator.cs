@@ -18,7 +18,6 @@ internal sealed class Replicator
 {
     private const int RareSweepsPerGrace = 2;
 
-    private readonly SortedSet<NodeId> _copiedFrom = [];
     private readonly ReplicaCall _call;
     private readonly CellStore _store;
     private readonly MemoryRoom _memory;
@@ -34,6 +33,7 @@ internal sealed class Replicator
     public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener, IPackUser packUser)
     {
         (_call, _store, _memory, _listener) = (call, store, writes.Memory, listener);
+        Copied = new CopiedPeers(call);
         Views = new RingViews(call);
         Acks = new ReplicationAcks(call, store);
         Clock = new ClockMonitor(call) { Stamps = store.Clock };
@@ -50,6 +50,7 @@ internal sealed class Replicator
         Refusals = new Refusals(call, store, InitialSync, HasCopiedFrom);
         Takeover = new Takeover(call);
         _lacked = new LackedBuckets(call, InitialSync);
+        MissingCopies = new MissingCopies(call, Acks, Clock, _lacked, Copied);
         var supplier = new Supplier(call, store) { IsFull = _memory.IsAtCeiling };
         Repairer = new Repairer(call, store, supplier, InitialSync, Acks, Refusals);
         Settling = new Settling(call, Readiness, InitialSync, _lacked, Repairer);
@@ -61,6 +62,10 @@ internal sealed class Replicator
         _answers = new RepairAnswers(call, store, Loads, OnToldAll);
         store.Cut = Commit;
     }
+
+    public CopiedPeers Copied { get; }
+
+    public MissingCopies MissingCopies { get; }
 
     public RingViews Views { get; }
 
@@ -144,11 +149,11 @@ internal sealed class Replicator
         foreach (var peer in asked) Repairer.OpenAnew(peer);
         foreach (var peer in awaited.Union(strangers)) Repairer.Open(peer);
         Collector.OnPlacement();
-        _copiedFrom.RemoveWhere(peer => placement.Find(peer) is null);
+        Copied.OnPlacement(returned);
     }
 
     /// <summary>True once this node has had, since its start, all that the member held for it at some moment.</summary>
-    public bool HasCopiedFrom(NodeId peer) => _copiedFrom.Contains(peer);
+    public bool HasCopiedFrom(NodeId peer) => Copied.Has(peer);
 
     /// <summary>The node was suspended. Others may have planned in its place, so first it hears where they are.</summary>
     public void AskAfterPause(TimeSpan away)
@@ -197,6 +202,7 @@ internal sealed class Replicator
         if (!SweepsRarely || Collector.IsHastened || _call.Now.Ticks >= _rareSweepTicks) Sweep(isComplete);
         _rounds.Tend();
         Settling.Tend();
+        MissingCopies.Tend();
     }
 
     /// <summary>Ends what an input has completed; before planning.</summary>
@@ -361,7 +367,7 @@ internal sealed class Replicator
         var (peer, exchange, hasAll) = ended;
         if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
         if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
-        if (hasAll && !exchange.IsMend) _copiedFrom.Add(peer);
+        if (hasAll && !exchange.IsMend) Copied.OnCopied(peer, exchange.Ring);
         if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
         if (!exchange.IsMend && Takeover.OnExchanged(peer) is { } taken) _listener.OnSynced(taken.Members);
     }

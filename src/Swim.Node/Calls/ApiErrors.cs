@@ -34,7 +34,7 @@ internal static class ApiErrors
         RefusalReason.AlreadyExists => Of(StatusCode.AlreadyExists, refused.Code, refused.Message),
         RefusalReason.FailedPrecondition => Of(StatusCode.FailedPrecondition, refused.Code, refused.Message),
         RefusalReason.ResourceExhausted => Of(StatusCode.ResourceExhausted, refused.Code, refused.Message, true, refused.RetryAfter),
-        _ => Of(StatusCode.Unavailable, refused.Code, refused.Message, true),
+        _ => Of(StatusCode.Unavailable, refused.Code, refused.Message, true, refused.RetryAfter),
     };
 
     /// <summary>The code of a failed call to another node; that of its status where it tells none.</summary>

@@ -23,13 +23,15 @@ internal static class Declarations
             ? [.. hello.Schedules.Where(one => call?.Grants.Covers(one.Namespace) != false)]
             : throw ApiErrors.Invalid($"A worker can declare {DeclaredSchedules.CountMax} schedules, in {BytesMax} bytes each.");
 
-    /// <summary>Those of all members. The answer is complete only if most are up, and all of those have answered.</summary>
+    /// <summary>Those of all members. The answer is complete only if enough are up, and all of those have answered.</summary>
     public static async Task<ListDeclarationsResponse> GatherAsync(IApiNode node, string @namespace, CancellationToken cancel)
     {
         var members = node.Members.Where(static member => member.State != MemberState.Left).ToList();
         var live = members.FindAll(static member => member.IsLive);
         var all = node.Declarations.In(@namespace).ToHashSet();
-        var why = live.Count * 2 > members.Count ? null : $"Only {live.Count} of {members.Count} members are up.";
+        // A member that has stopped declares nothing. One of two decides alone, since neither could ever be a majority.
+        var mayRun = members.Count(static member => member.IsLive || !member.Meta.IsDraining);
+        var why = live.Count * 2 > mayRun || members.Count == 2 ? null : $"Only {live.Count} of {members.Count} members are up.";
         foreach (var some in live.Where(member => member.Id != node.Self).Chunk(AskedAtOnceMax))
         {
             if (why is not null) break;

@@ -63,6 +63,7 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlySet<ulong> _revoked = new SortedSet<ulong>();
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile string? _whyUnsettled;
+    private volatile string? _whyDegraded;
     private volatile bool _isClockOff;
     private volatile bool _areStampsRefused;
     private volatile bool _isClusterPaused;
@@ -172,6 +173,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <inheritdoc cref="ReplicaView.WhyUnsettled"/>
     public string? WhyUnsettled => _whyUnsettled;
+
+    /// <inheritdoc cref="ReplicaView.WhyDegraded"/>
+    public string? WhyDegraded => _whyDegraded;
 
     /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
     public bool IsClockOff => _isClockOff;
@@ -401,6 +405,7 @@ internal sealed class StateLoop : IDisposable
         _timerTicks = now.Ticks;
         _historyWatch.Tend(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);
+        _whyDegraded = _replica.WhyDegraded;
         EndTurn(now);
     }
 

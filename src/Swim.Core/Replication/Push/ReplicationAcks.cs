@@ -14,6 +14,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 {
     private readonly Dictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
     private readonly Dictionary<int, ulong> _written = [];
+    private readonly HashSet<NodeId> _heard = [];
 
     // Those of _progress where something sent is not acked yet: few, while _progress has every bucket ever written.
     private readonly HashSet<(int Bucket, NodeId Peer)> _unanswered = [];
@@ -92,6 +93,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// <summary>An owner has this node's writes of the bucket on disk up to <paramref name="seen"/>.</summary>
     public void OnAck(NodeId peer, int bucket, ulong writerId, ulong seen)
     {
+        _heard.Add(peer);
         if (writerId != store.Writer) return;
         var progress = Of(bucket, peer);
         if (seen == progress.Acked) return;
@@ -144,6 +146,27 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         if (homesWithIt == homes.Length && homes.Length > 0) return AckLevel.All;
         if (IsWithActing(bucket, writes)) return AckLevel.K;
         return homesWithIt > 0 ? AckLevel.Local : AckLevel.Hinted;
+    }
+
+    /// <summary>True where an owner is down and all that act have these writes, so that waiting cannot raise their level.</summary>
+    public bool LacksOnlyDownOwners(int bucket, ReadOnlySpan<LastWrite> writes)
+    {
+        var placement = call.Placement;
+        if (placement.LiveMembers == placement.Map.Members.Length || InjectedBugs.Is(Mutant.DownMemberIsAwaited)) return false;
+        foreach (var owner in placement.ActingOwners(bucket))
+        {
+            if (!Has(owner, bucket, writes)) return false;
+        }
+
+        return placement.Acts(bucket);
+    }
+
+    /// <summary>Gives the owners that owe an acknowledgement and have sent none since the last call.</summary>
+    public SortedSet<NodeId> TakeSilent()
+    {
+        SortedSet<NodeId> silent = [.. _unanswered.Select(static one => one.Peer).Where(peer => !_heard.Contains(peer))];
+        _heard.Clear();
+        return silent;
     }
 
     /// <summary>Owners that are up and have not answered a push for too long, with the bucket; each is given once per timeout.</summary>

@@ -22,7 +22,12 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// <summary>Of the whole page, where it differs from that of the screen.</summary>
     public int? Status { get; init; }
 
-    public string Counted(int count) => Texts.Count(count, Action.IsForSchedule ? "schedule" : Action.IsForEvent ? "answer" : "run");
+    public string Counted(int count) => Texts.Count(count, Action switch
+    {
+        { IsForSchedule: true } => "schedule",
+        { IsForEvent: true } => "answer",
+        _ => Action == PageAction.RemoveMember ? "member" : "run",
+    });
 }
 
 /// <summary>A target, its name and state, and what of it is touched or why that has failed.</summary>

@@ -86,6 +86,13 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
             .TriggerScheduleAsync(new() { Namespace = visit.Namespace, Name = target.Id, RequestId = form.RequestId }).ResponseAsync)
     { IsForSchedule = true };
 
+    public static readonly PageAction RemoveMember = new(
+        "remove-member", "Remove", nameof(ClusterService.RemoveMember),
+        "The other members take over its share. Work that only its disk has is given up. This cannot be undone.",
+        static (visit, target, form) =>
+            visit.Visitor.Cluster.RemoveMemberAsync(new() { Member = target.Id, Force = form["force"].Length > 0 }).ResponseAsync)
+    { IsDrastic = true };
+
     /// <summary>Those for whole runs, in the order of their buttons.</summary>
     public static IReadOnlyList<PageAction> ForRuns { get; } = [Retry, Approve, Reject, Signal, Pause, Resume, Cancel, RollBack, Delete];
 
@@ -105,7 +112,7 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
     public bool IsDrastic { get; private init; }
 
     public static PageAction? Find(string name) =>
-        ForRuns.Concat([Waive, PauseSchedule, ResumeSchedule, Trigger]).FirstOrDefault(action => action.Name == name);
+        ForRuns.Concat([Waive, PauseSchedule, ResumeSchedule, Trigger, RemoveMember]).FirstOrDefault(action => action.Name == name);
 
     public static RetryWorkflowRequest RetryOf(Visit visit, Target target, PostedForm? form) => new()
     {

@@ -24,6 +24,7 @@ internal static class Questions
         if (!visit.Visitor.May(action.Method))
             return new(action, []) { Notes = ["You may not do this."], Status = StatusCodes.Status403Forbidden };
         var on = visit.Address["on"];
+        if (action == PageAction.RemoveMember) return ForMember(visit, on);
         var asking = (screen, action.IsForSchedule) switch
         {
             (SchedulesScreen, true) => ForScheduleAsync(visit, action, on),
@@ -35,6 +36,11 @@ internal static class Questions
         var answer = await Answer.OfAsync(asking).ConfigureAwait(false);
         return answer.Value ?? new Dialog(action, []) { Notes = [answer.Why] };
     }
+
+    private static Dialog ForMember(Visit visit, string id) => new(PageAction.RemoveMember, [
+        .. visit.Members.Where(member => member.NodeId == id && member.State == MemberState.Dead)
+            .Select(static member => new DialogLine(new Target(member.NodeId), member.Name, Look.Of(member), member.Host)),
+    ]);
 
     private static async Task<Dialog> ForScheduleAsync(Visit visit, PageAction action, string name)
     {

@@ -1,0 +1,43 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Repair;
+
+namespace Swim.Core.Api;
+
+/// <summary>Decides when enough owners have said that something does not exist. Design: docs/internals/state.md.</summary>
+internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>An owner has answered <paramref name="unknown"/>. Gives the final reply, or null where the command goes on asking.</summary>
+    public Refused? Judge(Relay relay, Refused unknown)
+    {
+        var placement = call.Placement;
+        var homes = placement.Map.HomeOwners(relay.Command.Bucket).ToArray();
+        var missing = Array.FindAll(homes, home => !relay.Strangers.Contains(home));
+        if (2 * missing.Length < homes.Length) return unknown;
+        var haveAllAnswered = placement.ActingOwners(relay.Command.Bucket).All(relay.Strangers.Contains) && missing.All(placement.IsDown);
+        if (!haveAllAnswered || missing.Length == 0 || call.IsDiskFull) return null;
+
+        var hasOwnerAnswered = missing.Length < homes.Length;
+        // Whoever has an ID knows that the workflow was stored, so an owner that may be working elsewhere is awaited.
+        if (relay is { IsOfApi: true, Command: not (FindCommand or ScheduleCommand) })
+            return hasOwnerAnswered && placement.Partner is { } partner && copied.IsStoppedAndCopied(partner) ? unknown : null;
+        return missing.Where(owner => !IsDispensable(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? CannotTell(needed) : unknown;
+    }
+
+    private bool IsDispensable(NodeId owner, bool hasOwnerAnswered)
+    {
+        var placement = call.Placement;
+        if (owner == placement.Partner) return hasOwnerAnswered && (copied.Has(owner) || InjectedBugs.Is(Mutant.PairAnswersUnrepaired));
+        return copied.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && placement.WasStopped(owner, placement.EpochOf(owner))));
+    }
+
+    private Refused CannotTell(NodeId owner)
+    {
+        var message = $"No running node has it, but member {call.Placement.NameOf(owner)} is down and may have it. "
+            + $"Start that member, or remove it with 'swim remove --force {owner}' if it is gone for good.";
+        return new Refused(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", message) { RetryAfter = RetryAfter };
+    }
+}

@@ -1,0 +1,38 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Repair;
+
+/// <summary>Remembers with which members this node has completed a repair since its start, and so how much it knows of their work.</summary>
+internal sealed class CopiedPeers(ReplicaCall call)
+{
+    // The life of each member and the ring at the last repair. They are zero if the member has been away since.
+    private readonly SortedDictionary<NodeId, (ulong Epoch, ulong Ring)> _copies = [];
+
+    /// <summary>True once it has repaired with any member, also with one that has gone since.</summary>
+    public bool HasAny { get; private set; }
+
+    public bool Has(NodeId peer) => _copies.ContainsKey(peer);
+
+    /// <summary>True where the member has stopped in order, and cannot have worked alone since the last repair.</summary>
+    public bool IsStoppedAndCopied(NodeId peer) =>
+        _copies.TryGetValue(peer, out var copy) && copy == (call.Placement.EpochOf(peer), call.Placement.Map.Fingerprint)
+        && (call.Placement.WasStopped(peer, copy.Epoch) || InjectedBugs.Is(Mutant.CutOffMemberCountsAsStopped));
+
+    /// <summary>True where a member that is down can be removed without force, since no majority can be working with it.</summary>
+    public bool MayRemove(NodeId member) =>
+        call.Placement.LiveMembers * 2 > call.Placement.Map.Members.Length
+        || (member == call.Placement.Partner && call.Placement.Map.Replicas > 1 && IsStoppedAndCopied(member));
+
+    public void OnCopied(NodeId peer, ulong ring)
+    {
+        _copies[peer] = (call.Placement.EpochOf(peer), ring);
+        HasAny = true;
+    }
+
+    /// <summary>The members have changed, and those that have <paramref name="returned"/> may bring work of their own.</summary>
+    public void OnPlacement(IEnumerable<NodeId> returned)
+    {
+        foreach (var peer in returned.Where(Has)) _copies[peer] = default;
+        foreach (var peer in _copies.Keys.Where(peer => call.Placement.Find(peer) is null).ToList()) _copies.Remove(peer);
+    }
+}
