@@ -27,7 +27,6 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
 
     private readonly Caller _caller = new(work.Cluster, "operators");
     private readonly HashSet<NodeId> _heardToLeave = [];
-    private readonly bool _heedsWarnings = recipe.Draw("heeds warnings").Chance(500);
     private bool _wasSetBack;
     private TimeSpan _nextRestamp;
     private int _requests;
@@ -91,13 +90,9 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         // A node that was found off, and has nobody left to ask, is restarted.
         foreach (var node in Cluster.UpNodes.Where(IsOffAlone).ToList()) Cluster.Inflict(new DeployFault(node.Index, TimeSpan.Zero));
 
-        if (_wasSetBack || Cluster.UpNodes.Any(NeedsRestamp)) Restamp();
+        if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
-
-    // A lone node goes on working with its stamps ahead. Among several, people act once one is not ready for that reason.
-    private bool NeedsRestamp(SimNode node) =>
-        node.Replica!.StampsAheadMs > LargeStepMs && (node.Replica.AreStampsRefused || _heedsWarnings);
 
     // Its farewell was lost, so the others list it as dead.
     private bool HasLeftUnheard(SimNode node) =>
