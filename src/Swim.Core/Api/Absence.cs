@@ -21,9 +21,10 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
         if (!haveAllAnswered || missing.Length == 0 || call.IsDiskFull) return null;
 
         var hasOwnerAnswered = missing.Length < homes.Length;
-        // Whoever has an ID knows that the workflow was stored, so an owner that may be working elsewhere is awaited.
-        if (relay is { IsOfApi: true, Command: not (FindCommand or ScheduleCommand) })
-            return hasOwnerAnswered && placement.Partner is { } partner && copied.IsStoppedAndCopied(partner) ? unknown : null;
+        if (unknown.Code == "TASK_NOT_FOUND") return unknown;
+        // Whoever has an ID knows that the workflow was stored. An owner that may have worked alone is awaited, and none is left out.
+        if (relay is { IsOfClient: true, Command: not (FindCommand or ScheduleCommand) })
+            return hasOwnerAnswered && missing.All(copied.IsStoppedAndCopied) ? CannotTell(missing[0]) : null;
         return missing.Where(owner => !IsDispensable(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? CannotTell(needed) : unknown;
     }
 
@@ -37,7 +38,7 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
     private Refused CannotTell(NodeId owner)
     {
         var message = $"No running node has it, but member {call.Placement.NameOf(owner)} is down and may have it. "
-            + $"Start that member, or remove it with 'swim remove --force {owner}' if it is gone for good.";
+            + $"Start that member, or remove it with '{copied.RemovalOf(owner)}' if it is gone for good.";
         return new Refused(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", message) { RetryAfter = RetryAfter };
     }
 }

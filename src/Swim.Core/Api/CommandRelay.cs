@@ -31,8 +31,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     {
         var level = NeededLevel.Of(command, command.LeastLevel);
         if (WhyNot(command, level) is { } refusal) answer(refusal);
-        else if (level <= store.System.Level.Value) Begin(command, answer, isOfApi);
-        else Begin(new RaiseLevelCommand(level), reply => AfterRaise(reply, command, answer));
+        else if (level <= store.System.Level.Value) Begin(command, answer, isOfApi, isOfClient: isOfApi);
+        else Begin(new RaiseLevelCommand(level), reply => AfterRaise(reply, command, answer, isOfApi));
     }
 
     /// <summary>For a part of this core, which goes on with the answer as it would with an input.</summary>
@@ -79,18 +79,23 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return level <= store.System.Level.Value ? null : NeededLevel.WhyNot(call, level);
     }
 
-    private void AfterRaise(Reply reply, BucketCommand command, Action<Reply> answer)
+    private void AfterRaise(Reply reply, BucketCommand command, Action<Reply> answer, bool isOfClient)
     {
-        if (reply is LevelAccepted) Begin(command, answer);
+        if (reply is LevelAccepted) Begin(command, answer, isOfClient: isOfClient);
         else answer(reply);
     }
 
-    private void Begin(BucketCommand command, Action<Reply> answer, bool isOfApi = false)
+    private void Begin(BucketCommand command, Action<Reply> answer, bool isOfApi = false, bool isOfClient = false)
     {
         // This node has the tasks that an owner may then leave out.
         if (command is GetCommand { Seen: not null, Page: null } get) command = get with { TakesChanges = true };
         var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
-        AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks) { Owners = OwnersOf(command), IsOfApi = isOfApi });
+        AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks)
+        {
+            Owners = OwnersOf(command),
+            IsOfApi = isOfApi,
+            IsOfClient = isOfClient,
+        });
     }
 
     private void Finish(Relay relay, Reply reply)

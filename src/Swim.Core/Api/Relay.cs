@@ -9,6 +9,9 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     public required NodeId[] Owners { get; set; }
 
     /// <summary>False where a part of this core asks.</summary>
+    public bool IsOfClient { get; init; }
+
+    /// <summary>True where it comes straight from the API, so that it need not wait for the disk if this node serves it.</summary>
     public bool IsOfApi { get; init; }
 
     /// <summary>The index of the owner to ask next.</summary>

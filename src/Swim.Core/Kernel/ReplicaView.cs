@@ -156,6 +156,9 @@ public abstract class ReplicaView
     /// <summary>Why a rollout should not stop the next node yet, as a sentence. Null from the first time since the start that it may.</summary>
     public string? WhyUnsettled => Replicator.Settling.WhyNot;
 
+    /// <inheritdoc cref="Replication.Repair.CopiedPeers.AwaitsPartner"/>
+    internal bool AwaitsPartner => Replicator.Copied.AwaitsPartner;
+
     /// <summary>What needs an operator although this node works, with the remedies; null for nothing.</summary>
     internal string? WhyDegraded => (Replicator.MissingCopies.Report, Parts.Planner.Waiting.Unserved.Report) switch
     {

@@ -659,7 +659,7 @@ internal enum Mutant : byte
     /// <summary>An answer waits for the acknowledgement of a member that is known to be down.</summary>
     DownMemberIsAwaited,
 
-    /// <summary>A member that is only cut off counts as stopped, so its workflows are denied.</summary>
+    /// <summary>A member that is only cut off counts as stopped, so it is removed without force.</summary>
     CutOffMemberCountsAsStopped,
 }
 

@@ -25,6 +25,7 @@ internal sealed class MissingCopies(ReplicaCall call, ReplicationAcks acks, Cloc
         var placement = call.Placement;
         var troubled = acks.TakeSilent();
         troubled.UnionWith(placement.OtherHolders.Where(placement.IsDown).Concat(clock.Off).Concat(lacked.All.Keys));
+        troubled.UnionWith(copied.Unrepaired);
         troubled.RemoveWhere(member => placement.Find(member) is null || placement.HasLeft(member));
         _sinceTicks = troubled.ToDictionary(static member => member, member => _sinceTicks.GetValueOrDefault(member, call.Now.Ticks));
         var overdue = troubled.Where(member => call.Now.Since(_sinceTicks[member]) >= Patience).ToList();
@@ -55,6 +56,5 @@ internal sealed class MissingCopies(ReplicaCall call, ReplicationAcks acks, Cloc
             : "is up, but confirms no writes. Check its disk, and that this node can reach its gRPC port.";
     }
 
-    private string HowToRemove(NodeId member) =>
-        $"on the web page, under Cluster, or with 'swim remove {(copied.MayRemove(member) ? "" : "--force ")}{member}'";
+    private string HowToRemove(NodeId member) => $"on the web page, under Cluster, or with '{copied.RemovalOf(member)}'";
 }

@@ -57,11 +57,11 @@ internal sealed class Firing(
 
     private static HlcTimestamp? NotedAt(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
 
-    // Only most of its owners together can say that a run does not exist.
+    // Only most of its owners together can say that a run does not exist, or one of two members.
     private bool HasMostOwners(WorkflowId run)
     {
         var homes = call.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
-        return 2 * homes.Count(call.Placement.IsDown) < homes.Length;
+        return 2 * homes.Count(call.Placement.IsDown) < homes.Length || call.Placement.Partner is not null;
     }
 
     private void LookAtNext()

@@ -64,6 +64,7 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile string? _whyUnsettled;
     private volatile string? _whyDegraded;
+    private volatile bool _awaitsPartner;
     private volatile bool _isClockOff;
     private volatile bool _areStampsRefused;
     private volatile bool _isClusterPaused;
@@ -176,6 +177,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <inheritdoc cref="ReplicaView.WhyDegraded"/>
     public string? WhyDegraded => _whyDegraded;
+
+    /// <inheritdoc cref="ReplicaView.AwaitsPartner"/>
+    public bool AwaitsPartner => _awaitsPartner;
 
     /// <summary>True while this node's clock is off the others', so that it originates nothing.</summary>
     public bool IsClockOff => _isClockOff;
@@ -439,6 +443,7 @@ internal sealed class StateLoop : IDisposable
         _isClockOff = _replica.ClockOffByMs != 0;
         _areStampsRefused = _replica.AreStampsRefused;
         _whyUnsettled = _replica.WhyUnsettled;
+        _awaitsPartner = _replica.AwaitsPartner;
         _pools = _replica.Pools;
         _revoked = _replica.RevokedTokens;
         // Whatever input it was that changed it: the window ends with a timer.

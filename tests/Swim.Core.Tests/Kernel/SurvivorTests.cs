@@ -75,7 +75,7 @@ public sealed class SurvivorTests
     {
         var cluster = Started(2);
         cluster.Stop(2);
-        Assert.Equal("NOT_FOUND", CodeOf(cluster.Ask(1, Get, AtOnceMs)));
+        Assert.Equal("NO_REPLICA_REACHABLE", CodeOf(cluster.Ask(1, Get, AtOnceMs)));
         cluster.RunFor(29_000);
         Assert.Null(ReportOf(cluster, 1));
         cluster.RunFor(4_000);
@@ -102,6 +102,22 @@ public sealed class SurvivorTests
         Assert.Equal(new Found(Job.Id), cluster.Ask(3, Find, AtOnceMs));
         Assert.All(Enumerable.Range(0, 20), key => Assert.Equal("KEY_NOT_FOUND", CodeOf(cluster.Ask(4, Find with { Key = $"{key}" }, AtOnceMs))));
         Assert.Matches("^Member n1 is down, and a node with a new directory.*--force.*Member n2 is down, and", ReportOf(cluster, 4));
+    }
+
+    [Fact]
+    public void A_member_that_starts_awaits_its_first_repair_with_the_other()
+    {
+        var cluster = Started(2);
+        cluster.Stop(1);
+        cluster.IsLost = static (from, to, _) => from != to;
+        cluster.Restart(1);
+        cluster.RunFor(3_000);
+        Assert.Equal([true, false], cluster.Replicas.Values.Select(static node => node.AwaitsPartner));
+
+        cluster.IsLost = static (_, _, _) => false;
+        cluster.RunFor(15_000);
+
+        Assert.Equal([false, false], cluster.Replicas.Values.Select(static node => node.AwaitsPartner));
     }
 
     [Fact]

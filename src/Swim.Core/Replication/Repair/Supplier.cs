@@ -21,7 +21,7 @@ internal sealed class Supplier(ReplicaCall call, CellStore store)
         var cells = bucket.CellsAndTombstones.Where(cell => !theirs.Contains(cell.Dot) || (digests.Count > 0 && digests.Contains(cell.Digest)))
             .TakeWhile(cell => (bytes += DeltaFrame.BytesOf(cell)) <= DeltaFrame.CellsBytesMax).ToList();
         var lacksSealed = bucket.Sealed?.Sums.IsWithin(theirs) == false;
-        if (lacksSealed || IsFull(to) || bytes > DeltaFrame.CellsBytesMax)
+        if (lacksSealed || (cells.Count > 0 && IsFull(to)) || bytes > DeltaFrame.CellsBytesMax)
         {
             call.Send(to, new RepairNudge(bucket.Number, digests.Count > 0));
             return false;
