@@ -33,14 +33,15 @@ public sealed class ExcuseTests
 
     [Fact]
     [Trait("Speed", "Slow")]
-    public void Attempts_with_different_voters_may_overlap() => Assert.Contains("TwoSetsOfVoters", Run("majority", 8, 14));
+    public void Attempts_with_different_voters_may_overlap() => Assert.Contains("TwoSetsOfVoters", Run("majority", 8, 14, shake: 4));
 
     private static string Unwrapped(string text) => string.Join(' ', text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries));
 
-    private static IReadOnlyDictionary<string, long> Run(string scenario, int nodes, ulong seed)
+    private static IReadOnlyDictionary<string, long> Run(string scenario, int nodes, ulong seed, int shake = 0)
     {
+        var spec = new RunSpec(Scenario.Find(scenario)!, nodes, seed) { Shake = shake };
         Simulator? cluster = null;
-        Assert.Empty(ScenarioRunner.Run(Scenario.Find(scenario)!, nodes, seed, prepared => cluster = prepared).Broken);
+        Assert.Empty(ScenarioRunner.Run(spec, prepared => cluster = prepared).Broken);
         return cluster!.Excuses.ByName;
     }
 }
