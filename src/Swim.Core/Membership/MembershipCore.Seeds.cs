@@ -3,9 +3,12 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
 
-/// <content>What the names of the seeds stand for.</content>
+/// <content>What the names of the seeds stand for, and what discovery finds.</content>
 public sealed partial class MembershipCore
 {
+    /// <summary>True once another member has answered this node.</summary>
+    internal bool HasJoined => _exchange.HasJoined;
+
     /// <summary>The answer to <see cref="ListSeeds"/>; null where a name could not be resolved.</summary>
     public void OnSeedsListed(Now now, SeedList? list, Outbox outbox)
     {
@@ -13,6 +16,22 @@ public sealed partial class MembershipCore
         _isListing = false;
         if (list is { IsOnlySelf: true } && _joining.MayServeAlone) BecomeReady(now, outbox);
         _dropped.OnListed(list, now, outbox);
+        Finish(now, outbox);
+    }
+
+    /// <summary>The host has found members at these gRPC addresses. Each is called once.</summary>
+    internal void OnDiscovered(Now now, IEnumerable<string> addresses, Outbox outbox)
+    {
+        if (!Begin(now, outbox)) return;
+        foreach (var address in addresses) _exchange.Begin(address, now, outbox);
+        Finish(now, outbox);
+    }
+
+    /// <summary>The host has found that this node is the first of its cluster.</summary>
+    internal void Bootstrap(Now now, Outbox outbox)
+    {
+        if (!Begin(now, outbox)) return;
+        BecomeReady(now, outbox);
         Finish(now, outbox);
     }
 

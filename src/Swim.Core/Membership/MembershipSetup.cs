@@ -23,6 +23,12 @@ public sealed record MembershipSetup
     /// <summary>gRPC addresses to join through: names may stand for many nodes, and for this one. Empty: nobody to wait for.</summary>
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
+    /// <summary>True where the host finds the other members: a new node then waits, even without seeds.</summary>
+    internal bool HasDiscovery { get; init; }
+
+    /// <summary>True where seeds or the host may lead to other members.</summary>
+    internal bool LooksForOthers => Seeds.Count > 0 || HasDiscovery;
+
     /// <summary>True: ready at once though seeds are named; for the first node of a cluster.</summary>
     public bool Bootstrap { get; init; }
 

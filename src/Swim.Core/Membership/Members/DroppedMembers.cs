@@ -28,7 +28,7 @@ internal sealed class DroppedMembers(Roster roster, MembershipSetup setup)
     /// <summary>True when it is time for another list.</summary>
     public bool TakeTurn(Now now)
     {
-        if (!setup.Meta.IsEphemeral || setup.Seeds.Count == 0 || now.Ticks < _listAt || !Candidates.Any()) return false;
+        if (!setup.Meta.IsEphemeral || !setup.LooksForOthers || now.Ticks < _listAt || !Candidates.Any()) return false;
         _listAt = now.Ticks + Math.Min(ListPeriodMax.Ticks, setup.RemoveDeadAfter.Ticks / 4);
         return true;
     }
