@@ -26,6 +26,12 @@ public sealed record NodeOptions
     /// <summary>Directory of the node's identity and log; created if missing, used by one process at a time. Default <c>./swim-data</c>.</summary>
     public string DataDirectory { get; init; } = "swim-data";
 
+    /// <summary>
+    /// How long to wait for another process to release <see cref="DataDirectory"/>. Default zero, and two minutes for an application
+    /// under IIS or App Service.
+    /// </summary>
+    public TimeSpan LockWait { get; init; }
+
     /// <summary>The cluster to belong to; nodes of other names are refused. Default <c>swim</c>.</summary>
     public string Cluster { get; init; } = "swim";
 
@@ -246,6 +252,9 @@ public sealed record NodeOptions
         : new() { BeginBytes = (long?)HistoryAfterMib << 20 };
 
     internal StallTimes StallTimes { get; init; } = new();
+
+    /// <summary>Null unless the application has called <c>DiscoverThrough</c>.</summary>
+    internal DiscoveryOptions? Discovery { get; init; }
 
     /// <summary>The tools of the application that is this node.</summary>
     internal IReadOnlySet<string> OwnTools { get; init; } = FrozenSet<string>.Empty;

@@ -14,6 +14,7 @@ public static class NodeSettings
     public static IReadOnlyList<NodeSetting> All { get; } =
     [
         Text("data", "DIR", "Directory for the node's data.", (o, v) => o with { DataDirectory = v }),
+        Duration("lock-wait", "How long to wait for another process to release that directory.", (o, v) => o with { LockWait = v }),
         Text("cluster", "NAME", "Name of the cluster; the same on every node.", (o, v) => o with { Cluster = v }),
         new("seeds", "HOST[:PORT],...", "gRPC addresses of nodes to join. Without any, the node serves at once.", Seeds),
         Text("bind", "ADDR", "IP address to listen on; 0.0.0.0 for all.", (o, v) => o with { Bind = v }),

@@ -25,6 +25,7 @@ internal static class PodOptions
             yield return "--remove-dead-after is out of range: give 1s to 24h.";
         if (options.LeaveTimeout < TimeSpan.FromSeconds(1) || options.LeaveTimeout > TimeMax)
             yield return "--leave-timeout is out of range: give 1s to 24h.";
+        if (options.LockWait < TimeSpan.Zero || options.LockWait > TimeMax) yield return "--lock-wait is out of range: give 0s to 24h.";
         if (options.DrainTimeout < TimeSpan.Zero || options.DrainTimeout > TimeMax)
             yield return "--drain-timeout is out of range: give 0s to 24h.";
     }

@@ -1,3 +1,4 @@
+using Microsoft.Win32.SafeHandles;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 using Swim.Node.Platform;
@@ -13,9 +14,16 @@ public sealed class LinuxDisk : IDisk, IDisposable
     private const string LockName = "lock";
     private readonly string _path;
     private readonly IDisposable _lock;
+    private volatile bool _hasLostFile;
 
     /// <summary>Told how long each sync of a file's data took. Set before files are opened for other threads.</summary>
     public Action<TimeSpan>? OnSynced { get; set; }
+
+    /// <summary>True makes the sync of a file fail if that was deleted or moved, which the system itself does not mind.</summary>
+    internal bool ChecksFiles { get; set; }
+
+    /// <summary>True once a sync has failed for that reason.</summary>
+    internal bool HasLostFile => _hasLostFile;
 
     private LinuxDisk(string path, IDisposable @lock) => (_path, _lock) = (path, @lock);
 
@@ -105,6 +113,14 @@ public sealed class LinuxDisk : IDisk, IDisposable
     {
         Invariant.Holds(name.Length > 0 && name == Path.GetFileName(name) && name is not ("." or ".."), "a file name holds no path");
         return Path.Combine(_path, name);
+    }
+
+    /// <summary>Call it after the sync, so that nothing is acknowledged that was written after the file had gone.</summary>
+    internal void CheckIsThere(SafeFileHandle file, string name)
+    {
+        if (!ChecksFiles || !FileSystems.HasVanished(file, PathOf(name))) return;
+        _hasLostFile = true;
+        throw new DiskSyncException($"{PathOf(name)} was deleted or moved while it was open.");
     }
 
     // A directory is durable once the one above it is synced.

@@ -63,6 +63,7 @@ internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle hand
     {
         var started = Stopwatch.GetTimestamp();
         HostPlatform.Current.SyncData(handle, name);
+        disk.CheckIsThere(handle, name);
         disk.OnSynced?.Invoke(Stopwatch.GetElapsedTime(started));
     }
 

@@ -14,6 +14,7 @@ using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
+using Swim.Node.Observability;
 using Swim.Node.Serving;
 using Swim.Node.Startup;
 
@@ -22,23 +23,33 @@ namespace Swim.Node.Embedding;
 /// <summary>A node that starts before the other services of its application, and stops after them.</summary>
 internal sealed class EmbeddedNode(
     IOptions<SwimNodeOptions> options, IOptions<SwimWorkerOptions> worker, IConfiguration configuration, HandlerTable handlers,
-    DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host)
+    DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host,
+    IHostEnvironment? environment = null, IMemberStore? members = null)
     : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
+    // It stands for a port that is not chosen yet. The application's client never connects to it.
+    private const int UnknownPort = 1;
+
     // Of the host's ShutdownTimeout, for the farewell and for closing the node.
     private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource<NodeParts> _parts = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _foundLocked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _givenUp = new();
     private readonly Lock _lock = new();
     private readonly bool _isBuild = BuildTime.IsNow;
     private Task<NodeHost>? _starting;
     private Task? _stopping;
     private long _stoppingSince;
     private ServerAddress? _address;
+    private bool _isClientAhead;
 
     /// <summary>The node, once it has started.</summary>
     public Task<NodeParts> Parts => _parts.Task;
+
+    /// <summary>Null until the node has started; it may have stopped since.</summary>
+    public NodeHost? Started => _starting is { IsCompletedSuccessfully: true } starting ? starting.Result : null;
 
     public Task<IApiNode> Api => field ??= NodeParts.AsApiAsync(Parts);
 
@@ -52,15 +63,29 @@ internal sealed class EmbeddedNode(
         + "To save a schedule at the start, use AddSchedule.";
 
     private NodeOptions Options =>
-        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate()) with
+        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery) with
         {
             OwnTools = handlers.Names.ToFrozenSet(),
         };
 
+    private DiscoveryOptions? Discovery => members is null ? null : new(members, environment?.EnvironmentName ?? Environments.Production);
+
+    private bool IsWaiting => _foundLocked.Task.IsCompleted && _starting is { IsCompleted: false };
+
+    private string WhyNotRunning => _starting switch
+    {
+        { IsCompletedSuccessfully: true, Result.Completion.Exception.InnerException: { } fault } =>
+            $"The node has stopped. The application's log shows why. {fault.Message}",
+        { IsCompleted: true } => "The node has stopped. The application's log shows why.",
+        _ when _foundLocked.Task.IsCompleted =>
+            $"The node waits for another process to release {Path.GetFullPath(Options.DataDirectory)}. "
+            + "That is usual in a recycle. Instances that run side by side each need a directory of their own.",
+        _ => "The node has not started yet.",
+    };
+
     private Func<string> OwnToken => field ??= () => Parts.Result.Security!.OwnToken;
 
-    private NodeHost? Running =>
-        _starting is { IsCompletedSuccessfully: true, Result: { Completion.IsCompleted: false } node } ? node : null;
+    private NodeHost? Running => Started is { Completion.IsCompleted: false } node ? node : null;
 
     /// <summary>Leads a client to this node, then to its seeds. Starts the node if only that tells its address or token.</summary>
     public void Configure(SwimClientOptions client)
@@ -72,11 +97,18 @@ internal sealed class EmbeddedNode(
             return;
         }
 
-        var node = Options.GrpcPort == 0 || TlsOptions.ModeOf(Options) is not null ? StartOnceAsync().GetAwaiter().GetResult() : null;
+        var needsNode = Options.GrpcPort == 0 || TlsOptions.ModeOf(Options) is not null;
+        var node = needsNode ? StartUnlessLockedAsync().GetAwaiter().GetResult() : null;
         var settled = node?.Parts.Options ?? Options;
         var bind = IPAddress.Parse(settled.Bind);
         var listening = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
         var own = new ServerAddress(listening.ToString(), node?.GrpcPort ?? settled.GrpcPort);
+        if (needsNode && (node is null || _isClientAhead))
+        {
+            ConfigureAhead(client, own.Host);
+            return;
+        }
+
         client.Servers = [.. settled.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(own).Distinct()];
         _address = own;
         if (node?.Parts.Security is not null) client.TokenProvider = OwnToken;
@@ -86,10 +118,14 @@ internal sealed class EmbeddedNode(
     // A client that was given another token is judged by that, at the port.
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions client, CancellationToken closed)
     {
-        if (_isBuild) return new NoNodeInvoker();
-        if (server != _address || Running is not { } node) return null;
-        var isOwn = node.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
-        return isOwn ? new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall } : null;
+        if (_isBuild) return new NoNodeInvoker(NoNodeInvoker.InBuild);
+        if (server != _address) return null;
+        var isOwn = _isClientAhead || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
+        if (!isOwn) return null;
+        // The port may belong to the process that has the directory.
+        return Local() ?? (_foundLocked.Task.IsCompleted ? new WaitingInvoker(StartOnceAsync(), Local, WhyNotRunning, closed) : null);
+
+        CallInvoker? Local() => Running is { } node ? new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall } : null;
     }
 
     public Guid NewGuid() => Guid.NewGuid();
@@ -106,7 +142,11 @@ internal sealed class EmbeddedNode(
     {
         if (_isBuild) return;
         await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
-        await StartOnceAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var node = await StartUnlessLockedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (node is null) _ = EndUnlessStartedAsync();
+        // The first calls should find a member. But the table may come from a migration that runs only after this.
+        else if (Options.Discovery is { } discovery)
+            await Task.WhenAny(node.Parts.Membership.Joined, Task.Delay(discovery.Patience, cancellationToken)).ConfigureAwait(false);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -122,7 +162,7 @@ internal sealed class EmbeddedNode(
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
         _stoppingSince = Stopwatch.GetTimestamp();
-        if (Running is not { } node) return Task.CompletedTask;
+        if (Running is not { } node) return GiveUpWaitingAsync();
         new NodeDrain(node.Parts).OnStopSignal();
         if (Options.Ephemeral) _stopping ??= StopInTimeAsync(cancellationToken);
         else _ = node.Faults.TryAsync("Draining", () => BeginDrainInTimeAsync(cancellationToken));
@@ -139,21 +179,62 @@ internal sealed class EmbeddedNode(
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        var why = Running is { } node ? (Options.IsRolledOut ? node.Parts.WhyNotSettled : node.Parts.WhyNotReady)
-            : _starting is { IsCompleted: true } ? "The node has stopped. The application's log shows why."
-            : "The node has not started yet.";
+        // A host may stop the old process only once the new one counts as healthy.
+        if (IsWaiting) return Task.FromResult(HealthCheckResult.Degraded(WhyNotRunning));
+        var why = Running is { } node ? (Options.IsRolledOut ? node.Parts.WhyNotSettled : node.Parts.WhyNotReady) : WhyNotRunning;
         if (why is null && Running is { Parts.State.IsClusterPaused: true })
             return Task.FromResult(HealthCheckResult.Degraded("The cluster was restored and is paused: no task starts until 'swim cluster resume'."));
-        return Task.FromResult(why is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(why));
+        if (why is null && Running?.Parts.Membership.Discovery?.Problem is { } problem)
+            return Task.FromResult(HealthCheckResult.Degraded(SettingNames.InPlaceOfFlags(problem)));
+        return Task.FromResult(why is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(why)));
     }
 
     // Not after an internal error or a failed disk: nothing more may be written then.
     public async ValueTask DisposeAsync()
     {
+        await GiveUpWaitingAsync().ConfigureAwait(false);
         if (Running is { } node) await node.StopAsync().ConfigureAwait(false);
     }
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    // The port or the token is not known yet, so this client calls only its own node, and needs neither.
+    private void ConfigureAhead(SwimClientOptions client, string listening)
+    {
+        var own = _address ?? new ServerAddress(listening, Options.GrpcPort == 0 ? UnknownPort : Options.GrpcPort);
+        _isClientAhead = true;
+        _address = own;
+        client.Servers = [own];
+        client.Token = "";
+        client.TokenFile = null;
+        client.TokenProvider = null;
+    }
+
+    // It gives null where the node waits for its directory, which goes on in the background.
+    private async Task<NodeHost?> StartUnlessLockedAsync()
+    {
+        var starting = StartOnceAsync();
+        await Task.WhenAny(starting, _foundLocked.Task).ConfigureAwait(false);
+        return starting.IsCompleted ? await starting.ConfigureAwait(false) : null;
+    }
+
+    private async Task EndUnlessStartedAsync()
+    {
+        Task starting = StartOnceAsync();
+        await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Running?.Metrics.BeginAtZero();
+        if (starting.Exception?.InnerException is not { } fault) return;
+        NodeLogging.BeforeStart(loggers).NotStarted(fault.Message, fault);
+        Environment.ExitCode = 1;
+        application.StopApplication();
+    }
+
+    private async Task GiveUpWaitingAsync()
+    {
+        if (!IsWaiting) return;
+        await _givenUp.CancelAsync().ConfigureAwait(false);
+        await ((Task)StartOnceAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     private Task<NodeHost> StartOnceAsync()
     {
@@ -173,7 +254,8 @@ internal sealed class EmbeddedNode(
     {
         try
         {
-            return await NodeHost.StartAsync(Options, loggers, CancellationToken.None).ConfigureAwait(false);
+            return await new DirectoryWait(Options, loggers, _foundLocked.SetResult)
+                .RunAsync(() => NodeHost.StartAsync(Options, loggers, CancellationToken.None), _givenUp.Token).ConfigureAwait(false);
         }
         catch (IOException fault) when (SettingNames.InPlaceOfFlags(fault.Message) is var message && message != fault.Message)
         {

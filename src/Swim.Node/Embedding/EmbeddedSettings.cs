@@ -11,12 +11,20 @@ namespace Swim.Node.Embedding;
 /// <summary>Makes a node's options from its application's code and configuration, by the table that <c>swim node</c> uses.</summary>
 internal static class EmbeddedSettings
 {
+    private static readonly TimeSpan OverlapTime = TimeSpan.FromMinutes(2);
+
+    // IIS and App Service set these, and start a new process before they stop the old one.
+    private static readonly string[] OverlapVariables = ["APP_POOL_ID", "ASPNETCORE_IIS_PHYSICAL_PATH", "WEBSITE_INSTANCE_ID"];
+
     /// <summary>
     /// Throws <see cref="OptionsValidationException"/> with all that is wrong, including what <paramref name="validate"/> finds.
     /// </summary>
-    public static NodeOptions Read(SwimNodeOptions code, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate)
+    public static NodeOptions Read(
+        SwimNodeOptions code, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate,
+        DiscoveryOptions? discovery = null)
     {
-        var (options, faults) = (new NodeOptions(), UnknownKeys(configuration).ToList());
+        var (options, faults) = (new NodeOptions { Discovery = discovery }, UnknownKeys(configuration).ToList());
+        if (OverlapVariables.Any(name => !string.IsNullOrEmpty(configuration[name]))) options = options with { LockWait = OverlapTime };
         foreach (var setting in NodeSettings.All)
         {
             var (source, text) = Sources(setting, code, configuration).FirstOrDefault(static given => given.Text is not null);
@@ -54,7 +62,8 @@ internal static class EmbeddedSettings
         "seeds" => code.Seeds is null ? null : string.Join(',', code.Seeds),
         "initial-members" => code.InitialMembers?.ToString(CultureInfo.InvariantCulture),
         "ephemeral" => code.Ephemeral?.ToString(),
-        "remove-dead-after" => code.RemoveDeadAfter is { } time ? string.Create(CultureInfo.InvariantCulture, $"{(long)time.TotalMilliseconds}ms") : null,
+        "remove-dead-after" => TextOf(code.RemoveDeadAfter),
+        "lock-wait" => TextOf(code.LockWait),
         "cluster" => code.Cluster,
         "name" => code.Name,
         "bind" => code.Bind,
@@ -67,6 +76,9 @@ internal static class EmbeddedSettings
         "udp-port" => code.UdpPort?.ToString(CultureInfo.InvariantCulture),
         _ => null,
     };
+
+    private static string? TextOf(TimeSpan? time) =>
+        time is null ? null : string.Create(CultureInfo.InvariantCulture, $"{(long)time.Value.TotalMilliseconds}ms");
 
     // So a second instance on one machine needs one port more, not three.
     private static NodeOptions FollowGrpcPort(NodeSetting setting, NodeOptions options) => setting.Name switch

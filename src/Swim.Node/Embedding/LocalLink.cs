@@ -11,7 +11,7 @@ internal sealed class LocalLink(EmbeddedNode node) : INodeLink
     public async Task<string> ConnectAsync(
         IAsyncEnumerable<V1.WorkerMessage> outgoing, Action<V1.NodeMessage> onMessage, CancellationToken cancel)
     {
-        var service = new WorkersService(await node.Parts.ConfigureAwait(false));
+        var service = new WorkersService(await node.Parts.WaitAsync(cancel).ConfigureAwait(false));
         return await service.ServeInProcessAsync(outgoing, onMessage, cancel).ConfigureAwait(false);
     }
 }

@@ -3,9 +3,9 @@ using Grpc.Core;
 namespace Swim.Node.Embedding;
 
 /// <summary>Fails each call as if no node listened. During a build, the node's port may be that of the running application.</summary>
-internal sealed class NoNodeInvoker : CallInvoker
+internal class NoNodeInvoker(string reason) : CallInvoker
 {
-    private const string Advice = "The build runs this application to write its OpenAPI document, and starts no node. "
+    public const string InBuild = "The build runs this application to write its OpenAPI document, and starts no node. "
         + "If the start of the application waits for this call, move the call into a BackgroundService.";
 
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
@@ -23,5 +23,5 @@ internal sealed class NoNodeInvoker : CallInvoker
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) => throw Unavailable();
 
-    private static RpcException Unavailable() => new(new Status(StatusCode.Unavailable, Advice));
+    protected RpcException Unavailable() => new(new Status(StatusCode.Unavailable, reason));
 }

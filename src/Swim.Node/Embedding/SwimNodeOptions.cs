@@ -11,6 +11,12 @@ public sealed class SwimNodeOptions
     /// <summary>Directory of the node's data; each instance needs its own. Default <c>swim-data</c>.</summary>
     public string? Data { get; set; }
 
+    /// <summary>
+    /// How long the node waits for another process to release <see cref="Data"/>, while the application already serves. Default two
+    /// minutes under IIS and App Service, whose processes overlap, and zero elsewhere.
+    /// </summary>
+    public TimeSpan? LockWait { get; set; }
+
     /// <summary>Nodes to join, as <c>HOST[:PORT]</c>. Default the connection string <c>swim</c>, or none.</summary>
     public IReadOnlyList<string>? Seeds { get; set; }
 

@@ -64,7 +64,7 @@ public static class SwimNodeRegistration
     // With TLS, the application's user is kept with the workflow and named in the audit trail.
     private static RequestDelegate Audited(IOwnNode node, MethodRule rule, RequestDelegate handle) => async context =>
     {
-        var gate = (await node.Api.ConfigureAwait(false)).Gate;
+        var gate = (await node.Api.WaitAsync(context.RequestAborted).ConfigureAwait(false)).Gate;
         await (gate?.InvokeHostedAsync(context, rule, handle) ?? handle(context)).ConfigureAwait(false);
     };
 

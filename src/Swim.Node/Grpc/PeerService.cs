@@ -16,8 +16,7 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
         IAsyncStreamReader<PeerFrames> requestStream, IServerStreamWriter<PeerCredit> responseStream, ServerCallContext context)
     {
         var from = SenderOf(context);
-        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } recipient && recipient != parts.Self.ToString())
-            throw new RpcException(new Status(StatusCode.NotFound, "Another node has this address."));
+        CheckRecipient(context);
         ulong taken = 0;
         // The streams of others stay open as long as they run; a node that stops would wait for them.
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
@@ -39,6 +38,7 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
     public override async Task<PeerBody> PushPull(PeerBody request, ServerCallContext context)
     {
         SenderOf(context);
+        CheckRecipient(context);
         var answer = await parts.Membership.OnPushPullAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
         return answer is { } body
             ? new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) }
@@ -52,6 +52,12 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
         return answer is { } body
             ? new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) }
             : throw new RpcException(new Status(StatusCode.InvalidArgument, "Not a ping of this cluster for this node."));
+    }
+
+    private void CheckRecipient(ServerCallContext context)
+    {
+        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } meant && !meant.Split(' ').Contains(parts.Self.ToString()))
+            throw new RpcException(new Status(StatusCode.NotFound, "Another node has this address."));
     }
 
     private NodeId SenderOf(ServerCallContext context)

@@ -44,11 +44,16 @@ internal sealed class Departure(
 
     /// <summary>
     /// For an ephemeral node that is about to stop: leaves, and after <paramref name="time"/> says farewell whatever it still holds, so
-    /// that no dead member remains. A sole member does nothing. The caller stops the node.
+    /// that no dead member remains. The last member says what is lost. The caller stops the node.
     /// </summary>
     public async Task LeaveAtEndAsync(TimeSpan time, CancellationToken cancel)
     {
-        if (membership.Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1) return;
+        if (membership.Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1)
+        {
+            if (!HasLeft) await TellOfLossAsync().ConfigureAwait(false);
+            return;
+        }
+
         lock (_lock)
         {
             _isEnding = true;
@@ -58,7 +63,20 @@ internal sealed class Departure(
         // One that has not joined holds nothing.
         if (membership.IsReady && !HasLeft) await HandOverAsync(time, cancel).ConfigureAwait(false);
         if (!HasLeft) membership.Leave();
+        if (!HasLeft && !membership.Members.Members.Values.Any(KeepsData)) await TellOfLossAsync().ConfigureAwait(false);
         await Task.Delay(AnswerTime, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private static bool KeepsData(MemberRecord member) => member.State != MemberState.Left
+        && (!member.Meta.IsEphemeral || (member.State != MemberState.Dead && !member.Meta.IsLeaving));
+
+    // A loop that stands still never answers, and the stop must not wait for it for long.
+    private async Task TellOfLossAsync()
+    {
+        if (!membership.IsReady) return;
+        var look = state.LookAsync();
+        await ((Task)look).WaitAsync(AskTime, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (look is { IsCompletedSuccessfully: true, Result.WorkflowsRunning: > 0 and var open }) log.JobsLost(open);
     }
 
     // It also waits where all others leave or are dead: the platform may be starting their successors.

@@ -5,6 +5,7 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Node.Hosting.Discovery;
 using Swim.Node.Observability;
 using Swim.Node.Platform;
 using Swim.Node.Sealing;
@@ -31,6 +32,7 @@ internal sealed class MembershipLoop : IDisposable
     private readonly NodeLog _log;
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _roundTrips = new();
     private readonly Dictionary<long, TaskCompletionSource<ReadOnlyMemory<byte>?>> _requests = [];
+    private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MembersSnapshot _members = MembersSnapshot.Empty;
     private volatile ImmutableSortedDictionary<NodeId, ulong> _removals = ImmutableSortedDictionary<NodeId, ulong>.Empty;
     private volatile TaskCompletionSource? _silence;
@@ -53,6 +55,15 @@ internal sealed class MembershipLoop : IDisposable
 
     /// <summary>Called for a dead member that its platform has dropped, until it is removed.</summary>
     public event Action<RemoveDropped>? Dropped;
+
+    /// <summary>Called when the node becomes ready although no other member has answered it.</summary>
+    public event Action? BeganAlone;
+
+    /// <summary>Null for a node that has only its seeds. Set it before <see cref="Start"/>.</summary>
+    public DiscoveryLoop? Discovery { get; set; }
+
+    /// <summary>Ends once <see cref="IsReady"/> is true.</summary>
+    public Task Joined => _joined.Task;
 
     /// <summary>Resolves the seeds.</summary>
     public required SeedNames Seeds { get; init; }
@@ -108,6 +119,20 @@ internal sealed class MembershipLoop : IDisposable
 
     /// <summary>The connection to a member broke. Of any thread.</summary>
     public void OnConnectionLost(NodeId id) => Count(_loop.TryPost(now => { _core.OnConnectionLost(now, id, _outbox); Drain(); }));
+
+    /// <inheritdoc cref="MembershipCore.OnDiscovered"/>
+    public void OnDiscovered(IReadOnlyList<string> addresses) => Count(_loop.TryPost(now =>
+    {
+        _core.OnDiscovered(now, addresses, _outbox);
+        Drain();
+    }));
+
+    /// <inheritdoc cref="MembershipCore.Bootstrap"/>
+    public void Bootstrap() => _loop.Post(now =>
+    {
+        _core.Bootstrap(now, _outbox);
+        Drain();
+    });
 
     /// <summary>The latest round trip to a member that was measured; null: none so far. Of any thread.</summary>
     public TimeSpan? RoundTripTo(NodeId id) => _roundTrips.TryGetValue(id, out var took) ? took : null;
@@ -233,7 +258,7 @@ internal sealed class MembershipLoop : IDisposable
             case AnswerPushPull answer: Complete(answer.RequestId, answer.Body); break;
             case RefusePushPull refusal: Complete(refusal.RequestId, null); break;
             case MembersChanged changed: Publish(changed.Snapshot); break;
-            case Ready: _isReady = true; Publish(_core.Members); break;
+            case Ready: OnReady(); break;
             case DeclaredLeft left: DeclaredLeft?.Invoke(left.Epoch); break;
             case PersistKnown known: SaveKnown(known.Snapshot); break;
             case PersistEpoch epoch:
@@ -251,6 +276,18 @@ internal sealed class MembershipLoop : IDisposable
                 break;
             default: break;
         }
+    }
+
+    private void OnReady()
+    {
+        // Discovery tells clusters apart by the members that they know, so a node saves those before it has any data.
+        if (Discovery is not null) SaveKnown(_core.Members);
+        if (!_core.HasJoined) BeganAlone?.Invoke();
+        // Whoever sees that the node is ready must also see whom it has joined.
+        _members = _core.Members;
+        _isReady = true;
+        Publish(_core.Members);
+        _joined.TrySetResult();
     }
 
     // A pod keeps its name, and comes back at another address.
@@ -297,7 +334,8 @@ internal sealed class MembershipLoop : IDisposable
     {
         // The core waits for the end of each call, also of one that throws.
         IReadOnlyList<ReadOnlyMemory<byte>> answers = [];
-        async Task AskPeerAsync() => answers = await _pushPull.CallAsync(call.Address, call.Body).ConfigureAwait(false);
+        var expected = Discovery?.ExpectedAt(call.Address, _core.Members) ?? [];
+        async Task AskPeerAsync() => answers = await _pushPull.CallAsync(call.Address, call.Body, expected).ConfigureAwait(false);
         await Faults.TryAsync("Exchanging the members with a node", AskPeerAsync).ConfigureAwait(false);
         if (answers.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); Drain(); });
         foreach (var answer in answers) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, answer, _outbox); Drain(); });
@@ -306,7 +344,7 @@ internal sealed class MembershipLoop : IDisposable
     private async Task ListAsync()
     {
         SeedList? list = null;
-        async Task ResolveAsync() => list = await Seeds.ListAsync().ConfigureAwait(false);
+        async Task ResolveAsync() => list = Seeds.IsEmpty ? Discovery?.Running : await Seeds.ListAsync().ConfigureAwait(false);
         await Faults.TryAsync("Resolving the seeds", () => Task.Run(ResolveAsync)).ConfigureAwait(false);
         _loop.Post(now =>
         {

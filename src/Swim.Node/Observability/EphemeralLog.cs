@@ -15,4 +15,9 @@ internal sealed partial class EphemeralLog(ILogger logger)
 
     [LoggerMessage(1049, LogLevel.Warning, "Member {Name} ({Member}) is removed: it is ephemeral and dead, and the seeds no longer list it")]
     public partial void Dropped(string name, NodeId member);
+
+    [LoggerMessage(1088, LogLevel.Error,
+        "{Count} open jobs are lost with the directory of this node: it is ephemeral, and no member stays to take them. "
+        + "Start a new instance before you stop the last one, or give it a lasting disk")]
+    public partial void JobsLost(long count);
 }

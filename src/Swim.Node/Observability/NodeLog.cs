@@ -33,6 +33,9 @@ internal sealed partial class NodeLog(ILogger logger)
     /// <summary>The lines about nodes without a disk.</summary>
     public EphemeralLog Ephemeral { get; } = new(logger);
 
+    /// <summary>The lines about the data directory and about finding the cluster.</summary>
+    public DeploymentLog Deployment { get; } = new(logger);
+
     /// <summary>The lines about exceptions that do not stop the node.</summary>
     public FaultLog Faults { get; } = new(logger);
 

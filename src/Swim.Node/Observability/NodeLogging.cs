@@ -33,6 +33,9 @@ internal static class NodeLogging
     public static NodeLog LogOf(ILoggerFactory loggers, NodeId self, bool isInApplication = false) =>
         new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { NamesSettings = isInApplication });
 
+    /// <summary>The log of a node that has not read its identity yet.</summary>
+    public static DeploymentLog BeforeStart(ILoggerFactory loggers) => new(new NodeLogger(loggers.CreateLogger(Category), ""));
+
     private static void AddConsole(ILoggingBuilder logging, LogFormat format)
     {
         if (format == LogFormat.Json) logging.AddJsonConsole(static json => (json.TimestampFormat, json.UseUtcTimestamp) = (TimestampFormat, true));

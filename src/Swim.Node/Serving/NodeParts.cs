@@ -64,9 +64,7 @@ internal sealed record NodeParts(
     /// <summary>The same, or what a rollout should still wait for after this node's start.</summary>
     public string? WhyNotSettled => WhyNotReady ?? State.WhyUnsettled;
 
-    private string WhyNotJoined => Membership.Members.Members.Count is var known && known < Options.InitialMembers
-        ? $"The node has not joined the cluster: it knows {known} of {Options.InitialMembers} initial members. Start the others, or check the seeds."
-        : "The node has not joined the cluster: none of its seeds has answered. Check the seeds.";
+    public string WhyNotJoined => $"The node has not joined the cluster: {JoinAdvice.For(Options, Membership)}";
 
     public IReadOnlySet<string> OwnTools => Options.OwnTools;
 

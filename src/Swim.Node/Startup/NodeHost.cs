@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Core.Backups;
+using Swim.Core.Contract;
 using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Membership;
@@ -23,6 +24,7 @@ using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
+using Swim.Node.Hosting.Discovery;
 using Swim.Node.Hosting.Stalls;
 using Swim.Node.Http;
 using Swim.Node.Observability;
@@ -64,7 +66,11 @@ public sealed class NodeHost : IAsyncDisposable
     private MetricsPage _page = null!;
     private ConnectionFaults _connectionFaults = null!;
     private readonly CancellationTokenSource _stopping = new();
+    private DeploymentWatch _deployment = null!;
+    private Task _discovering = Task.CompletedTask;
     private NodeSecurity? _security;
+    private bool _hadData;
+    private int _isDataLost;
     private ulong _stateSince;
     private int _isRemoved;
     private int _isStopped;
@@ -115,9 +121,9 @@ public sealed class NodeHost : IAsyncDisposable
     /// directory cannot be used, <see cref="IOException"/> when a port is taken.
     /// </summary>
     public static Task<NodeHost> StartAsync(NodeOptions options, CancellationToken cancellation = default) =>
-        StartAsync(options, null, cancellation);
+        new DirectoryWait(options, null, null).RunAsync(() => StartAsync(options, null, cancellation), cancellation);
 
-    /// <summary>The same for a node that writes to the log of its application.</summary>
+    /// <summary>The same for a node that writes to the log of its application. It does not wait for the directory.</summary>
     internal static async Task<NodeHost> StartAsync(NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation)
     {
         var faults = options.Validate().ToList();
@@ -151,6 +157,8 @@ public sealed class NodeHost : IAsyncDisposable
         await faults.TryAsync("Closing the ports", () => _web.StopAsync(new CancellationTokenSource(2_000).Token)).ConfigureAwait(false);
         await faults.TryDisposeAsync("Stopping TLS", _security).ConfigureAwait(false);
         await faults.TryDisposeAsync("Closing the streams to peers", _peers).ConfigureAwait(false);
+        await _discovering.ConfigureAwait(false);
+        // The directory is released after the ports, since a process that waits for it opens those at once.
         IDisposable[] owned = [_membership, _writer, _channels, _disk, _connectionFaults];
         foreach (var one in owned) faults.Try($"Closing {one.GetType().Name}", one.Dispose);
         await faults.TryDisposeAsync("Closing the web server", _web).ConfigureAwait(false);
@@ -168,11 +176,13 @@ public sealed class NodeHost : IAsyncDisposable
         MeasureFromHere();
         _disk = LinuxDisk.OpenDirectory(Path.GetFullPath(_options.DataDirectory));
         _disk.OnSynced = _metrics.Log.Synced;
+        _disk.ChecksFiles = true;
         RestoreMarks.Check(_disk, _options.Cluster);
         var identity = Identity.Open(_disk);
         Id = identity.Id;
         _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);
         _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id, isInApplication: _loggers != null);
+        _deployment = new DeploymentWatch(_options, _disk, _log.Deployment);
         _security = _options.HasTls ? new NodeSecurity(_options, Id, _counters, _log.Security) : null;
         _channels.Tls = _security?.Tls;
         var clusterId = Identity.ClusterIdOf(_options.Cluster);
@@ -185,6 +195,7 @@ public sealed class NodeHost : IAsyncDisposable
         var scheduler = new SchedulerCore(_options.Slots) { HasWorkerBreakers = _options.WorkerBreaker };
         _state = new StateLoop(Id, replica, scheduler, _options, _counters, _metrics, _log, OnFatal);
         var log = new LogOpening(_options, _disk, _state, _log, _metrics).Open(identity, out var report);
+        _hadData = identity.Known.Count > 0 || replica.CellCount > 0 || replica.History.Workflows > 0;
         if (!settings.OwesOrigin && replica.LacksOrigin(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())) OriginMembers.Keep(_disk, identity);
         var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
         _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
@@ -206,6 +217,10 @@ public sealed class NodeHost : IAsyncDisposable
         if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
         if (!HostPlatform.Current.IsForProduction) _log.ForDevelopment(HostPlatform.Current.Name);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
+        _deployment.TellOfFileSystem();
+        _ = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
+        if (_membership.Discovery is { } discovery)
+            _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(_hadData, () => Parts.Departure.HasLeft, _stopping.Token));
     }
 
     private void OnDeclaredLeft(ulong epoch)
@@ -247,10 +262,12 @@ public sealed class NodeHost : IAsyncDisposable
             Meta = meta,
             ClusterId = clusterId,
             Seeds = [.. _options.Seeds.Select(static seed => seed.ToString())],
-            Bootstrap = _options.Bootstrap,
+            HasDiscovery = _options.Discovery is not null,
+            // Without seeds, discovery decides whether a new node may begin alone.
+            Bootstrap = _options.Bootstrap && _options.Seeds.Count > 0,
             InitialMembers = _options.InitialMembers ?? 0,
             RemoveDeadAfter = _options.RemoveDeadAfter,
-            WasMember = identity.WasMember,
+            WasMember = identity.WasMember || (_hadData && _options.Discovery is not null),
             Known = identity.Known,
             Seal = seal,
         };
@@ -267,6 +284,8 @@ public sealed class NodeHost : IAsyncDisposable
             QueueBytesMax = Math.Min(PeerStream.UsualQueueBytes, _options.Memory.OfBuffer),
             OnFault = fault => _log.Faults.Tell("Sending to a peer", fault),
         };
+        if (setup.HasDiscovery) _membership.Discovery = new DiscoveryLoop(_options, Id, meta, _membership, seal, _log.Deployment);
+        if (!_hadData) _membership.BeganAlone += _deployment.OnFounded;
         _membership.Changed += _state.OnMembers;
         _membership.Measured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;
@@ -402,6 +421,13 @@ public sealed class NodeHost : IAsyncDisposable
 
     private void OnFatal(Exception failure)
     {
+        if (failure is DiskException && _deployment.Loss is { } loss)
+        {
+            if (Interlocked.Exchange(ref _isDataLost, 1) != 0) return;
+            _state.Refusal = new Refused(RefusalReason.Unavailable, "NOT_READY", loss);
+            failure = failure.Message == loss ? failure : new DiskException(loss, failure);
+        }
+
         _log.Fatal(failure.Message, failure);
         _completion.TrySetException(failure);
     }

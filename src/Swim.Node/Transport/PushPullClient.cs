@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
+using Swim.Core.Primitives;
 using Swim.Node.Configuration;
 using Swim.Node.Platform;
 using Swim.V1;
@@ -17,10 +18,13 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
 
-    /// <summary>The answers; none when nobody answered.</summary>
-    public async Task<IReadOnlyList<ReadOnlyMemory<byte>>> CallAsync(string address, ReadOnlyMemory<byte> body)
+    /// <summary>The answers; none when nobody answered. If any nodes are <paramref name="expected"/>, all others refuse the call.</summary>
+    public async Task<IReadOnlyList<ReadOnlyMemory<byte>>> CallAsync(
+        string address, ReadOnlyMemory<byte> body, IEnumerable<NodeId> expected)
     {
-        var calls = (await ResolveAsync(address).ConfigureAwait(false)).Select(target => CallOneAsync(target, body));
+        Metadata headers = [.. identity];
+        if (string.Join(' ', expected) is { Length: > 0 } recipients) headers.Add(PeerStreams.RecipientHeader, recipients);
+        var calls = (await ResolveAsync(address).ConfigureAwait(false)).Select(target => CallOneAsync(target, body, headers));
         var answers = await Task.WhenAll(calls).ConfigureAwait(false);
         return [.. answers.Where(static answer => answer is not null).Select(static answer => answer!.Value)];
     }
@@ -61,13 +65,13 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         }
     }
 
-    private async Task<ReadOnlyMemory<byte>?> CallOneAsync(string target, ReadOnlyMemory<byte> body)
+    private async Task<ReadOnlyMemory<byte>?> CallOneAsync(string target, ReadOnlyMemory<byte> body, Metadata headers)
     {
         try
         {
             var request = new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) };
             var client = new Peer.PeerClient(channels.To(target));
-            var answer = await client.PushPullAsync(request, identity, DateTime.UtcNow + Deadline).ConfigureAwait(false);
+            var answer = await client.PushPullAsync(request, headers, DateTime.UtcNow + Deadline).ConfigureAwait(false);
             return answer.Body.Memory;
         }
         catch (RpcException failure)

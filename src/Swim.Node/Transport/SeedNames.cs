@@ -11,6 +11,8 @@ internal sealed class SeedNames(IReadOnlyList<HostPort> seeds, IPAddress bind, M
 {
     private readonly AddressFamily _family = (IPAddress.TryParse(own.Host, out var advertised) ? advertised : bind).AddressFamily;
 
+    public bool IsEmpty => seeds.Count == 0;
+
     /// <summary>Null where a name could not be resolved: a part of the list would make members look dropped.</summary>
     public async Task<SeedList?> ListAsync()
     {

@@ -1,0 +1,67 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Client;
+using Swim.EntityFrameworkCore.Relaying;
+
+namespace Swim.EntityFrameworkCore.Discovery;
+
+/// <summary>The statements of discovery. Each concerns one row, so they need no transaction and no SQL of a provider.</summary>
+internal sealed class MembersTable(IServiceProvider services, Type context, string name) : IMemberStore
+{
+    private readonly OutboxSetup _setup = new(context, new OutboxOptions());
+
+    public string Name => name;
+
+    public string Advice =>
+        $"Check that the database is up, that the model of {context.Name} calls AddSwimMembers(), and that its migration is applied.";
+
+    public Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel) =>
+        UseAsync(db => RowOf(db, scope).Select(static row => new StoredMembers(row.Version, row.Members)).SingleOrDefaultAsync(cancel));
+
+    public Task<bool> TryWriteAsync(string scope, StoredMembers? read, string text, CancellationToken cancel) =>
+        UseAsync(db => read is null ? TryInsertAsync(db, scope, text, cancel) : TryUpdateAsync(db, scope, read.Version, text, cancel));
+
+    private static Guid IdOf(string scope) => new(SHA256.HashData(Encoding.UTF8.GetBytes(scope)).AsSpan(0, 16));
+
+    private static IQueryable<SwimMembersRow> RowOf(DbContext db, string scope)
+    {
+        var id = IdOf(scope);
+        return db.Set<SwimMembersRow>().IgnoreQueryFilters().Where(row => row.Id == id);
+    }
+
+    private static async Task<bool> TryInsertAsync(DbContext db, string scope, string text, CancellationToken cancel)
+    {
+        db.Add(new SwimMembersRow { Id = IdOf(scope), Scope = scope, Version = Guid.NewGuid(), Members = text });
+        try
+        {
+            await db.SaveChangesAsync(cancel).ConfigureAwait(false);
+            return true;
+        }
+        catch (DbUpdateException)
+        {
+            // Each provider has its own error for a key that is taken.
+            if (await RowOf(db, scope).AnyAsync(cancel).ConfigureAwait(false)) return false;
+            throw;
+        }
+    }
+
+    private static async Task<bool> TryUpdateAsync(DbContext db, string scope, Guid read, string text, CancellationToken cancel)
+    {
+        var next = Guid.NewGuid();
+        var changed = await RowOf(db, scope).Where(row => row.Version == read)
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, next).SetProperty(row => row.Members, text), cancel)
+            .ConfigureAwait(false);
+        return changed > 0;
+    }
+
+    // Like those of a relay, these statements are kept out of the application's log and traces.
+    private async Task<T> UseAsync<T>(Func<DbContext, Task<T>> statement)
+    {
+        using var quiet = OutboxProbe.Untraced();
+        var scope = services.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+            return await statement(RelayScopes.ContextIn(scope.ServiceProvider, _setup, tenant: null)).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,38 @@
+using Swim.Client;
+
+namespace Swim.Node.Hosting.Discovery;
+
+/// <summary>What discovery tells the operator. The reasons for not joining follow a colon.</summary>
+internal static class DiscoveryAdvice
+{
+    public const string NotRead = "it is still reading the table of members.";
+
+    public static string Unusable(IMemberStore store, Exception fault)
+    {
+        var reason = fault is OperationCanceledException ? "no answer in time" : fault.GetBaseException().Message.Split('\n')[0].Trim();
+        return $"the table of members cannot be used ({reason}). {store.Advice}";
+    }
+
+    public static string WhyNotJoined(ListView view)
+    {
+        if (view.IsDeserted)
+        {
+            return $"its members ({Names(view.All)}) are down, and their disks may hold jobs. Start one of them with its data directory. "
+                + "If those are gone for good, set --bootstrap for one start to begin a new cluster.";
+        }
+
+        return view.ToJoin.Count == 0 && view.All.Count > 0
+            ? $"its members ({Names(view.All)}) have other keys. Give every instance the same --keys-file, "
+                + "or give this deployment its own name in DiscoverThrough."
+            : $"none of its members ({Names(view.ToJoin)}) has answered yet. Check --bind, --advertise, --tls and the network.";
+    }
+
+    /// <summary>Null without strangers.</summary>
+    public static string? SecondCluster(IMemberStore store, List<ListedMember> strangers) => strangers.Count == 0 ? null
+        : $"A second cluster ({Names(strangers)}) uses the name '{store.Name}' in this database. Each has its own jobs, and schedules "
+            + $"fire in both. To merge them for good, start this instance once with --seeds {strangers[0].Address} and the same keys. "
+            + "To keep them apart, give one another name in DiscoverThrough.";
+
+    private static string Names(IEnumerable<ListedMember> entries) =>
+        string.Join(", ", entries.Select(static entry => $"{entry.Machine} at {entry.Address}"));
+}

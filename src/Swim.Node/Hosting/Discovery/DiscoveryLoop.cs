@@ -1,0 +1,163 @@
+using System.Security.Cryptography;
+using Swim.Client;
+using Swim.Core.Membership;
+using Swim.Core.Primitives;
+using Swim.Node.Configuration;
+using Swim.Node.Observability;
+using Swim.Node.Sealing;
+
+namespace Swim.Node.Hosting.Discovery;
+
+/// <summary>
+/// Leads a node to its cluster by a list in the application's database, and keeps it listed there. The list is replaced as a whole, and
+/// only if it is unchanged. So one node founds the cluster, and none does if a member has renewed meanwhile.
+/// </summary>
+internal sealed class DiscoveryLoop(
+    NodeOptions node, NodeId self, MemberMeta meta, MembershipLoop membership, AesGcmSeal? seal, DeploymentLog log)
+{
+    private const int ConflictPauseMsMax = 100;
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(20), FarewellTime = TimeSpan.FromSeconds(2);
+
+    private readonly DiscoveryOptions _options = node.Discovery!;
+    private readonly string _scope = node.Discovery!.ScopeOf(node.Cluster);
+    private readonly Renewals _renewals = new(node.Discovery!.Silence, node.Clock);
+    private volatile List<ListedMember> _called = [];
+    private volatile string _whyNotJoined = DiscoveryAdvice.NotRead;
+    private volatile string? _problem;
+    private volatile SeedList? _running;
+
+    /// <inheritdoc cref="JoinAdvice"/>
+    public string WhyNotJoined => _whyNotJoined;
+
+    /// <summary>What is wrong although the node is a member, and what to do; null for nothing.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>The members that renew their entries, in place of a platform's list of instances; null while that cannot be told.</summary>
+    public SeedList? Running => _running;
+
+    /// <summary>Who is meant by a call to that address. It may have passed to another deployment, which must not be joined.</summary>
+    public IEnumerable<NodeId> ExpectedAt(string address, MembersSnapshot members)
+    {
+        if (node.Seeds.Any(seed => seed.ToString() == address)) return [];
+        var known = members.Members.Values.Where(member => member.Meta.GrpcAddress == address);
+        var called = _called.Where(entry => entry.Address == address);
+        // The own ID keeps the list from being empty, which would admit anybody.
+        return [self, .. known.Select(static member => member.Id), .. called.Select(static entry => entry.Id)];
+    }
+
+    /// <summary>Runs until the node stops. If its data ends with it, it then takes itself off the list.</summary>
+    public async Task RunAsync(bool hasData, Func<bool> hasLeft, CancellationToken stopping)
+    {
+        // Data or seeds decide the cluster. A node that also searched the list could merge that cluster with another.
+        if (hasData || node.Seeds.Count > 0)
+            await membership.Joined.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!stopping.IsCancellationRequested)
+        {
+            var isMember = membership.IsReady;
+            var fault = await RoundAsync(isMember ? RenewAsync : SearchAsync, RoundTime, stopping).ConfigureAwait(false);
+            if (fault is not null && !stopping.IsCancellationRequested) OnFailure(fault);
+            var pause = Task.Delay(fault is not null ? _options.Patience : isMember ? _options.Period : _options.SearchPeriod, stopping);
+            await Task.WhenAny(pause, isMember ? pause : membership.Joined).ConfigureAwait(false);
+        }
+
+        // If this fails, the entry falls silent, as after a crash.
+        if (membership.IsReady && (node.Ephemeral || hasLeft()))
+            await RoundAsync(UnlistAsync, FarewellTime, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    // A step returns false if another node has written first, and is then repeated with a new reading.
+    private async Task<Exception?> RoundAsync(Func<Reading, Task<bool>> step, TimeSpan time, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(time);
+        try
+        {
+            while (!await step(await ReadAsync(limit.Token).ConfigureAwait(false)).ConfigureAwait(false))
+                await Task.Delay(RandomNumberGenerator.GetInt32(ConflictPauseMsMax), limit.Token).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // The store runs code of the application and of its database provider.
+            return fault;
+        }
+    }
+
+    private async Task<bool> SearchAsync(Reading reading)
+    {
+        var view = reading.View;
+        // A node that is listed already has won before, and has missed the answer or has crashed.
+        if (view.IsListed || MayFound(view))
+        {
+            if (!view.IsListed && !await TryWriteAsync(reading, [view.Own]).ConfigureAwait(false)) return false;
+            membership.Bootstrap();
+            return true;
+        }
+
+        _whyNotJoined = DiscoveryAdvice.WhyNotJoined(view);
+        Call(view.ToJoin);
+        return true;
+    }
+
+    private bool MayFound(ListView view) => view.IsDeserted
+        && (node.Bootstrap || _options.IsDevelopment || view.All.All(static entry => entry.AllEphemeral));
+
+    private async Task<bool> RenewAsync(Reading reading)
+    {
+        var view = reading.View;
+        Call(view.OutOfTouch);
+        if (!await TryWriteAsync(reading, view.Renewed).ConfigureAwait(false)) return false;
+        _running = new SeedList(view.Addresses, IsOnlySelf: false);
+        Report(DiscoveryAdvice.SecondCluster(_options.Store, view.Strangers));
+        return true;
+    }
+
+    private async Task<bool> UnlistAsync(Reading reading) =>
+        reading.View.WithoutOwn is not { } rest || await TryWriteAsync(reading, rest).ConfigureAwait(false);
+
+    private void Call(List<ListedMember> entries)
+    {
+        _called = entries;
+        membership.OnDiscovered([.. entries.Select(static entry => entry.Address)]);
+    }
+
+    private void OnFailure(Exception fault)
+    {
+        _renewals.OnFailure();
+        _running = null;
+        _whyNotJoined = DiscoveryAdvice.Unusable(_options.Store, fault);
+        if (membership.IsReady) Report($"The node works, but new instances may not find it: {_whyNotJoined}");
+    }
+
+    private void Report(string? problem)
+    {
+        if (problem == _problem) return;
+        if (problem is null) log.DiscoveryWorks();
+        else log.DiscoveryFails(problem);
+        _problem = problem;
+    }
+
+    // A provider may block or ignore the token, and must not hold up the node's stop.
+    private async Task<Reading> ReadAsync(CancellationToken cancel)
+    {
+        var stored = await Task.Run(() => _options.Store.ReadAsync(_scope, cancel), cancel).WaitAsync(cancel).ConfigureAwait(false);
+        var list = stored is null ? [] : ListedMember.Parse(stored.Text);
+        _renewals.OnRead(list);
+        var members = membership.Members;
+        return new Reading(stored, new ListView(list, OwnEntry(members), members, _renewals), cancel);
+    }
+
+    private Task<bool> TryWriteAsync(Reading reading, List<ListedMember> list) =>
+        Task.Run(() => _options.Store.TryWriteAsync(_scope, reading.Stored, ListedMember.Format(list), reading.Cancel))
+            .WaitAsync(reading.Cancel);
+
+    private ListedMember OwnEntry(MembersSnapshot members)
+    {
+        var keys = seal?.Ring.Keys.Select(static key => key.Fingerprint).ToList() ?? [];
+        var allEphemeral = node.Ephemeral
+            && members.Members.Values.All(static one => one.Meta.IsEphemeral || one.State == MemberState.Left);
+        return new ListedMember($"{self}", Environment.MachineName, meta.GrpcAddress, $"{self}", keys, allEphemeral, DateTimeOffset.UtcNow);
+    }
+
+    private sealed record Reading(StoredMembers? Stored, ListView View, CancellationToken Cancel);
+}

@@ -1,0 +1,19 @@
+using Swim.Node.Configuration;
+
+namespace Swim.Node.Hosting;
+
+/// <summary>Why a node has not joined its cluster, and what to do. The text follows a colon.</summary>
+internal static class JoinAdvice
+{
+    public static string For(NodeOptions options, MembershipLoop membership)
+    {
+        var known = membership.Members.Members.Count;
+        if (known < options.InitialMembers)
+            return $"it knows {known} of {options.InitialMembers} initial members. Start the others, or check the seeds.";
+        if (membership.Discovery is { } discovery && options.Seeds.Count == 0) return discovery.WhyNotJoined;
+        const string Unanswered = "none of its seeds has answered. Check the seeds.";
+        return options.InitialMembers is not null
+            ? Unanswered
+            : $"{Unanswered} If this is the first node of a new cluster, start a second one, or set --bootstrap on this one.";
+    }
+}

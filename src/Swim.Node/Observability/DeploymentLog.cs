@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swim.Node.Observability;
+
+/// <summary>The lines about where a node keeps its data, and how it finds its cluster.</summary>
+internal sealed partial class DeploymentLog(ILogger logger)
+{
+    [LoggerMessage(1080, LogLevel.Information,
+        "This node has started a new cluster, since {Path} had no data. If you expected earlier jobs or other members, "
+        + "check that directory and --seeds")]
+    public partial void Founded(string path);
+
+    [LoggerMessage(1081, LogLevel.Warning, "The node has not joined the cluster: {Reason}")]
+    public partial void NotJoined(string reason);
+
+    [LoggerMessage(1082, LogLevel.Warning, "{Path} is in use by another process. The node waits up to {Seconds} s for it")]
+    public partial void WaitsForLock(string path, long seconds);
+
+    [LoggerMessage(1083, LogLevel.Critical, "The node has waited for its directory and cannot start, so the application stops: {Reason}")]
+    public partial void NotStarted(string reason, Exception fault);
+
+    [LoggerMessage(1084, LogLevel.Warning,
+        "{Path} is on a file system ({Kind}) that ends with its container or at a reboot, and the jobs in it too. "
+        + "Put --data on a lasting volume, or run several instances with --ephemeral")]
+    public partial void WillNotLast(string path, string kind);
+
+    [LoggerMessage(1085, LogLevel.Warning,
+        "{Path} is on a network or shared file system ({Kind}), whose locks and syncs may not hold. "
+        + "Give each instance a directory of its own, on a local disk if you can")]
+    public partial void MayBeShared(string path, string kind);
+
+    [LoggerMessage(1086, LogLevel.Warning, "{Problem}")]
+    public partial void DiscoveryFails(string problem);
+
+    [LoggerMessage(1087, LogLevel.Information, "Discovery has no problem any more")]
+    public partial void DiscoveryWorks();
+}

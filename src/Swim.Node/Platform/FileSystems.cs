@@ -1,0 +1,42 @@
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
+
+namespace Swim.Node.Platform;
+
+/// <summary>What the system says of the place where a directory or an open file is.</summary>
+internal static class FileSystems
+{
+    private const string Network = "network";
+
+    /// <summary>The type of the file system, such as <c>ext4</c>; empty where that cannot be told.</summary>
+    public static string KindOf(string directory)
+    {
+        if (OperatingSystem.IsWindows() && Uri.TryCreate(directory, UriKind.Absolute, out var uri) && uri.IsUnc) return Network;
+        try
+        {
+            var drive = new DriveInfo(directory);
+            return OperatingSystem.IsWindows() && drive.DriveType == DriveType.Network ? Network : drive.DriveFormat;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>True for memory, and for the writable layer of a container.</summary>
+    public static bool IsTransient(string kind) =>
+        kind is "tmpfs" or "ramfs" or "overlay" or "overlayfs" or "fuse.fuse-overlayfs" or "aufs";
+
+    /// <summary>True for those that other machines may have mounted too.</summary>
+    public static bool IsShared(string kind) => kind is Network or "nfs" or "nfs4" or "cifs" or "smb" or "smb2" or "smb3" or "smbfs"
+        or "9p" or "v9fs" or "ceph" or "lustre" or "fuse.glusterfs" or "fuse.sshfs" or "fuse.s3fs" or "fuse.gcsfuse";
+
+    /// <summary>True for an open file that is no longer at its path. Only Linux also tells it from a new file of the same name.</summary>
+    public static bool HasVanished(SafeFileHandle file, string path)
+    {
+        if (!File.Exists(path)) return true;
+        if (!OperatingSystem.IsLinux()) return false;
+        var link = new FileInfo(string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file.DangerousGetHandle()}"));
+        return link.LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+    }
+}

@@ -1,0 +1,55 @@
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Hosting;
+using Swim.Node.Observability;
+using Swim.Node.Platform;
+
+namespace Swim.Node.Startup;
+
+/// <summary>Says when a node is deployed wrongly: its directory is in a bad place or has gone, or it finds no cluster.</summary>
+internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, DeploymentLog log)
+{
+    // Nodes that start together need a moment to find each other.
+    private const int LooksBeforeWarning = 5;
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    private readonly string _path = Path.GetFullPath(options.DataDirectory);
+
+    /// <summary>What has happened and what to do, once the data is gone; null until then.</summary>
+    public string? Loss => disk.HasLostFile || !Identity.Files.Any(name => File.Exists(disk.PathOf(name)))
+        ? $"The data directory {_path}, or a file in it, was deleted or moved while the node ran. The node accepts nothing more. "
+            + "Keep the directory away from deployments and clean-ups, and start again."
+        : null;
+
+    public void OnFounded() => log.Founded(_path);
+
+    public void TellOfFileSystem()
+    {
+        var kind = FileSystems.KindOf(_path);
+        if (FileSystems.IsTransient(kind) && !options.Ephemeral) log.WillNotLast(_path, kind);
+        if (FileSystems.IsShared(kind)) log.MayBeShared(_path, kind);
+    }
+
+    /// <summary>Runs until the node stops. Each sync notices a loss at once, but an idle node makes none.</summary>
+    public async Task RunAsync(MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
+    {
+        string? told = null;
+        for (var looks = 0L; !stopping.IsCancellationRequested; looks++)
+        {
+            if (Loss is { } loss)
+            {
+                onFatal(new DiskException(loss));
+                return;
+            }
+
+            if (looks >= LooksBeforeWarning && !membership.IsReady && JoinAdvice.For(options, membership) is var why && why != told)
+            {
+                log.NotJoined(why);
+                told = why;
+            }
+
+            await Task.Delay(LookPeriod, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

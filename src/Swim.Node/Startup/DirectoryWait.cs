@@ -1,0 +1,47 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Observability;
+
+namespace Swim.Node.Startup;
+
+/// <summary>
+/// Starts a node once another process has released its directory. That process closes its ports first, so those are free by then too.
+/// </summary>
+internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers, Action? onWaiting)
+{
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(50);
+
+    private readonly long _begun = Stopwatch.GetTimestamp();
+    private bool _isTold;
+
+    private bool HasTime => Stopwatch.GetElapsedTime(_begun) < options.LockWait;
+
+    /// <exception cref="DirectoryInUseException">The directory is still taken after <see cref="NodeOptions.LockWait"/>.</exception>
+    public async Task<NodeHost> RunAsync(Func<Task<NodeHost>> start, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                if (!HasTime || !LinuxDisk.IsInUse(options.DataDirectory)) return await start().ConfigureAwait(false);
+            }
+            catch (DirectoryInUseException) when (HasTime)
+            {
+                // A third process was quicker.
+            }
+
+            if (!_isTold) Tell();
+            await Task.Delay(LookPeriod, cancel).ConfigureAwait(false);
+        }
+    }
+
+    private void Tell()
+    {
+        _isTold = true;
+        using var own = loggers is null ? LoggerFactory.Create(logging => NodeLogging.Configure(logging, options)) : null;
+        NodeLogging.BeforeStart(loggers ?? own!).WaitsForLock(Path.GetFullPath(options.DataDirectory), (long)options.LockWait.TotalSeconds);
+        onWaiting?.Invoke();
+    }
+}
