@@ -60,4 +60,9 @@ internal interface ILocalNodes
 
     /// <summary>False where a workflow would be served with less work under another key.</summary>
     bool Favours(string @namespace, string key);
+
+    /// <summary>Has that called whenever a member comes, goes or changes. It must return at once. Simulated nodes never call it.</summary>
+    void OnMembersChanged(Action react)
+    {
+    }
 }

@@ -25,6 +25,8 @@ internal sealed class ScheduleKeeper : Chore
         var log = loggers.CreateLogger(ScheduleLog.Category);
         _schedules = [.. declared.All.Select(schedule => new KeptSchedule(schedule, client, log))];
         _orphans = new OrphanSearch(declared, client, log);
+        // The instance that declared a schedule differently may have stopped.
+        client.Surroundings.Nodes?.OnMembersChanged(Wake);
     }
 
     public override TimeSpan Period => TimeSpan.FromMinutes(1);

@@ -41,6 +41,7 @@ internal sealed class EmbeddedNode(
     private readonly bool _isBuild = BuildTime.IsNow;
     private Task<NodeHost>? _starting;
     private Task? _stopping;
+    private Action? _membersChanged;
     private long _stoppingSince;
     private ServerAddress? _address;
     private bool _isClientAhead;
@@ -181,13 +182,11 @@ internal sealed class EmbeddedNode(
     {
         // A host may stop the old process only once the new one counts as healthy.
         if (IsWaiting) return Task.FromResult(HealthCheckResult.Degraded(WhyNotRunning));
-        var why = Running is { } node ? (Options.IsRolledOut ? node.Parts.WhyNotSettled : node.Parts.WhyNotReady) : WhyNotRunning;
-        if (why is null && Running is { Parts.State.IsClusterPaused: true })
-            return Task.FromResult(HealthCheckResult.Degraded("The cluster was restored and is paused: no task starts until 'swim cluster resume'."));
-        if (why is null && Running?.Parts.Membership.Discovery?.Problem is { } problem)
-            return Task.FromResult(HealthCheckResult.Degraded(SettingNames.InPlaceOfFlags(problem)));
-        return Task.FromResult(why is null ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(why)));
+        if (Running is not { } node) return Task.FromResult(HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(WhyNotRunning)));
+        return Task.FromResult(NodeHealth.Of(node.Parts));
     }
+
+    public void OnMembersChanged(Action react) => _membersChanged += react;
 
     // Not after an internal error or a failed disk: nothing more may be written then.
     public async ValueTask DisposeAsync()
@@ -245,6 +244,7 @@ internal sealed class EmbeddedNode(
     {
         var node = await StartHostAsync().ConfigureAwait(false);
         node.Parts.Declarations.Add([.. schedules.All.Select(static schedule => schedule.Declaration)]);
+        node.Parts.Membership.Changed += _ => _membersChanged?.Invoke();
         _parts.SetResult(node.Parts);
         _ = EndWithAsync(node);
         return node;

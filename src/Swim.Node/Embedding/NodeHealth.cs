@@ -1,0 +1,27 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Swim.Node.Configuration;
+using Swim.Node.Serving;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>Judges a running node. Trouble elsewhere is only Degraded, or a load balancer would drop the survivor too.</summary>
+internal static class NodeHealth
+{
+    private const string Paused = "The cluster was restored and is paused: no task starts until 'swim cluster resume'.";
+    private const string AwaitsPartner = "The node has just started, and is still copying the work of the other member.";
+
+    public static HealthCheckResult Of(NodeParts node)
+    {
+        var whyNot = node.Options.IsRolledOut ? node.WhyNotSettled : node.WhyNotReady;
+        if (whyNot is not null) return HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(whyNot));
+        if (node.State.AwaitsPartner) return HealthCheckResult.Unhealthy(AwaitsPartner);
+        string?[] problems =
+        [
+            node.State.IsClusterPaused ? Paused : null,
+            node.Membership.Discovery?.Problem is { } problem ? SettingNames.InPlaceOfFlags(problem) : null,
+            node.State.WhyDegraded,
+        ];
+        var text = string.Join(' ', problems.OfType<string>());
+        return text.Length == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded(text);
+    }
+}
