@@ -45,6 +45,7 @@ define_checks() {
   define_chaos delay chaos/scenarios/links.sh "${network[@]}"
   define_chaos pods "${pods[@]}"
   define_chaos pods-ephemeral-node "${pods[@]}"
+  define_chaos shop-pair chaos/scenarios/shop-pair.sh samples/shop/App src/Swim.EntityFrameworkCore "$node/Embedding" "$core/Api/Absence.cs"
   define_check containers scripts/containers.sh scripts/containers.sh Dockerfile .dockerignore docker-compose.*.yml \
     eng/{ahead.proj,ahead.sh,compose.sh,engine.sh} tests/foreign/python/through_two_nodes.py "${packaging[@]}"
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Swim.Benchmarks;
 using Swim.Benchmarks.Centre;
 using Swim.Benchmarks.Peers;
+using Swim.Benchmarks.Survivor;
 using Swim.Client;
 
 // swim-bench NAME ONE THREE DIRECTORY COMMIT SECONDS: a node that is alone and one of three; scripts/bench.sh starts them and calls this.
@@ -97,9 +98,14 @@ if (args is ["serve", var served, var joined, var data, .. var retention])
     return 0;
 }
 
-if (args is [("workers" or "delayed") and var ownProcesses, var version, var place])
+if (args is [("workers" or "delayed" or "survivor") and var ownProcesses, var version, var place])
 {
-    var found = ownProcesses == "workers" ? await WorkersBenchmark.RunAsync(place) : await new DelayedBenchmark(place).RunAsync();
+    var found = ownProcesses switch
+    {
+        "workers" => await WorkersBenchmark.RunAsync(place),
+        "delayed" => await new DelayedBenchmark(place).RunAsync(),
+        _ => await SurvivorBenchmark.RunAsync(place),
+    };
     Report.Write(Console.Out, ownProcesses, version, found);
     return found.All(measure => measure.IsReached) ? 0 : 1;
 }

@@ -6,15 +6,21 @@ using Swim.Node;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddSingleton<Outside>();
-builder.Services.AddDbContext<ShopDb>((all, db) => db.UseSqlite($"Data Source={all.GetRequiredService<Outside>().Folder}/shop.db"));
-builder.Services.AddSwimNode()
+var postgres = builder.Configuration.GetConnectionString("shop");
+builder.Services.AddDbContext<ShopDb>((all, db) =>
+{
+    if (postgres is not null) db.UseNpgsql(postgres);
+    else db.UseSqlite($"Data Source={all.GetRequiredService<Outside>().Folder}/shop.db");
+});
+var swim = builder.Services.AddSwimNode()
     .AddTasks<OrderTasks>()
     .AddTasks<Mailer>()
     .AddSchedule<Mailer>("digest", "0 2 * * *", m => m.SendDigest(SwimJob.Tick), new() { Zone = "Europe/Berlin" })
     .AddOutbox<ShopDb>();
+if (postgres is not null) swim.DiscoverThrough<ShopDb>("shop");
 
 var app = builder.Build();
-// This sample has no migrations. Yours has one with the table of the outbox.
+// This sample has no migrations. Yours has one with the tables of the outbox and of the members.
 using (var scope = app.Services.CreateScope()) scope.ServiceProvider.GetRequiredService<ShopDb>().Database.EnsureCreated();
 
 app.MapPost("/orders", Orders.PlaceAsync);
