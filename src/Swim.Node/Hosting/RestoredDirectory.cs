@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Swim.Core.Backups;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
@@ -14,9 +15,13 @@ namespace Swim.Node.Hosting;
 internal sealed class RestoredDirectory(NodeOptions node)
 {
     private const string LockName = "lock";
+    private const string PredecessorName = "restored-from";
 
     /// <summary>True where the operator says that this machine's clock is right, although the backup ended later than now.</summary>
     public bool TrustsClock { get; init; }
+
+    /// <summary>Gives the name of the cluster from whose backup a directory was made, or an empty text.</summary>
+    public static string PredecessorOf(IDisk disk) => Encoding.UTF8.GetString(AtomicFile.TryRead(disk, PredecessorName) ?? []);
 
     /// <summary>Looks at the directory without changing it.</summary>
     /// <exception cref="DiskException">It has something that a restore must not touch.</exception>
@@ -43,6 +48,7 @@ internal sealed class RestoredDirectory(NodeOptions node)
             var self = Identity.Open(disk).Id;
             var restored = Fill(disk, self, file, onProgress);
             if (IsAhead(backup.LatestMs)) new Restamping(disk, self, node.Memory.Bytes).Run(HostClock.Now.WallMs);
+            AtomicFile.Write(disk, PredecessorName, Encoding.UTF8.GetBytes(backup.Head.Cluster));
             RestoreMarks.End(disk, node.Cluster);
             return restored;
         }
@@ -56,7 +62,8 @@ internal sealed class RestoredDirectory(NodeOptions node)
 
     private static bool IsAhead(long unixMs) => unixMs - HostClock.Now.WallMs > HybridLogicalClock.HoldAheadMs;
 
-    private static bool IsOwn(string name) => RestoreMarks.IsOfRestore(name) || Identity.IsItsFile(name);
+    private static bool IsOwn(string name) => RestoreMarks.IsOfRestore(name) || Identity.IsItsFile(name)
+        || name == PredecessorName || name == AtomicFile.TemporaryOf(PredecessorName);
 
     private static void Empty(LinuxDisk disk)
     {

@@ -39,6 +39,9 @@ internal sealed record NodeParts(
     /// <summary>The keys that packets are sealed with; null where the node has none.</summary>
     public KeyKeeper? Keys { get; init; }
 
+    /// <summary>The cluster from whose backup the data directory was made. It is empty for any other directory.</summary>
+    public string RestoredFrom { get; init; } = "";
+
     /// <summary>Null without TLS.</summary>
     public NodeSecurity? Security { get; init; }
 
