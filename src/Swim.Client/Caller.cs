@@ -35,6 +35,9 @@ internal sealed class Caller : IDisposable
     /// <summary>What is worth telling the program's operator.</summary>
     public ILogger Log { get; }
 
+    /// <summary>The index of the server that the next call tries first.</summary>
+    public int CurrentServer => _pool.Current;
+
     /// <summary><c>GetWorkflow</c>, with that long to answer beside the wait; page by page where it has more tasks than one answer takes.</summary>
     public async Task<Workflow> GetAsync(string workflowId, string @namespace, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel, string taskId = "")
     {

@@ -43,6 +43,12 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
 /// <summary>The node of an application, or the simulated nodes of a test.</summary>
 internal interface ILocalNodes
 {
+    /// <summary>The name of their cluster, which is known before they start.</summary>
+    string Cluster { get; }
+
+    /// <summary>False while reading the options of the client may start a node, or wait for one.</summary>
+    bool HasStarted { get; }
+
     TimeProvider Time { get; }
 
     SubmitLimits SubmitLimits { get; }
@@ -65,4 +71,11 @@ internal interface ILocalNodes
     void OnMembersChanged(Action react)
     {
     }
+}
+
+/// <summary>The nodes of a test, which serve no calls about the cluster.</summary>
+internal interface ISimulatedNodes
+{
+    /// <summary>The members as that node sees them, or else the next that is up. It is null while none is.</summary>
+    V1.GetMembersResponse? MembersAt(int node);
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Swim.EntityFrameworkCore.Ownership;
 using Swim.EntityFrameworkCore.Relaying;
 using Swim.EntityFrameworkCore.Writing;
 
@@ -16,17 +17,22 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     private static readonly ConditionalWeakTable<OutboxApplication, List<Type>> Running = [];
 
     private readonly IServiceProvider _services;
+    private readonly List<Type> _contexts;
+    private readonly Lazy<ClusterWatch> _cluster;
 
     public OutboxApplication(IServiceProvider services)
     {
         _services = services;
-        Running.Add(this, [.. services.GetServices<OutboxSetup>().Select(static setup => setup.Context)]);
+        _contexts = [.. services.GetServices<OutboxSetup>().Select(static setup => setup.Context)];
+        _cluster = new Lazy<ClusterWatch>(() => new ClusterWatch(services));
+        Running.Add(this, _contexts);
     }
 
     public RelayDirectory Relays { get; } = new();
 
-    /// <summary>It is made at its first use, because reading the options of the client may start the node.</summary>
-    public OutboxWriter Writer => field ??= new OutboxWriter(_services, Relays);
+    public ClusterWatch Cluster => _cluster.Value;
+
+    public OutboxWriter Writer => field ??= new OutboxWriter(_services, Relays) { TagFor = TagFor };
 
     /// <summary>Gives the writer of the application that relays such contexts. Among several, the database decides.</summary>
     public static OutboxWriter? WriterFor(DbContext db)
@@ -42,4 +48,7 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Dispose() => Running.Remove(this);
+
+    // The rows of a context without a relay are left to another program, whose cluster is not known here.
+    private RowTag? TagFor(DbContext db) => _contexts.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
 }

@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using Microsoft.EntityFrameworkCore;
 using Swim.Client.Flows;
 using Swim.Client.Jobs;
+using Swim.EntityFrameworkCore.Ownership;
 using Swim.EntityFrameworkCore.Writing;
 
 namespace Swim.EntityFrameworkCore;
@@ -27,4 +28,21 @@ public static class OutboxCalls
     /// <exception cref="InvalidOperationException">The input has a value that the database has not generated yet.</exception>
     public static void Enqueue<TIn, TOut>(this DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null) =>
         OutboxWriter.Of(db).AddFlow(db, flow, input, options ?? FlowOptions.Default);
+
+    /// <summary>
+    /// Gives the rows of another cluster to this application's, at once and without <c>SaveChanges</c>. In a program without a relay, it
+    /// frees them for any cluster. Work that the other cluster has stored already may run in both.
+    /// </summary>
+    /// <param name="db">A context of the database that has the rows.</param>
+    /// <param name="tag">The first word of their <see cref="SwimOutboxRow.Aliases"/>, which the health check quotes.</param>
+    /// <param name="cancel">Ends the wait for the database.</param>
+    /// <returns>The number of rows.</returns>
+    /// <exception cref="ArgumentException">The text is no tag of rows with work.</exception>
+    public static Task<int> AdoptOutboxAsync(this DbContext db, string tag, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(tag);
+        return tag.Length == RowTag.Length && RowTag.Of(tag) is { Kind: not RowKind.Announcement } from
+            ? OutboxWriter.Of(db).AdoptAsync(db, from, cancel)
+            : throw new ArgumentException($"'{tag}' is no tag of rows with work. Copy it from the outbox's health check.", nameof(tag));
+    }
 }

@@ -28,4 +28,22 @@ internal static partial class OutboxLog
     [LoggerMessage(2036, LogLevel.Warning, "{Context} saves {Name}, although earlier changes of its transaction may have been rolled back. "
         + "If the job is for those, call ChangeTracker.Clear() after the rollback")]
     public static partial void PartlyRolledBack(ILogger log, string name, string context);
+
+    [LoggerMessage(2037, LogLevel.Information, "The outbox of {Context} holds rows as the second copy, until two members have their work")]
+    public static partial void Holding(ILogger log, string context);
+
+    [LoggerMessage(2038, LogLevel.Information, "{Count} held row(s) of {Context} are submitted again, since their node {Node} is gone")]
+    public static partial void Released(ILogger log, int count, string context, string node);
+
+    [LoggerMessage(2039, LogLevel.Warning, "This cluster adopts {Count} abandoned row(s) of {Context}, whose node {Node} is no member")]
+    public static partial void Adopted(ILogger log, int count, string context, string node);
+
+    [LoggerMessage(2060, LogLevel.Warning, "{Problem}")]
+    public static partial void Abandoned(ILogger log, string problem);
+
+    [LoggerMessage(2061, LogLevel.Warning, "{Problem}")]
+    public static partial void SecondCluster(ILogger log, string problem);
+
+    [LoggerMessage(2062, LogLevel.Information, "{Context} could not save an announcement, so a second cluster may go unnoticed: {Reason}")]
+    public static partial void NotAnnounced(ILogger log, string context, string reason);
 }

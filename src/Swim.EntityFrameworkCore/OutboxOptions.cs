@@ -18,6 +18,12 @@ public sealed class OutboxOptions
         }
     } = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// Whether the relay writes a short-lived row named <c>swim:announcement</c> after its start, by which two clusters with one name and
+    /// environment notice each other. By default it does so in an application that is a node, but not in a test cluster.
+    /// </summary>
+    public bool? AnnouncesCluster { get; set; }
+
     internal Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? ListTenants { get; private set; }
 
     internal Action<IServiceProvider, string>? SelectTenant { get; private set; }

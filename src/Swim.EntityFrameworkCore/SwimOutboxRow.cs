@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swim.EntityFrameworkCore;
 
 /// <summary>
-/// A job or flow that is saved in the database and not yet stored by the cluster. Read these rows to see what waits, and delete one to
+/// A job or flow that is saved in the database and not yet safe in the cluster. Read these rows to see what waits, and delete one to
 /// give it up. Times are milliseconds since 1970, which every database can compare.
 /// </summary>
 public class SwimOutboxRow
@@ -14,7 +14,7 @@ public class SwimOutboxRow
     /// <summary>The name of the job or flow.</summary>
     public string Name { get; set; } = "";
 
-    /// <summary>Further names of the job's handler, with spaces between them.</summary>
+    /// <summary>The tag of the row's cluster, which begins with @, and further names of the handler, with spaces between them.</summary>
     public string Aliases { get; set; } = "";
 
     /// <summary>The finished <c>SubmitWorkflowRequest</c> as protobuf, with its key.</summary>
@@ -42,6 +42,6 @@ public class SwimOutboxRow
     /// <summary>How often it was submitted in vain.</summary>
     public int Failures { get; set; }
 
-    /// <summary>Why the last of those failed.</summary>
+    /// <summary>Why the last of those failed, or why the row is held.</summary>
     public string? Error { get; set; }
 }

@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Google.Protobuf;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Client.Chores;
-using AckLevel = Swim.V1.AckLevel;
+using Swim.EntityFrameworkCore.Ownership;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
@@ -18,12 +17,21 @@ namespace Swim.EntityFrameworkCore.Relaying;
 internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup, string? tenant, RelayDirectory directory, ILogger log)
     : Chore
 {
+    // A test's clock runs no idle rounds, so a table with rows asks for one after this time.
+    private const long TendingMs = 120_000;
+
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan IdleViewAge = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BusyViewAge = TimeSpan.FromSeconds(1);
 
     private readonly SwimClient _client = services.GetRequiredService<SwimClient>();
     private readonly CancellationTokenSource _retired = new();
+    private readonly ClusterWatch _cluster = services.GetRequiredService<OutboxApplication>().Cluster;
+    private readonly TableSurvey _survey = new();
     private volatile OldestRow? _oldest;
+    private volatile RowGroup? _oldestGroup;
+    private volatile string? _findings;
     private volatile string? _fault;
     private int _faults;
     private bool _hasCheckedIsolation;
@@ -31,7 +39,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
     // A database that is away is asked less often, since each failure is logged.
     public override TimeSpan Period => setup.Options.PollInterval + TimeSpan.FromSeconds((1 << Math.Min(_faults, 5)) - 1);
 
-    public TimeSpan OldestAge => AgeOf(_oldest);
+    public TimeSpan OldestAge => _oldestGroup is { } group ? TimeSpan.FromMilliseconds(NowMs - group.OldestMs) : TimeSpan.Zero;
 
     /// <summary>True until it has told the directory which database it reads, or has failed to find out.</summary>
     public bool IsStarting => _fault is null && !directory.Has(this);
@@ -41,11 +49,24 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
     protected override string? Problem => (_fault, _oldest) switch
     {
         ({ } fault, _) => $"The outbox of {Name} cannot be read: {fault}",
-        (_, { } row) when AgeOf(row) >= AgeMax => $"'{row.Name}' has waited in the outbox of {Name} since {SinceOf(row):u}. {row.Error}",
-        _ => null,
+        (_, { } row) when AgeOf(row) >= AgeMax =>
+            $"'{row.Name}' has waited in the outbox of {Name} since {SinceOf(row):u}. {row.Error} {_findings}".TrimEnd(),
+        _ => _findings,
     };
 
     private string Name => tenant is null ? setup.Context.Name : $"{setup.Context.Name} for the tenant '{tenant}'";
+
+    private long NowMs => _client.Surroundings.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private bool Announces => setup.Options.AnnouncesCluster ?? _client.Surroundings.Nodes is not (null or ISimulatedNodes);
+
+    private RowSender Sender => field ??= new RowSender(_client, _cluster, log);
+
+    private HeldRows Held => field ??= new HeldRows(Name, log);
+
+    private ForeignRows Foreign => field ??= new ForeignRows(Name, log);
+
+    private SecondCluster Second => field ??= new SecondCluster(setup, Name, Announces, NowMs, log);
 
     /// <summary>Ends its loop, because its tenant is no longer listed.</summary>
     public void Retire()
@@ -86,30 +107,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
 
     private static DateTimeOffset SinceOf(OldestRow row) => DateTimeOffset.UnixEpoch.AddMilliseconds(row.CreatedUnixMs);
 
-    // Null where its request cannot be read.
-    private static Submission? SubmissionOf(SwimOutboxRow row)
-    {
-        try
-        {
-            return new Submission(V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request))
-            {
-                Name = row.Name,
-                Aliases = (row.Aliases ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries),
-                HasBusinessKey = row.HasBusinessKey,
-                Trace = new TraceHeaders(row.TraceParent, row.TraceState),
-            };
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
-    }
-
-    private static string? WhyKept(BatchResult result) => !result.IsStored ? $"{result.Error.Code}: {result.Error.Message}"
-        : result.Workflow.Acked >= AckLevel.K ? null
-        : $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.";
-
-    private TimeSpan AgeOf(OldestRow? row) => row is null ? TimeSpan.Zero : _client.Surroundings.Time.GetUtcNow() - SinceOf(row);
+    private TimeSpan AgeOf(OldestRow row) => _client.Surroundings.Time.GetUtcNow() - SinceOf(row);
 
     // It is tried only once, so that a login which may not read the setting still relays.
     private async Task CheckIsolationAsync(DbContext db, CancellationToken cancel)
@@ -118,42 +116,77 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         if (await OutboxProbe.DoReadersWaitAsync(db, cancel).ConfigureAwait(false)) OutboxLog.ReadersWait(log, Name);
     }
 
-    // A long round ends early, so that the age of the oldest row stays current.
     private async Task<TimeSpan?> RelayAsync(DbContext db, CancellationToken cancel)
     {
+        await LookAsync(IdleViewAge, cancel).ConfigureAwait(false);
         if (!_hasCheckedIsolation) await CheckIsolationAsync(db, cancel).ConfigureAwait(false);
         var table = new OutboxTable(db, _client.Surroundings.Time);
+        var isEmpty = await table.IsEmptyAsync(cancel).ConfigureAwait(false);
+        var tags = _survey.OwnPrefixes(_cluster.View);
+        long? due = null;
+        if (!isEmpty)
+        {
+            due = await SendWaitingAsync(table, tags, cancel).ConfigureAwait(false);
+            isEmpty = due is null && await table.IsEmptyAsync(cancel).ConfigureAwait(false);
+        }
+
+        var hasChanged = await TendAsync(table, isEmpty, cancel).ConfigureAwait(false);
+        hasChanged |= await SendHeldAsync(table, cancel).ConfigureAwait(false);
+        if (hasChanged) _survey.Invalidate();
+        if (hasChanged || _survey.OwnPrefixes(_cluster.View).Except(tags).Any()) return TimeSpan.Zero;
+        var needsTending = !isEmpty && (due is null || _survey.Groups.Count > 1);
+        due = new[] { due, Held.DueMs, Second.DueMs, _survey.DueMs, needsTending ? NowMs + TendingMs : null }.Min();
+        return due is null ? null : TimeSpan.FromMilliseconds(Math.Clamp(due.Value - NowMs, 0, int.MaxValue));
+    }
+
+    private async Task<ClusterView> LookAsync(TimeSpan ageMax, CancellationToken cancel)
+    {
+        using var quiet = OutboxProbe.Untraced();
+        return await _cluster.RenewAsync(_client, ageMax, cancel).ConfigureAwait(false);
+    }
+
+    // Gives the time at which the next row is due. A long round ends early, so that the health check stays current.
+    private async Task<long?> SendWaitingAsync(OutboxTable table, List<string> tags, CancellationToken cancel)
+    {
         var begun = Stopwatch.GetTimestamp();
-        var due = await table.FirstDueAsync(cancel).ConfigureAwait(false);
-        while (due <= table.NowMs && Stopwatch.GetElapsedTime(begun) < RoundMax)
+        var due = await table.FirstDueAsync(tags, cancel).ConfigureAwait(false);
+        while (due <= NowMs && Stopwatch.GetElapsedTime(begun) < RoundMax)
         {
-            await RelayBatchAsync(table, cancel).ConfigureAwait(false);
-            due = await table.FirstDueAsync(cancel).ConfigureAwait(false);
+            var rows = await table.ClaimAsync(tags, cancel).ConfigureAwait(false);
+            await Sender.SendAsync(table, rows, cancel).ConfigureAwait(false);
+            due = await table.FirstDueAsync(tags, cancel).ConfigureAwait(false);
         }
 
-        _oldest = due is null ? null : await table.OldestAsync(cancel).ConfigureAwait(false);
-        return due is null ? null : TimeSpan.FromMilliseconds(Math.Clamp(due.Value - table.NowMs, 0, int.MaxValue));
+        return due;
     }
 
-    private async Task RelayBatchAsync(OutboxTable table, CancellationToken cancel)
+    // A round sends only one batch of them, so that new rows pass. It gives true when the rows of a tag have run out.
+    private async Task<bool> SendHeldAsync(OutboxTable table, CancellationToken cancel)
     {
-        var rows = await table.ClaimAsync(cancel).ConfigureAwait(false);
-        var errors = await SubmitAsync(rows, cancel).ConfigureAwait(false);
-        await table.DeleteAsync([.. rows.Where((_, at) => errors[at] is null).Select(static row => row.Id)], cancel).ConfigureAwait(false);
-        foreach (var (row, error) in rows.Zip(errors).Where(static one => one.Second is not null))
-        {
-            if (int.IsPow2(row.Failures + 1)) OutboxLog.Kept(log, row.Name, row.Id, error!);
-            await table.PutOffAsync(row, error!, cancel).ConfigureAwait(false);
-        }
+        if (Held.DueAt(NowMs) is not { } tag) return false;
+        var rows = await table.ClaimHeldAsync(tag, cancel).ConfigureAwait(false);
+        if (await Sender.SendAsync(table, rows, cancel).ConfigureAwait(false) == 0) Held.PutOff(tag, NowMs);
+        return rows.Count == 0;
     }
 
-    // Gives for each row why it has to stay.
-    private async Task<string?[]> SubmitAsync(List<SwimOutboxRow> rows, CancellationToken cancel)
+    // Sees to the rows that stay, and gives true if it has changed any.
+    private async Task<bool> TendAsync(OutboxTable table, bool isEmpty, CancellationToken cancel)
     {
-        var submissions = rows.ConvertAll(SubmissionOf);
-        var batch = _client.NewBatch();
-        foreach (var submission in submissions.OfType<Submission>()) batch.Add(submission);
-        var results = new Queue<BatchResult>(await batch.SubmitAsync(cancel).ConfigureAwait(false));
-        return [.. submissions.Select(submission => submission is null ? "Its request is damaged." : WhyKept(results.Dequeue()))];
+        using var quiet = OutboxProbe.Untraced();
+        var view = isEmpty && !Second.HasSuspects ? _cluster.View : await LookAsync(BusyViewAge, cancel).ConfigureAwait(false);
+        if (isEmpty) _survey.Clear();
+        else await _survey.RenewAsync(table, view, cancel).ConfigureAwait(false);
+        var work = _survey.Groups.FindAll(static group => group.Kind != RowKind.Announcement);
+        var own = work.FindAll(group => view.OwnerOf(group.Tag) == RowOwner.ThisCluster);
+        var held = own.FindAll(static group => group.Kind == RowKind.Held);
+        var hasChanged = await Held.TendAsync(table, view, held, cancel).ConfigureAwait(false);
+        hasChanged |= await Foreign.TendAsync(table, view, [.. work.Except(own)], cancel).ConfigureAwait(false);
+        hasChanged |= await Second.TendAsync(table, view, _survey.Groups, cancel).ConfigureAwait(false);
+        _oldest = _survey.Oldest;
+        _oldestGroup = work.Where(group => !view.HasNode || view.OwnerOf(group.Tag) != RowOwner.OtherCluster)
+            .MinBy(static group => group.OldestMs);
+        var findings = string.Join(' ', new[] { Second.Problem, Held.Problem, Foreign.Problem }.OfType<string>());
+        _findings = findings.Length > 0 ? findings : null;
+        return hasChanged;
     }
 }

@@ -15,12 +15,12 @@ internal static class OutboxProbe
     public static Activity Untraced() =>
         new Activity("swim.outbox.poll").SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom()).Start();
 
-    /// <summary>False also where that cannot be told: an interceptor may send the context's statements to another schema.</summary>
-    public static async Task<bool> IsSurelyEmptyAsync(DbContext db, CancellationToken cancel)
+    /// <summary>Null where that cannot be told: an interceptor may send the context's statements to another schema.</summary>
+    public static async Task<bool?> IsEmptyAsync(DbContext db, CancellationToken cancel)
     {
-        if (db.GetService<IInterceptors>().Aggregate<IDbCommandInterceptor>() is not null) return false;
-        if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is not { } rows) return false;
-        if (StoreObjectIdentifier.Create(rows, StoreObjectType.Table) is not { } table) return false;
+        if (db.GetService<IInterceptors>().Aggregate<IDbCommandInterceptor>() is not null) return null;
+        if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is not { } rows) return null;
+        if (StoreObjectIdentifier.Create(rows, StoreObjectType.Table) is not { } table) return null;
         var names = db.GetService<ISqlGenerationHelper>();
         var due = names.DelimitIdentifier(rows.GetProperty(nameof(SwimOutboxRow.DueUnixMs)).GetColumnName(table)!);
         var query = $"SELECT MIN({due}) FROM {names.DelimitIdentifier(table.Name, table.Schema)}";

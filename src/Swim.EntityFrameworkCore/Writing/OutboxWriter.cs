@@ -14,6 +14,7 @@ using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 using Swim.Client.Values;
+using Swim.EntityFrameworkCore.Ownership;
 using Swim.EntityFrameworkCore.Relaying;
 
 namespace Swim.EntityFrameworkCore.Writing;
@@ -34,7 +35,7 @@ internal sealed record OutboxWriter
     public OutboxWriter(IServiceProvider? services, RelayDirectory? relays)
     {
         var loggers = services?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
-        var chosen = services?.GetService<IOptions<SwimClientOptions>>()?.Value.Json;
+        var chosen = services is null ? null : ChosenJson.Of(services);
         Log = loggers.CreateLogger("Swim.Outbox");
         Surroundings = services is null ? Surroundings.None : Surroundings.Of(services);
         _json = new ClientJson(chosen, loggers.CreateLogger<SwimClient>()) { OfOwnHandlers = Surroundings.HandlerJson };
@@ -42,6 +43,9 @@ internal sealed record OutboxWriter
     }
 
     public ILogger Log { get; }
+
+    /// <summary>Gives the tag for the rows of a context. Any cluster may take a row without one.</summary>
+    public Func<DbContext, RowTag?>? TagFor { get; init; }
 
     private Surroundings Surroundings { get; init; }
 
@@ -64,7 +68,10 @@ internal sealed record OutboxWriter
     }
 
     /// <summary>Gives it for a context that may belong to another test, whose clock and IDs it must not touch.</summary>
-    public OutboxWriter Borrowed() => this with { Surroundings = Surroundings with { Nodes = null } };
+    public OutboxWriter Borrowed() => this with { Surroundings = Surroundings with { Nodes = null }, TagFor = null };
+
+    public Task<int> AdoptAsync(DbContext db, RowTag from, CancellationToken cancel) =>
+        new OutboxTable(db, Surroundings.Time).AdoptAsync(from, TagFor?.Invoke(db), long.MaxValue, cancel);
 
     public void AddJob(DbContext db, LambdaExpression lambda, JobOptions options)
     {
@@ -127,13 +134,21 @@ internal sealed record OutboxWriter
         {
             Id = id,
             Name = submission.Name!,
-            Aliases = string.Join(' ', submission.Aliases),
+            Aliases = Tagged(db, string.Join(' ', submission.Aliases)),
             Request = request.ToByteArray(),
             HasBusinessKey = submission.HasBusinessKey || !hasOwnKey,
             TraceParent = IfItFits(db, nameof(SwimOutboxRow.TraceParent), trace.Parent),
             TraceState = IfItFits(db, nameof(SwimOutboxRow.TraceState), trace.State),
             CreatedUnixMs = Surroundings.Time.GetUtcNow().ToUnixTimeMilliseconds(),
         };
+    }
+
+    private string Tagged(DbContext db, string aliases)
+    {
+        if (TagFor?.Invoke(db) is not { } tag) return aliases;
+        if (tag.PutInto(aliases, db) is { } tagged) return tagged;
+        Warn("Any cluster may take it, since the model leaves no room for a tag in Aliases. UsePortableOutboxColumns() gives it a length.");
+        return aliases;
     }
 
     // The application's conventions may limit a column, and a trace is not worth failing its save.

@@ -54,6 +54,10 @@ internal sealed class EmbeddedNode(
 
     public Task<IApiNode> Api => field ??= NodeParts.AsApiAsync(Parts);
 
+    public string Cluster => Options.Cluster;
+
+    public bool HasStarted => Parts.IsCompleted;
+
     public TimeProvider Time => TimeProvider.System;
 
     public SubmitLimits SubmitLimits => SubmitLimits.Default;

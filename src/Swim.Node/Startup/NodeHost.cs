@@ -303,6 +303,7 @@ public sealed class NodeHost : IAsyncDisposable
             Stopping = _stopping.Token,
             Watchdog = _watchdog,
             Channels = _channels,
+            RestoredFrom = RestoredDirectory.PredecessorOf(_disk!),
             McpPools = _pools.McpPools,
             Keys = seal is null ? null : new KeyKeeper(seal, Path.GetFullPath(_options.KeysFile!), OnKeysChanged),
             Security = _security,

@@ -14,12 +14,13 @@ using Swim.Node;
 using Swim.Node.Api.Local;
 using Swim.Node.Configuration;
 using Swim.Node.Embedding;
+using Swim.Node.Grpc;
 using Swim.Node.Serving;
 
 namespace Swim.Testing.Engine;
 
 /// <summary>What an application has in place of its node: simulated ones, which start when they are first needed.</summary>
-internal sealed class TestNodes : IOwnNode, IHostedService, IDisposable
+internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDisposable
 {
     // No name in this domain ever resolves.
     private const string Host = "simulated.invalid";
@@ -50,6 +51,10 @@ internal sealed class TestNodes : IOwnNode, IHostedService, IDisposable
 
     public DeclarationBook Declarations => field ??= ReadDeclarations();
 
+    public string Cluster => Options.Cluster;
+
+    public bool HasStarted => true;
+
     public TimeProvider Time => _time;
 
     // On the virtual clock a wait lasts until there is news, and a seed has to repeat the order of calls.
@@ -73,6 +78,14 @@ internal sealed class TestNodes : IOwnNode, IHostedService, IDisposable
 
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed) =>
         new LocalInvoker(new SimulatedApi(this, server.Port - 1), closed);
+
+    public V1.GetMembersResponse? MembersAt(int node)
+    {
+        var sights = Driver.Sights;
+        if (sights.Skip(node).Concat(sights).FirstOrDefault(static one => one.IsUp) is not { } sight) return null;
+        var members = sight.Members.Members.Values.Select(member => ProtoMapping.ToProto(member, sight.Id, null, isFlapping: false));
+        return new V1.GetMembersResponse { Cluster = Cluster, Members = { members } };
+    }
 
     public bool Favours(string @namespace, string key) => true;
 

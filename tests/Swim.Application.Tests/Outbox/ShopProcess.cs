@@ -23,7 +23,10 @@ internal static class ShopProcess
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddDbContext<ShopDb>(options => ShopDb.Connect(options.AddInterceptors(new Death(args[3])), args[0]));
-        builder.Services.AddSwimWorker(args[1]).AddTasks<Shipping>().AddOutbox<ShopDb>();
+        // One that dies is only a client, so that no attempt is lost with it.
+        if (args[3] == Lives) builder.Services.AddSwimWorker(args[1]).AddTasks<Shipping>();
+        else builder.Services.AddSwimClient(client => client.Servers = [ServerAddress.Parse(args[1])]);
+        builder.Services.AddOutbox<ShopDb>();
         using var host = builder.Build();
         if (args[3] != DiesAfterCommit) await host.StartAsync();
         var db = host.Services.GetRequiredService<ShopDb>();

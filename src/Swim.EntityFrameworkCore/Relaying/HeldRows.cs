@@ -1,0 +1,71 @@
+using Microsoft.Extensions.Logging;
+using Swim.EntityFrameworkCore.Ownership;
+
+namespace Swim.EntityFrameworkCore.Relaying;
+
+/// <summary>
+/// Looks after the rows that are the second copy of a workflow. They are not submitted while the node with the first copy is down, since
+/// another node would run them again.
+/// </summary>
+internal sealed class HeldRows(string outbox, ILogger log)
+{
+    private const long RenewalMs = 120_000;
+    private const long ReportedAfterMs = 30_000;
+    private const long RetryMs = 10_000;
+
+    // A member that has returned gets this long to repair its replica.
+    private const long RepairMs = 5_000;
+
+    // A node that has just started may take the storing node for alive, until its probes have failed.
+    private const long DetectionMs = 60_000;
+
+    private Dictionary<RowTag, long> _dueMs = [];
+    private long? _reportAtMs;
+    private bool _isHolding;
+
+    public string? Problem { get; private set; }
+
+    /// <summary>When some of them should be submitted again or reported, or null for neither.</summary>
+    public long? DueMs => _dueMs.Values.Select(static due => (long?)due).Append(Problem is null ? _reportAtMs : null).Min();
+
+    public RowTag? DueAt(long nowMs) => _dueMs.FirstOrDefault(one => one.Value <= nowMs).Key;
+
+    public void PutOff(RowTag tag, long nowMs) => _dueMs[tag] = nowMs + RetryMs;
+
+    /// <summary>Takes the held rows of this cluster, and gives true if it has changed any.</summary>
+    public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
+    {
+        var now = table.NowMs;
+        _dueMs = groups.Select(static group => group.Tag!).Where(tag => view.CanReplicate(tag.Node)).ToDictionary(
+            static tag => tag, tag => _dueMs.GetValueOrDefault(tag, now + (tag.Node == view.Tag.Node ? RepairMs : DetectionMs)));
+        _reportAtMs = groups.Min(static group => (long?)group.OldestMs) + ReportedAfterMs;
+        Problem = _reportAtMs <= now ? Describe(view, groups) : null;
+        if (groups.Count > 0 && !_isHolding) OutboxLog.Holding(log, outbox);
+        _isHolding = groups.Count > 0;
+        var changed = 0;
+        foreach (var group in groups)
+        {
+            if (view.IsGone(group.Tag!.Node)) changed += await ReleaseAsync(table, view, group.Tag, cancel).ConfigureAwait(false);
+            else if (now - group.RenewedMs >= RenewalMs) changed += await table.RenewAsync(group.Tag, cancel).ConfigureAwait(false);
+        }
+
+        return changed > 0;
+    }
+
+    private async Task<int> ReleaseAsync(OutboxTable table, ClusterView view, RowTag tag, CancellationToken cancel)
+    {
+        var count = await table.AdoptAsync(tag, view.Tag, long.MaxValue, cancel).ConfigureAwait(false);
+        if (count > 0) OutboxLog.Released(log, count, outbox, tag.Node);
+        return count;
+    }
+
+    private string Describe(ClusterView view, List<RowGroup> groups)
+    {
+        var nodes = string.Join(" or ", groups.Select(group => view.NameOf(group.Tag!.Node)).Distinct());
+        var remedy = string.Join(", ", view.NamesOfDown) is { Length: > 0 } down
+            ? $"Start {down} again, or use 'swim remove' for a member that is gone for good."
+            : "They go once a second member has stored the work. If they stay, check the members with 'swim status'.";
+        return $"The outbox of {outbox} holds {groups.Sum(static group => group.Count)} row(s) as the second copy of work on {nodes}. "
+            + remedy;
+    }
+}

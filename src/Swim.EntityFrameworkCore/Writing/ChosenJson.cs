@@ -1,0 +1,22 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Swim.Client;
+
+namespace Swim.EntityFrameworkCore.Writing;
+
+/// <summary>Reads the JSON options of an application's client, without starting the application's node or waiting for it.</summary>
+internal static class ChosenJson
+{
+    public static JsonSerializerOptions? Of(IServiceProvider services)
+    {
+        if (services.GetService<ILocalNodes>() is not { HasStarted: false })
+            return services.GetService<IOptions<SwimClientOptions>>()?.Value.Json;
+        var steps = services.GetServices<IConfigureOptions<SwimClientOptions>>().Where(static step => !NeedsNode(step));
+        var lastSteps = services.GetServices<IPostConfigureOptions<SwimClientOptions>>();
+        return new OptionsFactory<SwimClientOptions>(steps, lastSteps).Create(Options.DefaultName).Json;
+    }
+
+    // The step that leads the client to the node names it as a dependency, and may start it to learn its address.
+    private static bool NeedsNode(object step) => step.GetType().GenericTypeArguments.Any(typeof(ILocalNodes).IsAssignableFrom);
+}
