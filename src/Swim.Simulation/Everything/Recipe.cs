@@ -35,6 +35,8 @@ internal sealed class Recipe
             _features.Remove(Feature.SeparateStart);
         if (Has(Feature.SeparateStart)) _features.Remove(Feature.Keys);
 
+        // A frame that has outlived its workflow is like an old copy of a directory, which must not return during a join.
+        if (Has(Feature.SeparateStart) && Has(Feature.ShortRetention)) _features.Remove(Feature.LateFrames);
         // One disk may be lost where there is a second copy. Nothing is promised beyond that.
         if (Math.Min(nodes, Replicas) == 1) _features.ExceptWith([Feature.DiskLoss, Feature.Remove]);
         if (Has(Feature.Remove)) _features.Remove(Feature.DiskLoss);
