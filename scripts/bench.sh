@@ -31,7 +31,8 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-readonly NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor|history|page|adapt|centre|state|gossip|ring|membership'
+NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor'
+readonly NAMES+='|history|page|adapt|centre|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
 # In the checkout, since /tmp is memory on many machines and a log in memory proves nothing.

@@ -33,7 +33,7 @@ internal static class CallFailure
     public static bool MayHaveArrived(RpcException failure) =>
         CausesOf(failure).Any(static cause => cause is IOException) && !CausesOf(failure).Any(static cause => cause is HandshakeException);
 
-    /// <summary>True where the node knows that only a member which is down could answer. A request should not wait for its restart.</summary>
+    /// <summary>True where only a member which is down could answer. A request should not wait for its restart.</summary>
     public static bool AwaitsMember(SwimException failure) => failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
 
     /// <summary>Of two failures of one call the one that tells more: what a server said before its silence, its silence before its absence.</summary>

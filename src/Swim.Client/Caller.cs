@@ -139,7 +139,16 @@ internal sealed class Caller : IDisposable
     {
         var server = _pool.Current;
         cancel.ThrowIfCancellationRequested();
-        var begun = call(_pool.InvokerOf(server), new CallOptions(cancellationToken: cancel));
+        AsyncServerStreamingCall<T> begun;
+        try
+        {
+            begun = call(_pool.InvokerOf(server), new CallOptions(cancellationToken: cancel));
+        }
+        catch (RpcException failure)
+        {
+            throw StreamFailed(failure, server, cancel);
+        }
+
         var stream = new ServerStream<T>(begun, failure => StreamFailed(failure, server, cancel), _options.Clock);
         try
         {

@@ -34,6 +34,9 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
 
     public OutboxWriter Writer => field ??= new OutboxWriter(_services, Relays) { TagFor = TagFor };
 
+    // A tool without a host would have to guess its environment, and a wrong guess would strand its rows.
+    private bool KnowsItsPlace => Cluster.View.HasNode || _services.GetService<IHostEnvironment>() is not null;
+
     /// <summary>Gives the writer of the application that relays such contexts. Among several, the database decides.</summary>
     public static OutboxWriter? WriterFor(DbContext db)
     {
@@ -50,5 +53,5 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     public void Dispose() => Running.Remove(this);
 
     // The rows of a context without a relay are left to another program, whose cluster is not known here.
-    private RowTag? TagFor(DbContext db) => _contexts.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
+    private RowTag? TagFor(DbContext db) => KnowsItsPlace && _contexts.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
 }

@@ -10,7 +10,7 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>An owner has answered <paramref name="unknown"/>. Gives the final reply, or null where the command goes on asking.</summary>
+    /// <summary>An owner has answered <paramref name="unknown"/>. Gives the final reply, or null to go on asking.</summary>
     public Refused? Judge(Relay relay, Refused unknown)
     {
         var placement = call.Placement;
@@ -32,7 +32,8 @@ internal sealed class Absence(ReplicaCall call, CopiedPeers copied)
     {
         var placement = call.Placement;
         if (owner == placement.Partner) return hasOwnerAnswered && (copied.Has(owner) || InjectedBugs.Is(Mutant.PairAnswersUnrepaired));
-        return copied.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && placement.WasStopped(owner, placement.EpochOf(owner))));
+        var wasStopped = placement.WasStopped(owner, placement.EpochOf(owner));
+        return copied.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && wasStopped));
     }
 
     private Refused CannotTell(NodeId owner)

@@ -70,7 +70,7 @@ internal sealed class Gathering(long commandId, PageCommand list, long begunTick
             _asked[request] = question with { Ticks = long.MaxValue };
     }
 
-    /// <summary>Opens again what was asked before <paramref name="ticks"/>, or of a node that is down; gives the requests to forget.</summary>
+    /// <summary>Opens again what was asked before <paramref name="ticks"/>, or of a dead node; gives the requests to forget.</summary>
     public List<long> Expire(long ticks, Placement placement)
     {
         var late = _asked.Where(asked => asked.Value.Ticks <= ticks || placement.IsDown(asked.Value.Node)).ToList();

@@ -72,7 +72,8 @@ internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness r
                 continue;
             }
 
-            foreach (var request in gathering.Expire(call.Now.Ticks - call.Settings.ForwardTimeout.Ticks, call.Placement)) _byRequest.Remove(request);
+            foreach (var request in gathering.Expire(call.Now.Ticks - call.Settings.ForwardTimeout.Ticks, call.Placement))
+                _byRequest.Remove(request);
             Ask(gathering);
         }
     }

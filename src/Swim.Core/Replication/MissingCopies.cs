@@ -4,7 +4,7 @@ using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Notices members that have not been storing their copies for longer than a restart takes, and says what to do about each.</summary>
+/// <summary>Notices members that have stored no copies for longer than a restart takes, and says what to do about each.</summary>
 internal sealed class MissingCopies(ReplicaCall call, ReplicationAcks acks, ClockMonitor clock, LackedBuckets lacked, CopiedPeers copied)
 {
     private const int NamedMax = 5;

@@ -23,7 +23,7 @@ internal sealed class ForeignRows(string outbox, ILogger log)
         var limit = table.NowMs - AbandonedAfterMs;
         var reports = new Dictionary<RowTag, string>();
         var adopted = 0;
-        foreach (var group in groups.Where(group => table.NowMs - group.UntendedSinceMs >= ReportedAfterMs))
+        foreach (var group in groups.Where(group => table.NowMs - WaitsSinceMs(group) >= ReportedAfterMs))
         {
             var isHeir = view.OwnerOf(group.Tag) != RowOwner.OtherCluster;
             var isAbandoned = group.UntendedSinceMs <= limit;
@@ -38,6 +38,8 @@ internal sealed class ForeignRows(string outbox, ILogger log)
         Problem = reports.Count == 0 ? null : string.Join(' ', reports.Values.Take(NamedMax));
         return adopted > 0;
     }
+
+    private static long WaitsSinceMs(RowGroup group) => group.Kind == RowKind.Waiting ? group.OldestMs : group.UntendedSinceMs;
 
     private static string Advice(ClusterView view, RowTag tag)
     {

@@ -21,6 +21,7 @@ internal sealed class HeldRows(string outbox, ILogger log)
 
     private Dictionary<RowTag, long> _dueMs = [];
     private long? _reportAtMs;
+    private string? _answering;
     private bool _isHolding;
 
     public string? Problem { get; private set; }
@@ -36,6 +37,8 @@ internal sealed class HeldRows(string outbox, ILogger log)
     public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
     {
         var now = table.NowMs;
+        if (_answering != view.Tag.Node) _dueMs.Clear();
+        _answering = view.Tag.Node;
         _dueMs = groups.Select(static group => group.Tag!).Where(tag => view.CanReplicate(tag.Node)).ToDictionary(
             static tag => tag, tag => _dueMs.GetValueOrDefault(tag, now + (tag.Node == view.Tag.Node ? RepairMs : DetectionMs)));
         _reportAtMs = groups.Min(static group => (long?)group.OldestMs) + ReportedAfterMs;

@@ -9,10 +9,16 @@ namespace Swim.EntityFrameworkCore.Relaying;
 /// <summary>Submits a batch of claimed rows, and then deletes, holds or puts off each.</summary>
 internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger log)
 {
+    private static readonly TimeSpan FinishTime = TimeSpan.FromSeconds(2);
+
     /// <summary>Gives the number of rows that it has deleted.</summary>
-    public async Task<int> SendAsync(OutboxTable table, List<SwimOutboxRow> rows, CancellationToken cancel)
+    public async Task<int> SendAsync(OutboxTable table, List<SwimOutboxRow> rows, CancellationToken stopping)
     {
         if (rows.Count == 0) return 0;
+        // A batch may finish during a stop. Rows that are stored and not yet held would run again on a node that starts alone.
+        using var limit = new CancellationTokenSource();
+        using var stop = stopping.Register(() => limit.CancelAfter(FinishTime));
+        var cancel = limit.Token;
         // Once this cluster may have stored a row, no other must take it.
         var unowned = rows.Where(static row => RowTag.Of(row.Aliases) is null or { Node: RowTag.NoNode });
         if (cluster.View is { IsCurrent: true } view) await table.TagAsync(unowned, view.Tag, cancel).ConfigureAwait(false);

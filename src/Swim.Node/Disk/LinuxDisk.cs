@@ -115,6 +115,20 @@ public sealed class LinuxDisk : IDisk, IDisposable
         return Path.Combine(_path, name);
     }
 
+    /// <summary>True where the path leads to a lock file that nobody holds, as in a copy that has taken this directory's place.</summary>
+    internal bool IsLockFree()
+    {
+        try
+        {
+            using var taken = File.Exists(PathOf(LockName)) ? HostPlatform.Current.TryLock(PathOf(LockName)) : null;
+            return taken is not null;
+        }
+        catch (DiskException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Call it after the sync, so that nothing is acknowledged that was written after the file had gone.</summary>
     internal void CheckIsThere(SafeFileHandle file, string name)
     {

@@ -7,6 +7,8 @@ namespace Swim.Node.Platform;
 internal static class FileSystems
 {
     private const string Network = "network";
+    private const int LooksMax = 10;
+    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The type of the file system, such as <c>ext4</c>; empty where that cannot be told.</summary>
     public static string KindOf(string directory)
@@ -34,9 +36,35 @@ internal static class FileSystems
     /// <summary>True for an open file that is no longer at its path. Only Linux also tells it from a new file of the same name.</summary>
     public static bool HasVanished(SafeFileHandle file, string path)
     {
-        if (!File.Exists(path)) return true;
+        if (StaysMissing(path)) return true;
         if (!OperatingSystem.IsLinux()) return false;
         var link = new FileInfo(string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{file.DangerousGetHandle()}"));
         return link.LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+    }
+
+    /// <summary>True if none of the files is there for a second. A link may be missing while a deployment replaces it.</summary>
+    public static bool StaysMissing(params string[] paths)
+    {
+        for (var look = 0; look < LooksMax; look++)
+        {
+            if (!paths.All(IsMissing)) return false;
+            Thread.Sleep(LookPause);
+        }
+
+        return true;
+    }
+
+    // File.Exists is also false after an error that may pass, such as that of a share which reconnects.
+    private static bool IsMissing(string path)
+    {
+        try
+        {
+            _ = File.GetAttributes(path);
+            return false;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            return fault is FileNotFoundException or DirectoryNotFoundException;
+        }
     }
 }

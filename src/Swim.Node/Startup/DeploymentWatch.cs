@@ -15,9 +15,10 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
     private readonly string _path = Path.GetFullPath(options.DataDirectory);
+    private volatile bool _isSwapped;
 
     /// <summary>What has happened and what to do, once the data is gone; null until then.</summary>
-    public string? Loss => disk.HasLostFile || !Identity.Files.Any(name => File.Exists(disk.PathOf(name)))
+    public string? FindLoss() => _isSwapped || disk.HasLostFile || FileSystems.StaysMissing([.. Identity.Files.Select(disk.PathOf)])
         ? $"The data directory {_path}, or a file in it, was deleted or moved while the node ran. The node accepts nothing more. "
             + "Keep the directory away from deployments and clean-ups, and start again."
         : null;
@@ -35,9 +36,12 @@ internal sealed class DeploymentWatch(NodeOptions options, LinuxDisk disk, Deplo
     public async Task RunAsync(MembershipLoop membership, Action<Exception> onFatal, CancellationToken stopping)
     {
         string? told = null;
+        // A shared file system may forget a lock when it reconnects.
+        var trustsLock = !FileSystems.IsShared(FileSystems.KindOf(_path)) && !disk.IsLockFree();
         for (var looks = 0L; !stopping.IsCancellationRequested; looks++)
         {
-            if (Loss is { } loss)
+            _isSwapped = trustsLock && disk.IsLockFree();
+            if (FindLoss() is { } loss && !stopping.IsCancellationRequested)
             {
                 onFatal(new DiskException(loss));
                 return;

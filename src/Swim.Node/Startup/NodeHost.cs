@@ -67,6 +67,7 @@ public sealed class NodeHost : IAsyncDisposable
     private ConnectionFaults _connectionFaults = null!;
     private readonly CancellationTokenSource _stopping = new();
     private DeploymentWatch _deployment = null!;
+    private Task _watching = Task.CompletedTask;
     private Task _discovering = Task.CompletedTask;
     private NodeSecurity? _security;
     private bool _hadData;
@@ -157,7 +158,7 @@ public sealed class NodeHost : IAsyncDisposable
         await faults.TryAsync("Closing the ports", () => _web.StopAsync(new CancellationTokenSource(2_000).Token)).ConfigureAwait(false);
         await faults.TryDisposeAsync("Stopping TLS", _security).ConfigureAwait(false);
         await faults.TryDisposeAsync("Closing the streams to peers", _peers).ConfigureAwait(false);
-        await _discovering.ConfigureAwait(false);
+        await Task.WhenAll(_discovering, _watching).ConfigureAwait(false);
         // The directory is released after the ports, since a process that waits for it opens those at once.
         IDisposable[] owned = [_membership, _writer, _channels, _disk, _connectionFaults];
         foreach (var one in owned) faults.Try($"Closing {one.GetType().Name}", one.Dispose);
@@ -218,7 +219,7 @@ public sealed class NodeHost : IAsyncDisposable
         if (!HostPlatform.Current.IsForProduction) _log.ForDevelopment(HostPlatform.Current.Name);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
         _deployment.TellOfFileSystem();
-        _ = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
+        _watching = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
         if (_membership.Discovery is { } discovery)
             _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(_hadData, () => Parts.Departure.HasLeft, _stopping.Token));
     }
@@ -422,7 +423,7 @@ public sealed class NodeHost : IAsyncDisposable
 
     private void OnFatal(Exception failure)
     {
-        if (failure is DiskException && _deployment.Loss is { } loss)
+        if (failure is DiskException && _deployment.FindLoss() is { } loss)
         {
             if (Interlocked.Exchange(ref _isDataLost, 1) != 0) return;
             _state.Refusal = new Refused(RefusalReason.Unavailable, "NOT_READY", loss);

@@ -65,6 +65,7 @@ public sealed class DataDirectoryTests
         var app = await all.StartAsync("a", "Swim:Node:LockWait=1h");
 
         var refusal = await Assert.ThrowsAsync<SwimException>(app.StoreJobAsync);
+        await Assert.ThrowsAsync<SwimException>(() => app.Client.Caller.WatchMembersAsync(default));
         await app.StopAsync();
 
         Assert.Contains("waits for another process", refusal.Message);
@@ -106,6 +107,22 @@ public sealed class DataDirectoryTests
         Assert.Contains(said, refusal.Message);
         await app.UntilHealthAsync(Unhealthy, said);
         Assert.Contains(app.Lines(Fatal), line => line.Contains(said, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_node_notices_that_its_link_leads_to_a_copy_of_its_directory()
+    {
+        await using var all = new Instances();
+        Directory.CreateSymbolicLink(all.PathOf("current"), Directory.CreateDirectory(all.PathOf("old")).FullName);
+        var app = await all.StartAsync("current");
+        await app.RunJobAsync();
+        var copy = Directory.CreateDirectory(all.PathOf("new")).FullName;
+        foreach (var file in Directory.GetFiles(all.PathOf("old"))) await File.WriteAllTextAsync($"{copy}/{Path.GetFileName(file)}", "");
+
+        Directory.Delete(all.PathOf("current"));
+        Directory.CreateSymbolicLink(all.PathOf("current"), copy);
+
+        await app.UntilHealthAsync(Unhealthy, "was deleted or moved");
     }
 
     [Fact]

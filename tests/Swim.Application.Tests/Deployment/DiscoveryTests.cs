@@ -266,7 +266,10 @@ public sealed class DiscoveryTests(Databases databases)
         await UntilListedAsync(a, b);
 
         await DieAsync(b);
-        await UntilAsync("it is removed", () => a.Members.Count() == 1);
+        await UntilTogetherAsync(a);
+        var successor = await all.StartAsync("successor", Ephemeral, RealPeriod);
+        await UntilAsync("it is removed", () => a.Members.All(member => member.Id != b.Node.Id));
+        await successor.StopAsync();
         await UntilListedAsync(a);
         await DieAsync(a);
 

@@ -100,7 +100,7 @@ public sealed class SurvivorTests
         }
 
         Assert.Equal(new Found(Job.Id), cluster.Ask(3, Find, AtOnceMs));
-        Assert.All(Enumerable.Range(0, 20), key => Assert.Equal("KEY_NOT_FOUND", CodeOf(cluster.Ask(4, Find with { Key = $"{key}" }, AtOnceMs))));
+        for (var key = 0; key < 20; key++) Assert.Equal("KEY_NOT_FOUND", CodeOf(cluster.Ask(4, Find with { Key = $"{key}" }, AtOnceMs)));
         Assert.Matches("^Member n1 is down, and a node with a new directory.*--force.*Member n2 is down, and", ReportOf(cluster, 4));
     }
 

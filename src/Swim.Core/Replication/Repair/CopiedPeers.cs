@@ -2,7 +2,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>Remembers with which members this node has completed a repair since its start, and so how much it knows of their work.</summary>
+/// <summary>Remembers with which members this node has completed a repair since its start.</summary>
 internal sealed class CopiedPeers(ReplicaCall call)
 {
     private static readonly TimeSpan PartnerPatience = TimeSpan.FromSeconds(30);

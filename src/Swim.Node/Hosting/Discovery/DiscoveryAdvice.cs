@@ -15,13 +15,14 @@ internal static class DiscoveryAdvice
 
     public static string WhyNotJoined(ListView view)
     {
+        if (view.All.Count == 0) return NotRead;
         if (view.IsDeserted)
         {
             return $"its members ({Names(view.All)}) are down, and their disks may hold jobs. Start one of them with its data directory. "
                 + "If those are gone for good, set --bootstrap for one start to begin a new cluster.";
         }
 
-        return view.ToJoin.Count == 0 && view.All.Count > 0
+        return view.ToJoin.Count == 0
             ? $"its members ({Names(view.All)}) have other keys. Give every instance the same --keys-file, "
                 + "or give this deployment its own name in DiscoverThrough."
             : $"none of its members ({Names(view.ToJoin)}) has answered yet. Check --bind, --advertise, --tls and the network.";

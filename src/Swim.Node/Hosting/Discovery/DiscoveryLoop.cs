@@ -25,6 +25,7 @@ internal sealed class DiscoveryLoop(
     private volatile string _whyNotJoined = DiscoveryAdvice.NotRead;
     private volatile string? _problem;
     private volatile SeedList? _running;
+    private long? _failedAt;
 
     /// <inheritdoc cref="JoinAdvice"/>
     public string WhyNotJoined => _whyNotJoined;
@@ -99,7 +100,9 @@ internal sealed class DiscoveryLoop(
         return true;
     }
 
+    // After a failure of the store, members get the time to list themselves first.
     private bool MayFound(ListView view) => view.IsDeserted
+        && (_failedAt is not { } failed || node.Clock.GetElapsedTime(failed) >= _options.Period)
         && (node.Bootstrap || _options.IsDevelopment || view.All.All(static entry => entry.AllEphemeral));
 
     private async Task<bool> RenewAsync(Reading reading)
@@ -107,7 +110,8 @@ internal sealed class DiscoveryLoop(
         var view = reading.View;
         Call(view.OutOfTouch);
         if (!await TryWriteAsync(reading, view.Renewed).ConfigureAwait(false)) return false;
-        _running = new SeedList(view.Addresses, IsOnlySelf: false);
+        // Silence in the database does not prove that an instance is gone, so a minority must not remove the others.
+        _running = view.ReachesMost ? new SeedList(view.Addresses, IsOnlySelf: false) : null;
         Report(DiscoveryAdvice.SecondCluster(_options.Store, view.Strangers));
         return true;
     }
@@ -124,6 +128,7 @@ internal sealed class DiscoveryLoop(
     private void OnFailure(Exception fault)
     {
         _renewals.OnFailure();
+        _failedAt = node.Clock.GetTimestamp();
         _running = null;
         _whyNotJoined = DiscoveryAdvice.Unusable(_options.Store, fault);
         if (membership.IsReady) Report($"The node works, but new instances may not find it: {_whyNotJoined}");

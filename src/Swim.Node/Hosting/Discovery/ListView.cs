@@ -9,6 +9,8 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
 
     public ListedMember Own => own with { Cluster = Cluster };
 
+    public bool ReachesMost => 2 * (1 + Others.Count(static member => member.IsLive)) > 1 + Others.Count();
+
     public bool IsListed => list.Any(IsOwn);
 
     /// <summary>True where no listed node can still be running, and none has been in touch with this one.</summary>
