@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Swim.Client;
 using Swim.Client.Jobs;
 
 namespace Swim.Benchmarks.Survivor;
