@@ -7,6 +7,7 @@ namespace Swim.Core.Membership;
 public sealed partial class MembershipCore
 {
     private int _savedDepartures;
+    private bool _wasAlone;
 
     /// <summary>The cluster uses that level of the workflow language: nodes below it do not join any more.</summary>
     public void OnLevelRaised(int level) => _roster.Level = level;
@@ -26,5 +27,13 @@ public sealed partial class MembershipCore
         var departures = Members.Members.Values.Count(static member => member.State == MemberState.Left);
         if (departures > _savedDepartures) outbox.Add(new PersistKnown(Members));
         _savedDepartures = departures;
+    }
+
+    // A node that forgot its first peer in a crash would acknowledge work at the level k with its one disk.
+    private void SaveFirstPeer(Outbox outbox)
+    {
+        var isAlone = _roster.Live.Count <= 1 && Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1;
+        if (_wasAlone && !isAlone && !InjectedBugs.Is(Mutant.FirstPeerIsSavedLate)) outbox.Add(new PersistKnown(Members));
+        _wasAlone = IsReady && isAlone;
     }
 }

@@ -290,6 +290,7 @@ public sealed partial class MembershipCore
         if (!Publish(outbox)) return;
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
         SaveDepartures(outbox);
+        SaveFirstPeer(outbox);
     }
 
     private bool Publish(Outbox outbox)
@@ -381,6 +382,7 @@ public sealed partial class MembershipCore
         if (IsReady) return;
         IsReady = true;
         outbox.Add(new Ready());
+        SaveFirstPeer(outbox);
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
     }
 

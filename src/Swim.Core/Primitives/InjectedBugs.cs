@@ -661,6 +661,12 @@ internal enum Mutant : byte
 
     /// <summary>A member that is only cut off counts as stopped, so it is removed without force.</summary>
     CutOffMemberCountsAsStopped,
+
+    /// <summary>A child whose tombstone has not arrived is merged with the same child of a later use of its key.</summary>
+    EarlierChildMergesIn,
+
+    /// <summary>A lone node that crashes just after another has joined takes itself for the whole cluster again.</summary>
+    FirstPeerIsSavedLate,
 }
 
 /// <summary>

@@ -36,6 +36,15 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     public bool IsReplaced(NodeId sender, Bucket bucket, OldWorkflow workflow) =>
         LaterUse(bucket, workflow.Id, workflow.Created) is { } later && WasKnown(sender, bucket, workflow.Created, later);
 
+    /// <summary>Gives the children of these deleted workflows whose own tombstones have not been written here yet.</summary>
+    public static List<WorkflowCells> ChildrenLeftOf(Bucket bucket, List<WorkflowId> deleted)
+    {
+        if (deleted.Count == 0 || InjectedBugs.Is(Mutant.EarlierChildMergesIn)) return [];
+        var roots = deleted.ToHashSet();
+        return [.. bucket.Workflows.Where(cells => cells is { Lineage: not null, Submission: not null }
+            && roots.Contains(cells.RootId) && cells.Created <= bucket.Forgotten.Find(cells.RootId)!.Timestamp)];
+    }
+
     private DeltaFrame WithoutReplaced(NodeId sender, Bucket bucket, DeltaFrame frame)
     {
         var kept = frame.Cells.GroupBy(static cell => cell.Key.Workflow)

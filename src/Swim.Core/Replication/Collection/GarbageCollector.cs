@@ -253,6 +253,8 @@ internal sealed class GarbageCollector(
         var dropped = bucket.Forgotten.Tombstones
             .Where(tombstone => byAge ? IsOld(tombstone.Cell) : IsOver(bucket, tombstone.Cell, tombstone.Version, horizon))
             .Select(static tombstone => tombstone.Cell.Key.Workflow).ToList();
+        // While a child is left, its root's key stays taken: a later use would take that child for its own.
+        if (dropped.Count > 0) dropped = [.. dropped.Except(EarlierUses.ChildrenLeftOf(bucket, dropped).Select(static one => one.RootId))];
         if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, byAge ? HlcTimestamp.Zero : horizon, dropped, []));
     }
 
