@@ -43,16 +43,17 @@ public sealed class RemoveTests
     [Fact]
     public async Task Without_most_members_it_takes_force_and_the_answer_says_what_that_means()
     {
-        await using var cluster = await TestCluster.StartAsync(2);
+        await using var cluster = await TestCluster.StartAsync(3);
         using var client = cluster.Client(0);
         await cluster.StopNodeAsync(1);
-        await TestCluster.UntilAsync("the node is dead", async () => (await client.MembersAsync()).Members.Any(static member => member.State == MemberState.Dead));
+        await cluster.StopNodeAsync(2);
+        await TestCluster.UntilAsync("the others are dead", () => Task.FromResult(cluster[0].PlansAmong == 1));
 
         var refused = await Assert.ThrowsAsync<SwimException>(() => client.RemoveMemberAsync(new RemoveMemberRequest { Member = "n1" }));
         Assert.Equal("NO_MAJORITY", refused.Code);
         var removed = await client.RemoveMemberAsync(new RemoveMemberRequest { Member = "n1", Force = true });
 
-        Assert.Equal((1, 2), (removed.MembersReachable, removed.Members));
+        Assert.Equal((1, 3), (removed.MembersReachable, removed.Members));
         Assert.Contains("majority", removed.Warning, StringComparison.Ordinal);
         var stranger = await Assert.ThrowsAsync<SwimException>(() => client.RemoveMemberAsync(new RemoveMemberRequest { Member = "nobody" }));
         Assert.Equal(StatusCode.NotFound, stranger.Status);

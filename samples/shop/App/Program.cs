@@ -12,12 +12,12 @@ builder.Services.AddDbContext<ShopDb>((all, db) =>
     if (postgres is not null) db.UseNpgsql(postgres);
     else db.UseSqlite($"Data Source={all.GetRequiredService<Outside>().Folder}/shop.db");
 });
-var swim = builder.Services.AddSwimNode()
+builder.Services.AddSwimNode()
     .AddTasks<OrderTasks>()
     .AddTasks<Mailer>()
     .AddSchedule<Mailer>("digest", "0 2 * * *", m => m.SendDigest(SwimJob.Tick), new() { Zone = "Europe/Berlin" })
     .AddOutbox<ShopDb>();
-if (postgres is not null) swim.DiscoverThrough<ShopDb>("shop");
+if (postgres is not null) builder.Services.AddSwimNode().DiscoverThrough<ShopDb>("shop");
 
 var app = builder.Build();
 // This sample has no migrations. Yours has one with the tables of the outbox and of the members.

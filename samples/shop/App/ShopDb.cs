@@ -15,5 +15,9 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
 {
     public DbSet<Order> Orders => Set<Order>();
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddSwimOutbox().AddSwimMembers();
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.AddSwimOutbox();
+        modelBuilder.AddSwimMembers();
+    }
 }
