@@ -1,7 +1,9 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
+using Swim.Core.Ownership;
 using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Workloads;
 
@@ -14,12 +16,13 @@ namespace Swim.Simulation.Checkers;
 internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
 {
     private static readonly TimeSpan SyncedWithin = TimeSpan.FromSeconds(1);
-    private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks)> _buried = [];
+    private readonly Dictionary<(int Node, WorkflowId Workflow), (HlcTimestamp Stamp, long SinceTicks, Placement? Members)> _buried = [];
     private readonly HashSet<(int Node, WorkflowId Workflow)> _buriedOnFormerDisk = [];
 
     // It holds the time of the last look before each write, since stamps from wrong clocks do not tell the order.
     private readonly Dictionary<(WorkflowId Workflow, Dot Dot), long> _writtenTicks = [];
     private long _lookTicks;
+    private bool _hasTwoClusters;
     private Owners? _owners;
     private string? _violation;
 
@@ -49,6 +52,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     public void Look(Simulator cluster)
     {
         _owners ??= cluster.Owners;
+        _hasTwoClusters = cluster.Faults.Exists(static fault => fault is SeedsFault);
         _lookTicks = cluster.Timeline.Ticks;
         foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable)) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
     }
@@ -59,13 +63,14 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
         foreach (var bucket in replica.Held.Where(bucket => _owners!.IsHome(node, bucket.Number)))
         {
             foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
-                _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks));
+                _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks, replica.Placement));
             foreach (var workflow in bucket.Workflows)
             {
                 if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
-                // A key that has become free may be used again.
+                // A key that has become free may be used again, and another cluster may have used it before the two joined.
                 if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
-                    && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks))
+                    && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks
+                        && !(_hasTwoClusters && buried.Members?.Find(cell.Node) is null)))
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }
