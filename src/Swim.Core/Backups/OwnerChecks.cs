@@ -101,11 +101,11 @@ internal sealed class OwnerChecks(ReplicaCall call, CellStore store, Replicator 
         : HasAllOf(check, owner) && check.Told[owner].IsComplete;
 
     // What a member took while it was the only one is on no second disk until another has copied from it.
-    private bool IsDispensable(Check check, NodeId owner) => HasAllOf(check, owner) || replicator.HasCopiedFrom(owner)
+    private bool IsDispensable(Check check, NodeId owner) => HasAllOf(check, owner) || replicator.Copied.HasSinceRemoval(owner)
         || check.Told.Any(told => told.Value.HasCopiedFromAll && HasAllOf(check, told.Key));
 
     private bool HasCopiedFromAll(int bucket) => call.Placement.Map.HomeOwners(bucket).ToArray() is var homes
-        && homes.Contains(call.Self) && homes.All(owner => owner == call.Self || replicator.HasCopiedFrom(owner));
+        && homes.Contains(call.Self) && homes.All(owner => owner == call.Self || replicator.Copied.HasSinceRemoval(owner));
 
     private bool HasAllOf(Check check, NodeId owner) => check.Told.TryGetValue(owner, out var told)
         && (told.Seen.IsEmpty || store.Find(check.Bucket)?.Context.Covers(told.Seen) == true);

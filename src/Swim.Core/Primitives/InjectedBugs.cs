@@ -667,6 +667,9 @@ internal enum Mutant : byte
 
     /// <summary>A lone node that crashes just after another has joined takes itself for the whole cluster again.</summary>
     FirstPeerIsSavedLate,
+
+    /// <summary>A backup does without a member that is down, although the member with the second copy of its work was removed.</summary>
+    BackupIgnoresRemoval,
 }
 
 /// <summary>

@@ -149,7 +149,7 @@ internal sealed class Replicator
         foreach (var peer in asked) Repairer.OpenAnew(peer);
         foreach (var peer in awaited.Union(strangers)) Repairer.Open(peer);
         Collector.OnPlacement();
-        Copied.OnPlacement(returned);
+        Copied.OnPlacement(previous, returned);
     }
 
     /// <summary>True once this node has had, since its start, all that the member held for it at some moment.</summary>

@@ -1,3 +1,4 @@
+using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
@@ -9,6 +10,7 @@ internal sealed class CopiedPeers(ReplicaCall call)
 
     // The life of each member and the ring at the last repair. They are zero if the member has been away since.
     private readonly SortedDictionary<NodeId, (ulong Epoch, ulong Ring)> _copies = [];
+    private readonly SortedSet<NodeId> _copiedSinceRemoval = [];
     private long? _awaitsUntilTicks;
 
     /// <summary>True once it has repaired with any member, also with one that has gone since.</summary>
@@ -22,6 +24,9 @@ internal sealed class CopiedPeers(ReplicaCall call)
         !HasAny && call.Now.Ticks < _awaitsUntilTicks && call.Placement.Partner is { } partner && !call.Placement.IsDown(partner);
 
     public bool Has(NodeId peer) => _copies.ContainsKey(peer);
+
+    /// <summary>The same since a dead member last lost its place. What only those two held now has one copy.</summary>
+    public bool HasSinceRemoval(NodeId peer) => _copiedSinceRemoval.Contains(peer);
 
     /// <summary>True where the member has stopped in order, and is not known to have worked alone since the last repair.</summary>
     public bool IsStoppedAndCopied(NodeId peer) =>
@@ -39,12 +44,16 @@ internal sealed class CopiedPeers(ReplicaCall call)
     public void OnCopied(NodeId peer, ulong ring)
     {
         _copies[peer] = (call.Placement.EpochOf(peer), ring);
+        _copiedSinceRemoval.Add(peer);
         HasAny = true;
     }
 
     /// <summary>The members have changed, and those that have <paramref name="returned"/> may bring work of their own.</summary>
-    public void OnPlacement(IEnumerable<NodeId> returned)
+    public void OnPlacement(Placement? previous, IEnumerable<NodeId> returned)
     {
+        var hasRemoval = previous?.OtherHolders.Any(member => previous.IsDown(member) && call.Placement.HasLeft(member)) == true;
+        if (hasRemoval && !InjectedBugs.Is(Mutant.BackupIgnoresRemoval)) _copiedSinceRemoval.Clear();
+        _copiedSinceRemoval.RemoveWhere(peer => call.Placement.Find(peer) is null);
         _awaitsUntilTicks ??= call.Placement.LivePeers.Any() ? call.Now.After(PartnerPatience) : long.MinValue;
         foreach (var peer in returned.Where(Has)) _copies[peer] = default;
         foreach (var peer in _copies.Keys.Where(peer => call.Placement.Find(peer) is null).ToList()) _copies.Remove(peer);
