@@ -49,6 +49,7 @@ internal sealed class Bank(Workload work) : IObserver
             task.IdempotencyKey, lineage?.Root ?? task.Attempt.Workflow, lineage?.Saga ?? 0, task.Attempt.Workflow, $"{value["task"]}",
             $"{value["after"]}", (bool)value["undone_if_unknown"]!));
         Payments[task.IdempotencyKey].Answers.Add($"{JsonNode.Parse(outcome.OutputJson.Span)!["n"]}");
+        Payments[task.IdempotencyKey].ChargeTicks[node] = work.Cluster.Timeline.Ticks;
     }
 
     /// <inheritdoc/>
@@ -80,6 +81,9 @@ internal sealed record Payment(
 {
     /// <summary>What its attempts answered, or would have.</summary>
     public HashSet<string> Answers { get; } = [];
+
+    /// <summary>When each node last began one of them.</summary>
+    public Dictionary<int, long> ChargeTicks { get; } = [];
 
     /// <summary>True once an executor has seen one of them succeed.</summary>
     public bool HasSucceeded { get; set; }

@@ -36,6 +36,9 @@ internal sealed class DiskLosses(Timeline timeline) : IObserver
     /// <summary>True when some disk was lost or damaged after that time.</summary>
     public bool AnySince(long ticks) => _setBackAt.Values.Any(at => at >= ticks);
 
+    /// <summary>True when the node's disk was lost or damaged after that time.</summary>
+    public bool WasLostSince(int node, long ticks) => _setBackAt.TryGetValue(node, out var at) && at >= ticks;
+
     /// <summary>True when a crash would take nothing from a node that is up.</summary>
     public bool IsDurable(SimNode node) => _unsynced[node.Index].Count == 0 && !node.Replica!.HasOpenTurn;
 

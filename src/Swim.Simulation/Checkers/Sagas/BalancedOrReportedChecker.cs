@@ -62,11 +62,16 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
             // Where the undo also runs for an unknown effect, it must have run.
             EffectStanding.Unknown => isUnknown && (!payment.IsUndoneIfUnknown || bank.WasAskedFor(payment.Key))
                 && Use(Excuse.EffectUnknown, payment),
+            null => IsChargeLost(payment),
             _ => false,
         };
         return isExcused
             ? null : $"{payment} stays although {view.Id} is {view.State}, and is shown as {shown?.Standing.ToString() ?? "nothing"}";
     }
+
+    private bool IsChargeLost(Payment payment) =>
+        payment.ChargeTicks.All(charge => DiskLosses.Of(work.Cluster).WasLostSince(charge.Key, charge.Value))
+        && Use(Excuse.EffectLostWithDisk, payment);
 
     private bool IsRefundLost(Payment payment) =>
         DiskLosses.Of(work.Cluster).AnySince(payment.RefundTicks) && Use(Excuse.EffectLostWithDisk, payment);
