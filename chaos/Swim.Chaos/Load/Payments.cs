@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Swim.Client;
 using Swim.V1;
@@ -70,8 +71,25 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
             .ConfigureAwait(false);
         if (number % CancelOneIn != 0) return (tag, run.Id);
         await Task.Delay(Random.Shared.Next(2_000)).ConfigureAwait(false);
-        await run.CancelAsync().ConfigureAwait(false);
+        await OnceKnownAsync(() => run.CancelAsync()).ConfigureAwait(false);
         return (tag, run.Id);
+    }
+
+    // The side with most owners denies what the other side has accepted, until that is copied. A lost order stays unknown, and fails.
+    private async Task<T> OnceKnownAsync<T>(Func<Task<T>> call)
+    {
+        var waited = Stopwatch.StartNew();
+        while (true)
+        {
+            try
+            {
+                return await call().ConfigureAwait(false);
+            }
+            catch (SwimException unknown) when (unknown.Code == "NOT_FOUND" && waited.Elapsed < patience)
+            {
+                await Task.Delay(Pace).ConfigureAwait(false);
+            }
+        }
     }
 
     // A merge may still change an end, so all nodes have to show the same.
@@ -79,7 +97,8 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
     {
         while (true)
         {
-            var shown = await Task.WhenAll(_clients.Select(client => client.WaitAsync(id, cancel: limit))).ConfigureAwait(false);
+            var shown = await Task.WhenAll(_clients.Select(client => OnceKnownAsync(() => client.WaitAsync(id, cancel: limit))))
+                .ConfigureAwait(false);
             if (shown.DistinctBy(static one => (one.State, one.Rollback)).Count() == 1) return shown[0];
             await Task.Delay(Pace, limit).ConfigureAwait(false);
         }

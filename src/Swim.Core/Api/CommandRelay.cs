@@ -54,7 +54,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
         else if (CountUnknown(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
         else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
-        else if (relay.Asked == from && relay.HasNext) AskNext(relay);
+        else if (relay.Asked == from && (relay.HasNext || relay.Denial is not null)) AskNext(relay);
         else if (relay.Asked == from) relay.IsRefused = true;
     }
 
@@ -64,7 +64,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
         {
             var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
-            if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, Unreachable);
+            if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, relay.Denial ?? Unreachable);
             else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay) || AwaitsDownOwner(relay)) AskNext(relay);
         }
     }
@@ -110,7 +110,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         if (relay.IsRefused) return settings.ForwardTimeout;
         // Where no owner answered, all have much to do, and being asked again and again would add to that.
         var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
-        if (relay.Command is GetCommand get) return timeout + get.Wait;
+        // An owner that alone has an ended workflow waits for its copies before it shows it.
+        if (relay.Command is GetCommand get) return timeout + get.Wait + (relay.Denial is null ? TimeSpan.Zero : settings.AckTimeout);
         // An owner that is up may be waiting for acknowledgements.
         var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
         return relay.Asked is null ? timeout : timeout + settings.AckTimeout + relay.Command.OwnTime + transfer;
@@ -118,6 +119,12 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private void AskNext(Relay relay)
     {
+        if (relay is { HasNext: false, Denial: { } denial })
+        {
+            Finish(relay, denial);
+            return;
+        }
+
         if (!relay.HasNext)
         {
             (relay.Owners, relay.Next) = (OwnersOf(relay.Command), 0);
@@ -140,7 +147,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : owners;
     }
 
-    private bool IsLastResort(Relay relay, NodeId from) => call.IsDiskFull && from == call.Self && !relay.HasNext;
+    private bool IsLastResort(Relay relay, NodeId from) =>
+        call.IsDiskFull && from == call.Self && relay is { HasNext: false, Denial: null };
 
     // Owners that have not answered may have what this one lacks.
     private static Reply AsLastResort(Reply refusal) =>
@@ -154,6 +162,16 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     {
         if (reply is not Refused { Reason: RefusalReason.NotFound } unknown) return null;
         relay.Strangers.Add(from);
-        return absence.Judge(relay, unknown);
+        var verdict = absence.Judge(relay, unknown);
+        if (verdict != unknown || !relay.IsOfClient || InjectedBugs.Is(Mutant.LastOwnerIsNotAsked)) return verdict;
+        if (unknown.Code == "NOT_FOUND" && IsHandingOver(relay.Command)) return null;
+        if (relay.Owners.All(relay.Strangers.Contains)) return verdict;
+
+        // Just after a partition, only the owner that is asked last may have it.
+        relay.Denial = verdict;
+        return null;
     }
+
+    private bool IsHandingOver(BucketCommand command) => command is WorkflowCommand asked && !call.Placement.Acts(command.Bucket)
+        && store.Find(asked.Id)?.Submission?.Namespace == asked.Namespace;
 }

@@ -32,6 +32,9 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     /// <summary>The owners that do not know what it is about.</summary>
     public SortedSet<NodeId> Strangers => field ??= [];
 
+    /// <summary>The answer of most owners that it does not exist. It stands unless another owner of this round knows better.</summary>
+    public Refused? Denial { get; set; }
+
     /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
     public Reply Complete(Reply reply)
     {

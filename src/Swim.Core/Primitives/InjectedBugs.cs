@@ -670,6 +670,9 @@ internal enum Mutant : byte
 
     /// <summary>A backup does without a member that is down, although the member with the second copy of its work was removed.</summary>
     BackupIgnoresRemoval,
+
+    /// <summary>Most owners deny a workflow although another node that is up has it.</summary>
+    LastOwnerIsNotAsked,
 }
 
 /// <summary>

@@ -1,0 +1,77 @@
+using Swim.Core.Api;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Xunit;
+
+namespace Swim.Core.Tests.Kernel;
+
+/// <summary>Work that a node has accepted alone is looked up before the others have copied it.</summary>
+public sealed class LookupAfterPartitionTests
+{
+    private static readonly SubmitCommand Job =
+        KernelCluster.Submission("""{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""");
+    private static readonly GetCommand Get = new("default", Job.Id, TimeSpan.Zero);
+
+    [Fact]
+    public void Every_node_finds_what_only_the_last_owner_has()
+    {
+        var cluster = Started(3);
+        AcceptAlone(cluster, OwnersOf(cluster)[^1]);
+
+        for (var node = 1; node <= 3; node++)
+        {
+            Assert.Equal(Job.Id, Assert.IsType<Shown>(cluster.Ask(node, Get)).View.Id);
+            Assert.Equal(new Found(Job.Id), cluster.Ask(node, new FindCommand("default", Job.Key)));
+        }
+    }
+
+    [Fact]
+    public void A_former_stand_in_does_not_deny_what_it_has_yet_to_hand_over()
+    {
+        var cluster = Started(4);
+        var standIn = Enumerable.Range(1, 4).Except(OwnersOf(cluster)).Single();
+        AcceptAlone(cluster, standIn);
+
+        Assert.Equal("NO_REPLICA_REACHABLE", Assert.IsType<Refused>(cluster.Ask(standIn, Get, 30_000)).Code);
+        Assert.Equal("NOT_FOUND", Assert.IsType<Refused>(cluster.Ask(standIn, new GetCommand("other", Job.Id, TimeSpan.Zero))).Code);
+    }
+
+    [Fact]
+    public void An_unknown_ID_is_denied_although_the_last_owner_is_silent()
+    {
+        var cluster = Started(3);
+        var owners = OwnersOf(cluster);
+        Assert.Equal("NOT_FOUND", Assert.IsType<Refused>(cluster.Ask(owners[0], Get, 20)).Code);
+
+        cluster.IsLost = (_, to, _) => (int)to.Value == owners[^1];
+
+        Assert.Equal("NOT_FOUND", Assert.IsType<Refused>(cluster.Ask(owners[0], Get, 2_000)).Code);
+    }
+
+    [Fact]
+    public void The_planted_bug_is_caught() => Assert.All(
+        (Action[])[Every_node_finds_what_only_the_last_owner_has, A_former_stand_in_does_not_deny_what_it_has_yet_to_hand_over],
+        static test => InjectedBugs.Run(Mutant.LastOwnerIsNotAsked, () => Assert.ThrowsAny<Xunit.Sdk.XunitException>(test)));
+
+    private static void AcceptAlone(KernelCluster cluster, int node)
+    {
+        cluster.Cut(node);
+        cluster.RunFor(3_000);
+        Assert.IsType<Submitted>(cluster.Ask(node, Job));
+        cluster.RunFor(1_000);
+        cluster.Heal();
+        cluster.IsLost = static (from, to, message) => from != to && message is not (Forward or ForwardAnswer);
+        cluster.RunFor(500);
+    }
+
+    private static int[] OwnersOf(KernelCluster cluster) =>
+        [.. cluster.Replicas[new NodeId(1)].Placement!.ActingOwners(Job.Bucket).Select(static owner => (int)owner.Value)];
+
+    private static KernelCluster Started(int nodes)
+    {
+        var cluster = new KernelCluster(nodes);
+        cluster.RunFor(3_000);
+        cluster.Ask(1, new RaiseLevelCommand(2));
+        return cluster;
+    }
+}
