@@ -32,4 +32,7 @@ internal sealed partial record Excuse
 
     public static Excuse CancelWins { get; } = new(nameof(CancelWins), "docs/internals/execution.md",
         "Each phase of each generation of a workflow is a cell, and the greatest of these cells counts.");
+
+    public static Excuse LostDuringTrial { get; } = new(nameof(LostDuringTrial), "docs/guide/concepts.md",
+        "a healthy task can still be POISONED if a second bad task, or any other cause, ends its process during its trial");
 }

@@ -18,6 +18,10 @@ internal sealed class Application(Workload work, Transcript transcript)
 
     private Simulator Cluster => work.Cluster;
 
+    // A rollout replaces pods that are down too, and so can take every copy of something.
+    private bool MayHaveLostAllPods => Cluster is { IsHealed: true, Deployment: not null }
+        && transcript.DisksLostSince(TimeSpan.Zero) >= Math.Min(2, Math.Min(Cluster.Replicas, Cluster.Service.Count));
+
     public IChecker FollowJobs()
     {
         foreach (var submission in work.Submissions) transcript.Expect(submission.Id, submission.Expected);
@@ -64,10 +68,45 @@ internal sealed class Application(Workload work, Transcript transcript)
                 _caller.Ask(save, reply => ticks.SavedMs ??= reply is ScheduleShown { Acked: >= AckLevel.K } ? Cluster.TrueMs : null);
             else if (ticks.FirstOnTime(Cluster) is not null)
                 _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
+            else if (MayHaveLostAllPods)
+                _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Get), SaveAgainIfLost);
             return true;
         }));
         return ticks;
+
+        void SaveAgainIfLost(Reply reply)
+        {
+            var isLost = reply is Refused { Reason: RefusalReason.NotFound } && ticks.FirstOnTime(Cluster) is null;
+            if (isLost && Cluster.Excuses.Use(Excuse.AllCopiesLost, save.Name)) ticks.SavedMs = null;
+        }
     }
+
+    /// <summary>Keeps a schedule with the default policies, and sends a workflow with a timeout after the heal.</summary>
+    public WorksUnaidedChecker ProbeUnaided(TimeSpan from)
+    {
+        var unaided = new WorksUnaidedChecker(transcript);
+        var overdue = SubmissionOf(Documents.Overdue());
+        var isSaved = false;
+        var save = new ScheduleCommand(Caller.Namespace, "beat", ScheduleAction.Replace)
+        {
+            Timing = new("@every 10s"),
+            Definition = Documents.Job(WorksUnaidedChecker.Prefix + "${{ $RUN.id }}").Definition,
+        };
+        _caller.After(from, () => _caller.Repeat(Second, () =>
+        {
+            if (!isSaved) _caller.Ask(save, reply => isSaved |= reply is ScheduleShown);
+            else if (unaided.HasTicked(Cluster)) _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
+            if (Cluster.IsHealed && transcript.Find(overdue.Id) is null) _caller.Ask(overdue);
+            return true;
+        }));
+        return unaided;
+    }
+
+    /// <summary>Submits a job that ends its worker's process, between two healthy ones.</summary>
+    public void SendKiller(TimeSpan at) => _caller.After(at, () =>
+    {
+        for (var job = 0; job < 3; job++) _caller.Ask(SubmissionOf(Documents.OnWorker($"on the worker {job}", kills: job == 1)));
+    });
 
     /// <summary>Submits a job that only a large step of the clocks makes due, and cancels it if none has come.</summary>
     public void SetAlarm(TimeSpan at)

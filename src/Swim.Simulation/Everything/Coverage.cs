@@ -13,7 +13,7 @@ internal static class Coverage
     [
         nameof(CrashFault), nameof(CutFault), nameof(PauseFault), nameof(ClockFault), nameof(DriftFault), nameof(SlowDiskFault),
         nameof(FullDiskFault), nameof(JoinFault), nameof(WorkerFault), nameof(UpgradeFault), nameof(WipeFault), nameof(RestoreFault),
-        nameof(DecayFault), nameof(RotFault), nameof(RestampFault),
+        nameof(DecayFault), nameof(RotFault), nameof(RestampFault), nameof(DropUnreadableFault),
     ];
 
     private static readonly string[] Notices =

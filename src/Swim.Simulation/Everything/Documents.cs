@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Outside;
 using Swim.Simulation.Sagas;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
@@ -38,6 +39,24 @@ internal sealed class Documents(Recipe recipe)
     {
         var time = DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("O", CultureInfo.InvariantCulture);
         return Of("alarm", Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("time", time))))) with { Effects = 0 };
+    }
+
+    /// <summary>Makes a workflow that waits for an event which nobody sends, until its timeout.</summary>
+    public static ExpectedRun Overdue()
+    {
+        var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("event", "never"))));
+        var document = Formula.Fields(("name", WorksUnaidedChecker.Overdue), ("timeout", "3s"), ("tasks", new JsonArray(wait)));
+        return new ExpectedRun(WorkflowGenerator.Canonical(document), []);
+    }
+
+    /// <summary>Makes a job for a worker, which is either healthy or ends that worker's process.</summary>
+    public static ExpectedRun OnWorker(string effect, bool kills)
+    {
+        var call = Call("t", effect, 3_000);
+        call["tool"] = "sim:delay";
+        if (!kills) return Of("bystander", call);
+        ValueOf(call)[SimWorker.EndsProcess] = true;
+        return Of("killer", call) with { Effects = 0 };
     }
 
     /// <summary>Makes a loop over so many elements.</summary>

@@ -39,7 +39,7 @@ internal static class EverythingScenario
             },
             HealAt = recipe.HealAt,
             LookEvery = Second,
-            Within = 240 * Second,
+            Within = (recipe.Has(Feature.Killer) ? 900 : 240) * Second,
             Checkers = work => [.. StartClients(recipe, work!), .. InsideCheckers.Of(recipe, work!)],
         };
     }
@@ -49,7 +49,8 @@ internal static class EverythingScenario
         work.HasOtherClients = true;
         var transcript = new Transcript(work.Cluster);
         work.Cluster.World.Observers.Add(transcript);
-        new Operators(recipe, work, transcript).Start();
+        var operators = new Operators(recipe, work, transcript);
+        operators.Start();
         for (var key = 0; recipe.Has(Feature.Keys) && key < Keys; key++)
             new KeyClient(work.Cluster, transcript, $"again-{key}", recipe.Has(Feature.Delete)).Start(WorkFrom);
 
@@ -62,6 +63,17 @@ internal static class EverythingScenario
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
         if (recipe.Has(Feature.SmallMemory)) application.Fill(recipe.Draw("fill").Between(WorkFrom, recipe.HealAt - (15 * Second)));
         if (recipe.Has(Feature.ClockStep)) application.SetAlarm(WorkFrom);
+        if (recipe.Has(Feature.Killer)) application.SendKiller(recipe.Draw("killer").Between(WorkFrom, recipe.HealAt / 3));
+        else model.Add(new StopsAreNoLossesChecker(transcript));
+
+        // Delays that began in the future are late, and can keep a small node full until it is restamped.
+        var canWait = recipe.Has(Feature.ClockCorrection) ? !recipe.Has(Feature.SmallMemory) : recipe.Has(Feature.UnreadableHistory);
+        if (recipe.IsLone && canWait)
+        {
+            operators.BeforeMending = application.ProbeUnaided(WorkFrom);
+            model.Add(operators.BeforeMending);
+        }
+
         return model;
     }
 }

@@ -18,6 +18,7 @@ internal enum Feature
     StubbornHandlers,
     Workers,
     Majority,
+    Killer,
 
     // These are things that people do.
     Cancel,
@@ -48,4 +49,6 @@ internal enum Feature
     ClockCorrection,
     ShortDisk,
     SeparateStart,
+    CutLog,
+    UnreadableHistory,
 }

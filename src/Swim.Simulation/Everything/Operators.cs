@@ -1,7 +1,9 @@
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Nodes;
@@ -28,8 +30,12 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     private readonly Caller _caller = new(work.Cluster, "operators");
     private readonly HashSet<NodeId> _heardToLeave = [];
     private bool _wasSetBack;
+    private bool _hasUnreadable;
     private TimeSpan _nextRestamp;
     private int _requests;
+
+    /// <summary>What has to hold before they mend a data directory, since that would hide how the node does without them.</summary>
+    public IChecker? BeforeMending { get; set; }
 
     private Simulator Cluster => work.Cluster;
 
@@ -71,6 +77,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     private void OnNotice(Notice notice)
     {
         _wasSetBack |= notice is ClockWasSetBack { ByMs: > LargeStepMs };
+        _hasUnreadable |= notice is HistoryUnreadable && recipe.IsLone;
         if (notice is MemberLeft left) _heardToLeave.Add(left.Id);
     }
 
@@ -90,7 +97,9 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         // A node that was found off, and has nobody left to ask, is restarted.
         foreach (var node in Cluster.UpNodes.Where(IsOffAlone).ToList()) Cluster.Inflict(new DeployFault(node.Index, TimeSpan.Zero));
 
-        if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
+        if (BeforeMending?.FindViolation(Cluster) is not null) return true;
+        if (_hasUnreadable) DropUnreadable();
+        else if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
 
@@ -100,6 +109,12 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
 
     private bool IsOffAlone(SimNode node) =>
         Cluster.Elapsed - Cluster.HealedAt > RestampPause && node.Replica!.ClockOffByMs != 0 && !node.Replica.Placement!.LivePeers.Any();
+
+    private void DropUnreadable()
+    {
+        _hasUnreadable = false;
+        Cluster.Inflict(new DropUnreadableFault(0));
+    }
 
     private void Restamp()
     {

@@ -37,7 +37,7 @@ internal sealed class Recipe
 
         // A frame that has outlived its workflow is like an old copy of a directory, which must not return during a join.
         if (Has(Feature.SeparateStart) && Has(Feature.ShortRetention)) _features.Remove(Feature.LateFrames);
-        // One disk may be lost where there is a second copy. Nothing is promised beyond that.
+        // One disk may be lost where there is a second copy.
         if (Math.Min(nodes, Replicas) == 1) _features.ExceptWith([Feature.DiskLoss, Feature.Remove]);
         if (Has(Feature.Remove)) _features.Remove(Feature.DiskLoss);
         // The oracle of these schedules knows no large steps of a clock, no lost change and no refused tick.
@@ -45,6 +45,11 @@ internal sealed class Recipe
             Feature.SmallMemory, Feature.ShortDisk, Feature.SeparateStart]))
             _features.Remove(Feature.ScheduleEdits);
         if ((nodes < 3 && LosesDisk) || MayLeave == 0) _features.Remove(Feature.Leave);
+
+        // Each task that shares its worker with the killer needs a trial, and many would take ten minutes.
+        if (_features.Overlaps([Feature.Workers, Feature.StubbornHandlers])) _features.Remove(Feature.Killer);
+        if (!IsLone) _features.ExceptWith([Feature.CutLog, Feature.UnreadableHistory]);
+        if (!Has(Feature.History) || Has(Feature.ScheduleEdits)) _features.Remove(Feature.UnreadableHistory);
     }
 
     public IReadOnlyCollection<Feature> Features => _features;
@@ -55,6 +60,9 @@ internal sealed class Recipe
 
     public TimeSpan HealAt { get; }
 
+    /// <summary>True if one machine has the only copy of everything throughout the run.</summary>
+    public bool IsLone => Nodes == 1 && !Has(Feature.Ephemeral);
+
     public bool LosesDisk => Has(Feature.Remove) || Has(Feature.DiskLoss);
 
     /// <summary>How many members may leave. A majority workflow cannot continue once all of its voters are gone.</summary>
@@ -63,7 +71,7 @@ internal sealed class Recipe
     /// <summary>The machines for one rollout of pods, and for one pod that is lost.</summary>
     public int Spares => Has(Feature.Ephemeral) ? Nodes + 1 : 0;
 
-    public int Workers => Has(Feature.Workers) || Has(Feature.StubbornHandlers) ? 2 : 0;
+    public int Workers => Has(Feature.Workers) || Has(Feature.StubbornHandlers) ? 2 : Has(Feature.Killer) ? 1 : 0;
 
     /// <summary>A task starts only if a quarter of this has room for the largest result, so it cannot be much less.</summary>
     public long MemoryBytes => Has(Feature.SmallMemory) ? 14 << 20 : MemoryShares.Unbounded;
@@ -91,7 +99,7 @@ internal sealed class Recipe
         Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop => 150,
         Feature.Backup or Feature.ShortDisk => 80,
         Feature.Leave or Feature.Centre or Feature.Weights or Feature.DiskLoss or Feature.LongOutage or Feature.LateFrames => 200,
-        Feature.SeparateStart => 200,
+        Feature.SeparateStart or Feature.Killer or Feature.CutLog => 200,
         _ => 350,
     };
 }

@@ -70,6 +70,8 @@ internal sealed class RecipeFaults(Recipe recipe)
             Feature.ClockCorrection => WrongClocks(draw, at, length),
             Feature.ShortDisk => draw.Plan.Add((at, new ShortDiskFault(node, true)), (at + length, new ShortDiskFault(node, false))),
             Feature.SeparateStart => SeparateStart(draw),
+            Feature.CutLog => draw.Plan.Add(at, new CutLogFault(node, IsMissing: draw.Prng.Chance(500))),
+            Feature.UnreadableHistory => draw.Plan.Add(at, new RotFault(node)).Add(at + length, new RotFault(node)),
             _ => draw.Plan,
         };
     }
@@ -143,6 +145,7 @@ internal sealed class RecipeFaults(Recipe recipe)
         var ahead = DrawStep(draw.Prng) * (draw.Prng.Chance(750) ? 1 : -1);
         int[] nodes = draw.Prng.Chance(500) ? [draw.AnyNode()] : [.. Enumerable.Range(0, recipe.Nodes + recipe.Spares)];
         if (draw.Prng.Chance(500)) draw.Plan.Add(at, new DeployFault(nodes[0], Second / 2));
+        if (draw.Prng.Chance(500)) draw.Plan.Add(at + length, new DeployFault(nodes[0], Second / 2));
         return draw.Plan.Add((at, new WrongClocksFault(nodes, ahead)), (at + length, new WrongClocksFault(nodes, TimeSpan.Zero)));
     }
 }

@@ -49,7 +49,9 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
 
     private bool MayFail(Simulator cluster, Job job) => transcript.WasAsked<CancelCommand>(job)
         || (transcript.HasRival(job) && cluster.Excuses.Use(Excuse.KeyLostToRival, job))
-        || (HasFailedWith(job, MemoryShares.NotEnough) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job));
+        || (HasFailedWith(job, MemoryShares.NotEnough) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job))
+        || (job.View?.Name == "bystander" && HasFailedWith(job, "POISONED") && cluster.Faults.Count > 0
+            && cluster.Excuses.Use(Excuse.LostDuringTrial, job));
 
     // A loop names the error of its element in its message.
     private static bool HasFailedWith(Job job, string code) =>

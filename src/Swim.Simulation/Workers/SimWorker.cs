@@ -15,6 +15,9 @@ internal sealed class SimWorker
     /// <summary>With this word in its arguments, a handler runs to its end unless its process is killed.</summary>
     public const string IgnoresToken = "ignores_token";
 
+    /// <summary>With this word in its arguments, a handler ends its process after a second.</summary>
+    public const string EndsProcess = "ends_process";
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
@@ -119,9 +122,15 @@ internal sealed class SimWorker
         if (!_attempts.TryAdd(assignment.Token, attempt)) return;
         _cluster.World.Observers.OnAssigned(attempt);
         if (dispatch.Arguments.Span.IndexOf(Encoding.UTF8.GetBytes(IgnoresToken)) >= 0) _stubborn.Add(attempt);
+        if (dispatch.Arguments.Span.IndexOf(Encoding.UTF8.GetBytes(EndsProcess)) >= 0) After(Step, () => CrashUnder(attempt));
         var outcome = SimPool.Run(dispatch);
         After(outcome.Delay, () => End(attempt, outcome));
         OnStep(attempt);
+    }
+
+    private void CrashUnder(SimAttempt attempt)
+    {
+        if (attempt.End is null) Crash(Step);
     }
 
     private void OnStep(SimAttempt attempt)

@@ -13,7 +13,7 @@ public sealed class EverythingTests
     [Fact]
     public void A_few_hundred_seeds_draw_every_feature()
     {
-        var drawn = Enumerable.Range(1, 300).SelectMany(static seed => new Recipe((ulong)seed, 3, []).Features);
+        var drawn = Enumerable.Range(1, 300).SelectMany(static seed => new Recipe((ulong)seed, 1 + (seed % 3), []).Features);
 
         Assert.Equal(Enum.GetValues<Feature>(), drawn.Distinct().Order());
     }

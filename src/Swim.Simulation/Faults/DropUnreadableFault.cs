@@ -1,0 +1,17 @@
+using Swim.Core.Sealing;
+
+namespace Swim.Simulation.Faults;
+
+/// <summary>An operator stops a lone node, gives up the history that it cannot read, and starts it again.</summary>
+internal sealed record DropUnreadableFault(int Node) : Fault
+{
+    private const long MemoryBytes = 1L << 30;
+
+    internal override void Befall(Simulator cluster)
+    {
+        var node = cluster.Nodes[Node];
+        node.Crash(losesPower: false);
+        UnreadableRemoval.Run(node.Disk, node.Id, MemoryBytes);
+        cluster.StartNode(Node, TimeSpan.FromSeconds(1));
+    }
+}
