@@ -2,6 +2,7 @@ using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
+using Swim.Node.Hosting.Discovery;
 using Swim.Node.Http;
 using Swim.Node.Security.Access;
 
@@ -29,7 +30,9 @@ internal sealed class CoreCalls(IApiNode node)
             var asked = command is GetCommand or InputCommand or LogsCommand
                 ? ReadAsync(command, context, deadline.Token)
                 : node.AskAsync(command, deadline.Token);
-            return await asked.ConfigureAwait(false) switch
+            var answer = await asked.ConfigureAwait(false);
+            if (answer is Submitted submitted) await GuardAsync(command, submitted, deadline.Token).ConfigureAwait(false);
+            return answer switch
             {
                 T reply => reply,
                 Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
@@ -46,6 +49,14 @@ internal sealed class CoreCalls(IApiNode node)
         {
             throw ApiErrors.Of(StatusCode.DeadlineExceeded, "TIMEOUT", "The answer took too long. Try again.", true);
         }
+    }
+
+    private async ValueTask GuardAsync(Command command, Submitted submitted, CancellationToken cancel)
+    {
+        if (node is not NodeParts { Membership.Discovery: { } discovery }) return;
+        var lacksCopies = submitted.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local };
+        if (!await discovery.MayAcknowledgeAsync(lacksCopies, cancel).ConfigureAwait(false))
+            throw ApiErrors.Of(StatusCode.Unavailable, "NO_REPLICA_REACHABLE", DiscoveryAdvice.CutOff, true);
     }
 
     // A call that comes over the network keeps the room for its answer until that is sent.

@@ -221,7 +221,8 @@ public sealed class NodeHost : IAsyncDisposable
         _deployment.TellOfFileSystem();
         _watching = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
         if (_membership.Discovery is { } discovery)
-            _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(_hadData, () => Parts.Departure.HasLeft, _stopping.Token));
+            _discovering = Faults.TryAsync("Discovery", () =>
+                discovery.RunAsync(_hadData, () => Parts.Departure.HasLeft, () => Parts.State.WhyDegraded is not null, _stopping.Token));
     }
 
     private void OnDeclaredLeft(ulong epoch)

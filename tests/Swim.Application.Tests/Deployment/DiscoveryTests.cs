@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Swim.Application.Tests.Outbox;
 using Swim.Cluster.Tests;
+using Swim.Core.Membership;
 using Swim.EntityFrameworkCore;
 using Swim.Node;
 using Swim.Node.Hosting.Discovery;
@@ -282,6 +283,59 @@ public sealed class DiscoveryTests(Databases databases)
             _connection = $"Data Source={all.PathOf("missing/shop.db")}";
             await instance.Node.StopAsync();
             _connection = reachable;
+        }
+    }
+
+    [Fact]
+    public async Task An_ephemeral_member_acknowledges_a_sole_copy_only_once_its_entry_says_so()
+    {
+        await using var all = await DeployAsync();
+        var (a, b) = await PairAsync(all, Ephemeral, RealPeriod);
+        var reachable = _connection;
+        _connection = $"Data Source={all.PathOf("missing/shop.db")}";
+        await b.Node.StopAsync();
+        await UntilTogetherAsync(a);
+        using var impatient = new SwimClient(a.ClientOptions with { RoundsMax = 1 });
+
+        var refusal = await Assert.ThrowsAsync<SwimException>(() => impatient.EnqueueAsync<Mailer>(m => m.Send(7)));
+        _connection = reachable;
+        await a.StoreJobAsync();
+
+        Assert.Contains("may remove it with its data", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(await UntilListedAsync(a, b), entry => entry.Id == a.Node.Id && entry.HasSoleCopies);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_silent_member_counts_as_dropped_unless_it_has_sole_copies(bool isMarked)
+    {
+        var own = new ListedMember("1", "m", "a:1", "1", [], true, DateTimeOffset.UnixEpoch);
+        var list = ListedMember.Parse(ListedMember.Format([own, own with { Node = "2", Address = "b:1", HasSoleCopies = isMarked }]));
+        var renewals = new Renewals(TimeSpan.Zero, new SecondsClock());
+        renewals.OnRead(list);
+
+        Assert.Equal(isMarked, new ListView(list, own, MembersSnapshot.Empty, renewals).Addresses.Contains("b:1"));
+    }
+
+    [Fact]
+    public void A_mark_is_too_late_after_a_silence_and_lasts_until_all_work_has_had_its_copies()
+    {
+        var clock = new SecondsClock();
+        var guard = new RemovalGuard(TimeSpan.FromSeconds(45), clock);
+        Assert.False(RenewAt(0));
+        var marked = guard.MarkAsync();
+
+        RenewAt(45, isCutOff: true);
+        RenewAt(60, isCutOff: true);
+        Assert.False(marked.IsCompleted);
+        Assert.Equal([true, true, false], [RenewAt(75), RenewAt(104), RenewAt(105)]);
+        Assert.Equal([true, false], [marked.IsCompleted, guard.MarkAsync().IsCompleted]);
+
+        bool RenewAt(long second, bool isCutOff = false)
+        {
+            clock.Second = second;
+            var mark = guard.BeginRound(hasCopies: !isCutOff);
+            guard.OnRenewed(mark, reachesMost: !isCutOff);
+            return mark is not null;
         }
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Swim.Cluster.Tests;
 using Swim.Core.Membership;
 using Swim.Node;
@@ -14,6 +15,8 @@ internal sealed class Instance(IHost host, KeptLines log)
     private Task? _stopped;
 
     public NodeHost Node => _embedded.Started!;
+
+    public SwimClientOptions ClientOptions => host.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value;
 
     public SwimClient Client => host.Services.GetRequiredService<SwimClient>();
 

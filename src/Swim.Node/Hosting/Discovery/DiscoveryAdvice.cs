@@ -5,6 +5,9 @@ namespace Swim.Node.Hosting.Discovery;
 /// <summary>What discovery tells the operator. The reasons for not joining follow a colon.</summary>
 internal static class DiscoveryAdvice
 {
+    public const string CutOff = "This ephemeral instance has lost touch with the other members and with the database, so they may "
+        + "remove it with its data. The job may run, but is not safe. Repeat the call with the same key, or use another instance.";
+
     public const string NotRead = "it is still reading the table of members.";
 
     public static string Unusable(IMemberStore store, Exception fault)

@@ -21,11 +21,13 @@ internal sealed class DiscoveryLoop(
     private readonly DiscoveryOptions _options = node.Discovery!;
     private readonly string _scope = node.Discovery!.ScopeOf(node.Cluster);
     private readonly Renewals _renewals = new(node.Discovery!.Silence, node.Clock);
+    private readonly RemovalGuard _guard = new(node.Discovery!.Silence, node.Clock);
     private volatile List<ListedMember> _called = [];
     private volatile string _whyNotJoined = DiscoveryAdvice.NotRead;
     private volatile string? _problem;
     private volatile SeedList? _running;
     private long? _failedAt;
+    private TaskCompletionSource? _mark;
 
     /// <inheritdoc cref="JoinAdvice"/>
     public string WhyNotJoined => _whyNotJoined;
@@ -35,6 +37,24 @@ internal sealed class DiscoveryLoop(
 
     /// <summary>The members that renew their entries, in place of a platform's list of instances; null while that cannot be told.</summary>
     public SeedList? Running => _running;
+
+    private bool ReachesMost
+    {
+        get
+        {
+            var others = membership.Members.Members.Values.Where(member => member.Id != self && member.State != MemberState.Left).ToList();
+            return 2 * (1 + others.Count(static member => member.IsLive)) > 1 + others.Count;
+        }
+    }
+
+    /// <summary>False if a stored job must not be acknowledged, since the others might remove this member with its only copy.</summary>
+    public async ValueTask<bool> MayAcknowledgeAsync(bool lacksCopies, CancellationToken cancel)
+    {
+        if (!node.Ephemeral || (!lacksCopies && ReachesMost)) return true;
+        var marked = _guard.MarkAsync();
+        await marked.WaitAsync(_options.Patience, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return marked.IsCompleted;
+    }
 
     /// <summary>Who is meant by a call to that address. It may have passed to another deployment, which must not be joined.</summary>
     public IEnumerable<NodeId> ExpectedAt(string address, MembersSnapshot members)
@@ -47,18 +67,22 @@ internal sealed class DiscoveryLoop(
     }
 
     /// <summary>Runs until the node stops. If its data ends with it, it then takes itself off the list.</summary>
-    public async Task RunAsync(bool hasData, Func<bool> hasLeft, CancellationToken stopping)
+    public async Task RunAsync(bool hasData, Func<bool> hasLeft, Func<bool> isDegraded, CancellationToken stopping)
     {
+        // A former life in this directory may have left its mark.
+        if (hasData && node.Ephemeral) _ = _guard.MarkAsync();
+
         // Data or seeds decide the cluster. A node that also searched the list could merge that cluster with another.
         if (hasData || node.Seeds.Count > 0)
             await membership.Joined.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (!stopping.IsCancellationRequested)
         {
             var isMember = membership.IsReady;
+            _mark = _guard.BeginRound(hasCopies: ReachesMost && !isDegraded());
             var fault = await RoundAsync(isMember ? RenewAsync : SearchAsync, RoundTime, stopping).ConfigureAwait(false);
             if (fault is not null && !stopping.IsCancellationRequested) OnFailure(fault);
             var pause = Task.Delay(fault is not null ? _options.Patience : isMember ? _options.Period : _options.SearchPeriod, stopping);
-            await Task.WhenAny(pause, isMember ? pause : membership.Joined).ConfigureAwait(false);
+            await Task.WhenAny(pause, isMember ? _guard.Asked : membership.Joined).ConfigureAwait(false);
         }
 
         // If this fails, the entry falls silent, as after a crash.
@@ -110,8 +134,9 @@ internal sealed class DiscoveryLoop(
         var view = reading.View;
         Call(view.OutOfTouch);
         if (!await TryWriteAsync(reading, view.Renewed).ConfigureAwait(false)) return false;
+        _guard.OnRenewed(_mark, ReachesMost);
         // Silence in the database does not prove that an instance is gone, so a minority must not remove the others.
-        _running = view.ReachesMost ? new SeedList(view.Addresses, IsOnlySelf: false) : null;
+        _running = ReachesMost ? new SeedList(view.Addresses, IsOnlySelf: false) : null;
         Report(DiscoveryAdvice.SecondCluster(_options.Store, view.Strangers));
         return true;
     }
@@ -161,7 +186,10 @@ internal sealed class DiscoveryLoop(
         var keys = seal?.Ring.Keys.Select(static key => key.Fingerprint).ToList() ?? [];
         var allEphemeral = node.Ephemeral
             && members.Members.Values.All(static one => one.Meta.IsEphemeral || one.State == MemberState.Left);
-        return new ListedMember($"{self}", Environment.MachineName, meta.GrpcAddress, $"{self}", keys, allEphemeral, DateTimeOffset.UtcNow);
+        return new ListedMember($"{self}", Environment.MachineName, meta.GrpcAddress, $"{self}", keys, allEphemeral, DateTimeOffset.UtcNow)
+        {
+            HasSoleCopies = _mark is not null,
+        };
     }
 
     private sealed record Reading(StoredMembers? Stored, ListView View, CancellationToken Cancel);

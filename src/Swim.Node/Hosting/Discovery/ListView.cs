@@ -9,8 +9,6 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
 
     public ListedMember Own => own with { Cluster = Cluster };
 
-    public bool ReachesMost => 2 * (1 + Others.Count(static member => member.IsLive)) > 1 + Others.Count();
-
     public bool IsListed => list.Any(IsOwn);
 
     /// <summary>True where no listed node can still be running, and none has been in touch with this one.</summary>
@@ -33,9 +31,13 @@ internal sealed class ListView(IReadOnlyList<ListedMember> list, ListedMember ow
     /// <summary>The running members of other clusters.</summary>
     public List<ListedMember> Strangers => [.. list.Where(entry => !IsOfOwnCluster(entry) && renewals.IsRunning(entry))];
 
-    /// <summary>The addresses of those in this cluster that may be running.</summary>
+    /// <summary>The addresses of those in this cluster that may be running, or must not be removed.</summary>
     public HashSet<string> Addresses =>
-        [own.Address, .. list.Where(entry => IsOfOwnCluster(entry) && !renewals.IsSilent(entry)).Select(static entry => entry.Address)];
+    [
+        own.Address,
+        .. list.Where(entry => IsOfOwnCluster(entry) && (entry.HasSoleCopies || !renewals.IsSilent(entry)))
+            .Select(static entry => entry.Address),
+    ];
 
     /// <summary>The list with this node's entry renewed in its place. A silent entry stays only as long as its node is a member.</summary>
     public List<ListedMember> Renewed

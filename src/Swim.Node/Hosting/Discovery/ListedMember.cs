@@ -24,6 +24,9 @@ internal sealed record ListedMember(
         RespectRequiredConstructorParameters = true,
     };
 
+    /// <summary>True if it may have jobs that no other member has, so that only a person may remove it.</summary>
+    public bool HasSoleCopies { get; init; }
+
     [JsonIgnore]
     public NodeId Id => NodeId.TryParse(Node, out var id) ? id : NodeId.None;
 
