@@ -24,9 +24,21 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
         var orders = await Task.WhenAll(await PlaceAsync().ConfigureAwait(false)).ConfigureAwait(false);
         using var limit = new CancellationTokenSource(patience);
         var ends = new Dictionary<string, Workflow>();
-        foreach (var (tag, id) in orders) ends[tag] = await EndOfAsync(id, limit.Token).ConfigureAwait(false);
-        var paid = Directory.GetFiles(bank, "*.paid");
-        var faults = paid.Select(file => Audit(file, ends)).OfType<string>().ToList();
+        var waited = Stopwatch.StartNew();
+        string[] paid;
+        List<string> faults;
+
+        // Until the sides have merged, all nodes can show the end that only one side has had.
+        do
+        {
+            await Task.Delay(Pace).ConfigureAwait(false);
+            foreach (var (tag, id) in orders) ends[tag] = await EndOfAsync(id, limit.Token).ConfigureAwait(false);
+            // A payment that was cancelled just as it began leaves an empty file.
+            paid = [.. Directory.GetFiles(bank, "*.paid").Where(static file => new FileInfo(file).Length > 0)];
+            faults = [.. paid.Select(file => Audit(file, ends)).OfType<string>()];
+        }
+        while (faults.Count > 0 && waited.Elapsed < patience / 4);
+
         foreach (var fault in faults) await Console.Error.WriteLineAsync(fault).ConfigureAwait(false);
         var (shipped, back) = (ends.Values.Count(static end => end.State == WorkflowState.Succeeded), Directory.GetFiles(bank, "*.back"));
         var repeated = back.Count(static file => File.ReadAllLines(file).Length > 1);
@@ -67,16 +79,16 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
     {
         var tag = $"order-{number}";
         using var client = new SwimClient(new() { Servers = [.. servers.Shuffle()], CallTimeout = patience });
-        var run = await client.StartAsync(new SubmitWorkflowRequest { Document = Document(tag), IdempotencyKey = tag })
-            .ConfigureAwait(false);
+        var request = new SubmitWorkflowRequest { Document = Document(tag), IdempotencyKey = tag };
+        var run = await RetryAsync(() => client.StartAsync(request)).ConfigureAwait(false);
         if (number % CancelOneIn != 0) return (tag, run.Id);
         await Task.Delay(Random.Shared.Next(2_000)).ConfigureAwait(false);
-        await OnceKnownAsync(() => run.CancelAsync()).ConfigureAwait(false);
+        await RetryAsync(() => run.CancelAsync()).ConfigureAwait(false);
         return (tag, run.Id);
     }
 
     // The side with most owners denies what the other side has accepted, until that is copied. A lost order stays unknown, and fails.
-    private async Task<T> OnceKnownAsync<T>(Func<Task<T>> call)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> call)
     {
         var waited = Stopwatch.StartNew();
         while (true)
@@ -85,7 +97,7 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
             {
                 return await call().ConfigureAwait(false);
             }
-            catch (SwimException unknown) when (unknown.Code == "NOT_FOUND" && waited.Elapsed < patience)
+            catch (SwimException failure) when ((failure.Retryable || failure.Code == "NOT_FOUND") && waited.Elapsed < patience)
             {
                 await Task.Delay(Pace).ConfigureAwait(false);
             }
@@ -97,7 +109,7 @@ internal sealed class Payments(IReadOnlyList<ServerAddress> servers, string bank
     {
         while (true)
         {
-            var shown = await Task.WhenAll(_clients.Select(client => OnceKnownAsync(() => client.WaitAsync(id, cancel: limit))))
+            var shown = await Task.WhenAll(_clients.Select(client => RetryAsync(() => client.WaitAsync(id, cancel: limit))))
                 .ConfigureAwait(false);
             if (shown.DistinctBy(static one => (one.State, one.Rollback)).Count() == 1) return shown[0];
             await Task.Delay(Pace, limit).ConfigureAwait(false);
