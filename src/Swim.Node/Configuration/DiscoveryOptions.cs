@@ -8,6 +8,9 @@ internal sealed record DiscoveryOptions(IMemberStore Store, string Environment)
     /// <summary>How often a member renews its entry. Only tests have another period.</summary>
     public TimeSpan Period { get; init; } = TimeSpan.FromSeconds(15);
 
+    /// <summary>How long a stop waits for the node to take itself off the list. Only tests wait longer.</summary>
+    public TimeSpan FarewellTime { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>How often a node reads the list until it has joined.</summary>
     public TimeSpan SearchPeriod => Period / 15;
 

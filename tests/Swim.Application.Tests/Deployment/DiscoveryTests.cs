@@ -94,7 +94,10 @@ public sealed class DiscoveryTests(Databases databases)
         await (await ListedAsync(all, "a")).StopAsync();
         _connection = $"Data Source={all.PathOf("missing/shop.db")}";
 
-        await (await all.StartAsync("a")).RunJobAsync();
+        var restarted = await all.StartAsync("a");
+
+        await UntilAsync("it is ready", () => restarted.Node.IsReady);
+        await restarted.RunJobAsync();
     }
 
     [Theory, InlineData("Name=shop-staging"), InlineData("SWIM_CLUSTER=other"), InlineData("environment=Staging")]
@@ -395,7 +398,8 @@ public sealed class DiscoveryTests(Databases databases)
             var period = TimeSpan.Parse(settings["Period"] ?? "0:0:0.3", System.Globalization.CultureInfo.InvariantCulture);
             swim.DiscoverThrough<MembersDb>(settings["Name"] ?? "shop");
             swim.Services.AddDbContext<MembersDb>(options => ShopDb.Connect(options, _connection));
-            swim.Services.AddSwimNode(o => o.Node = node => node with { Discovery = node.Discovery! with { Period = period } });
+            swim.Services.AddSwimNode(o => o.Node = node =>
+                node with { Discovery = node.Discovery! with { Period = period, FarewellTime = TimeSpan.FromSeconds(20) } });
         });
     }
 

@@ -16,7 +16,7 @@ internal sealed class DiscoveryLoop(
     NodeOptions node, NodeId self, MemberMeta meta, MembershipLoop membership, AesGcmSeal? seal, DeploymentLog log)
 {
     private const int ConflictPauseMsMax = 100;
-    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(20), FarewellTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(20);
 
     private readonly DiscoveryOptions _options = node.Discovery!;
     private readonly string _scope = node.Discovery!.ScopeOf(node.Cluster);
@@ -69,8 +69,7 @@ internal sealed class DiscoveryLoop(
     /// <summary>Runs until the node stops. If its data ends with it, it then takes itself off the list.</summary>
     public async Task RunAsync(bool hasData, Func<bool> hasLeft, Func<bool> isDegraded, CancellationToken stopping)
     {
-        // A former life in this directory may have left its mark.
-        if (hasData && node.Ephemeral) _ = _guard.MarkAsync();
+        if (hasData && node.Ephemeral) _guard.OnRestarted();
 
         // Data or seeds decide the cluster. A node that also searched the list could merge that cluster with another.
         if (hasData || node.Seeds.Count > 0)
@@ -87,7 +86,7 @@ internal sealed class DiscoveryLoop(
 
         // If this fails, the entry falls silent, as after a crash.
         if (membership.IsReady && (node.Ephemeral || hasLeft()))
-            await RoundAsync(UnlistAsync, FarewellTime, CancellationToken.None).ConfigureAwait(false);
+            await RoundAsync(UnlistAsync, _options.FarewellTime, CancellationToken.None).ConfigureAwait(false);
     }
 
     // A step returns false if another node has written first, and is then repeated with a new reading.

@@ -10,11 +10,18 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     private TaskCompletionSource _asked = NewSignal();
     private TaskCompletionSource? _mark;
     private long _neededAt;
-    private long _renewedAt;
-    private bool _mayBeRemoved = true;
+    private long? _renewedAt;
+    private bool _mayBeRemoved;
 
     /// <summary>Ends when a mark is wanted that the last round has not seen.</summary>
     public Task Asked => Volatile.Read(ref _asked).Task;
+
+    /// <summary>The node has the data of a former life, which may have left a mark, or have been removed.</summary>
+    public void OnRestarted()
+    {
+        _mayBeRemoved = true;
+        _ = MarkAsync();
+    }
 
     /// <summary>Ends once the list has the mark.</summary>
     public Task MarkAsync()
@@ -43,7 +50,8 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     /// <summary>The entry was written. A member that has been silent may be removed already, and only the others can tell it so.</summary>
     public void OnRenewed(TaskCompletionSource? mark, bool reachesMost)
     {
-        _mayBeRemoved = !reachesMost && (_mayBeRemoved || clock.GetElapsedTime(_renewedAt) >= silence);
+        var wasSilent = _renewedAt is { } renewed && clock.GetElapsedTime(renewed) >= silence;
+        _mayBeRemoved = !reachesMost && (_mayBeRemoved || wasSilent);
         _renewedAt = clock.GetTimestamp();
         if (!_mayBeRemoved) mark?.TrySetResult();
     }
