@@ -51,10 +51,12 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     public void OnAnswer(NodeId from, ForwardAnswer answer)
     {
         if (!_relays.TryGetValue(answer.Request, out var relay)) return;
+        relay.OnAnswered(from, answer.Reply);
         if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
         else if (CountUnknown(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
+        else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
         else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
-        else if (relay.Asked == from && (relay.HasNext || relay.Denial is not null)) AskNext(relay);
+        else if (relay.Asked == from && relay.HasNext) AskNext(relay);
         else if (relay.Asked == from) relay.IsRefused = true;
     }
 
@@ -64,7 +66,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
         {
             var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
-            if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, relay.Denial ?? Unreachable);
+            if (call.Now.Since(relay.BegunTicks) >= timeout) Finish(relay, (relay.Command.IsRead ? relay.Denial : null) ?? Unreachable);
+            else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
             else if (call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay) || AwaitsDownOwner(relay)) AskNext(relay);
         }
     }
@@ -107,7 +110,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     private TimeSpan AnswerWithin(Relay relay)
     {
         var settings = call.Settings;
-        if (relay.IsRefused) return settings.ForwardTimeout;
+        if (relay is { IsRefused: true, Denial: null }) return settings.ForwardTimeout;
         // Where no owner answered, all have much to do, and being asked again and again would add to that.
         var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
         // An owner that alone has an ended workflow waits for its copies before it shows it.
@@ -119,12 +122,6 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private void AskNext(Relay relay)
     {
-        if (relay is { HasNext: false, Denial: { } denial })
-        {
-            Finish(relay, denial);
-            return;
-        }
-
         if (!relay.HasNext)
         {
             (relay.Owners, relay.Next) = (OwnersOf(relay.Command), 0);
@@ -132,6 +129,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
             if (!relay.HasNext) return;
         }
 
+        if (relay is { IsAnswered: false, Asked: { } silent }) relay.Overdue.Add(silent);
+        relay.IsAnswered = false;
         relay.IsRefused = false;
         relay.Asked = relay.Owners[relay.Next++];
         relay.AskedTicks = call.Now.Ticks;
@@ -147,8 +146,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : owners;
     }
 
-    private bool IsLastResort(Relay relay, NodeId from) =>
-        call.IsDiskFull && from == call.Self && relay is { HasNext: false, Denial: null };
+    private bool IsLastResort(Relay relay, NodeId from) => call.IsDiskFull && from == call.Self && !relay.HasNext;
 
     // Owners that have not answered may have what this one lacks.
     private static Reply AsLastResort(Reply refusal) =>
@@ -164,12 +162,19 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         relay.Strangers.Add(from);
         var verdict = absence.Judge(relay, unknown);
         if (verdict != unknown || !relay.IsOfClient || InjectedBugs.Is(Mutant.LastOwnerIsNotAsked)) return verdict;
-        if (unknown.Code == "NOT_FOUND" && IsHandingOver(relay.Command)) return null;
-        if (relay.Owners.All(relay.Strangers.Contains)) return verdict;
+        if (unknown.Code == "TASK_NOT_FOUND") return verdict;
 
-        // Just after a partition, only the owner that is asked last may have it.
-        relay.Denial = verdict;
+        // Just after a partition, a single owner or a former stand-in may have it.
+        if (!relay.IsOnItsWay && !IsHandingOver(relay.Command)) relay.Denial = verdict;
         return null;
+    }
+
+    // An owner that is only slow may still carry out a change, so none is denied before that owner has answered or is down.
+    private void DenyIfDue(Relay relay)
+    {
+        var haveAllAnswered = (relay.IsAnswered || AwaitsDownOwner(relay)) && relay.Overdue.All(call.Placement.IsDown);
+        var isLate = relay.Command.IsRead && call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay);
+        if (haveAllAnswered || isLate) Finish(relay, relay.Denial!);
     }
 
     private bool IsHandingOver(BucketCommand command) => command is WorkflowCommand asked && !call.Placement.Acts(command.Bucket)

@@ -35,6 +35,24 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
     /// <summary>The answer of most owners that it does not exist. It stands unless another owner of this round knows better.</summary>
     public Refused? Denial { get; set; }
 
+    /// <summary>True once the owner that was asked last has answered.</summary>
+    public bool IsAnswered { get; set; }
+
+    /// <summary>The owners that were asked before that one, and have not answered.</summary>
+    public SortedSet<NodeId> Overdue => field ??= [];
+
+    /// <summary>True where an owner has a part of the workflow, which therefore exists.</summary>
+    public bool IsOnItsWay { get; private set; }
+
+    public void OnAnswered(NodeId owner, Reply reply)
+    {
+        if (reply is not Refused refusal) return;
+        IsAnswered |= owner == Asked;
+        Overdue.Remove(owner);
+        IsOnItsWay |= refusal.Code == "INCOMPLETE";
+        if (IsOnItsWay) Denial = null;
+    }
+
     /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
     public Reply Complete(Reply reply)
     {

@@ -95,9 +95,6 @@ internal enum Mutant : byte
     /// <summary>A new home owner says of what it has not got yet that it is not there.</summary>
     NewOwnerKnowsNothing,
 
-    /// <summary>A new owner takes the answer of a member on another ring for its last word: what that one takes in later never reaches it.</summary>
-    NewOwnerTrustsOtherRings,
-
     /// <summary>A new home owner plans at once.</summary>
     NewOwnerPlansAtOnce,
 
@@ -673,6 +670,9 @@ internal enum Mutant : byte
 
     /// <summary>Most owners deny a workflow although another node that is up has it.</summary>
     LastOwnerIsNotAsked,
+
+    /// <summary>A new owner takes the answer of a member on another ring for its last word, and misses what that one takes in later.</summary>
+    NewOwnerTrustsOtherRings,
 }
 
 /// <summary>

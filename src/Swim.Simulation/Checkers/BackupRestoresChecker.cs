@@ -38,8 +38,9 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
+        // That may last until just before the next look.
         if (cluster.IsCut || cluster.Nodes.Any(static node => !node.HasLeft && (!node.IsUp || node.IsPaused)))
-            _lastAwayTicks = cluster.Timeline.Ticks;
+            _lastAwayTicks = cluster.Timeline.Ticks + cluster.LookEvery.Ticks;
         foreach (var run in work.Acked)
         {
             var states = cluster.Owners.Of(run.Id).Select(owner => Owners.State(owner, run.Id)).ToList();

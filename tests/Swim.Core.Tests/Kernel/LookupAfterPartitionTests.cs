@@ -12,11 +12,11 @@ public sealed class LookupAfterPartitionTests
         KernelCluster.Submission("""{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""");
     private static readonly GetCommand Get = new("default", Job.Id, TimeSpan.Zero);
 
-    [Fact]
-    public void Every_node_finds_what_only_the_last_owner_has()
+    [Theory, InlineData(0), InlineData(1), InlineData(2)]
+    public void Every_node_finds_what_only_one_owner_has(int rank)
     {
         var cluster = Started(3);
-        AcceptAlone(cluster, OwnersOf(cluster)[^1]);
+        AcceptAlone(cluster, OwnersOf(cluster)[rank]);
 
         for (var node = 1; node <= 3; node++)
         {
@@ -49,8 +49,24 @@ public sealed class LookupAfterPartitionTests
     }
 
     [Fact]
+    public void A_change_is_denied_only_when_the_silent_owner_is_down()
+    {
+        var cluster = Started(3);
+        var owners = OwnersOf(cluster);
+        cluster.IsLost = (_, to, _) => (int)to.Value == owners[^1];
+        var cancel = cluster.Begin(owners[0], new CancelCommand("default", Job.Id));
+        cluster.RunFor(3_000);
+        Assert.Null(cluster.AnswerTo(cancel));
+
+        cluster.Kill(owners[^1]);
+        cluster.RunFor(500);
+
+        Assert.Equal("NOT_FOUND", Assert.IsType<Refused>(cluster.AnswerTo(cancel)).Code);
+    }
+
+    [Fact]
     public void The_planted_bug_is_caught() => Assert.All(
-        (Action[])[Every_node_finds_what_only_the_last_owner_has, A_former_stand_in_does_not_deny_what_it_has_yet_to_hand_over],
+        (Action[])[() => Every_node_finds_what_only_one_owner_has(2), A_former_stand_in_does_not_deny_what_it_has_yet_to_hand_over],
         static test => InjectedBugs.Run(Mutant.LastOwnerIsNotAsked, () => Assert.ThrowsAny<Xunit.Sdk.XunitException>(test)));
 
     private static void AcceptAlone(KernelCluster cluster, int node)
