@@ -47,6 +47,13 @@ public sealed record MembershipSetup
     /// <summary>The members saved in an earlier life, see <see cref="PersistKnown"/>; empty at the first start.</summary>
     public IReadOnlyList<MemberRecord> Known { get; init; } = [];
 
+    /// <summary>
+    /// True if its last life left a cluster that went on. That cluster deletes without waiting for it, and would refuse old work that it
+    /// had accepted alone, so it has to join first. An ephemeral node may have left with the last copy of its data, and does not wait.
+    /// </summary>
+    internal bool HasLeft => Known.Any(member => member.Id == Id && member is { State: MemberState.Left, Meta.IsEphemeral: false })
+        && Known.Any(static member => member.State != MemberState.Left) && !InjectedBugs.Is(Mutant.LeftNodeServesAlone);
+
     /// <summary>Seals the packets it sends and opens those it gets; null: they go in plain, and sealed ones are dropped.</summary>
     public IPacketSeal? Seal { get; init; }
 

@@ -671,8 +671,11 @@ internal enum Mutant : byte
     /// <summary>Most owners deny a workflow although another node that is up has it.</summary>
     LastOwnerIsNotAsked,
 
-    /// <summary>A new owner takes the answer of a member on another ring for its last word, and misses what that one takes in later.</summary>
+    /// <summary>A new owner takes the answer of a member on another ring for its last word, and misses its later writes.</summary>
     NewOwnerTrustsOtherRings,
+
+    /// <summary>A node that has left accepts work before it has joined again.</summary>
+    LeftNodeServesAlone,
 }
 
 /// <summary>

@@ -11,6 +11,8 @@ internal static class JoinAdvice
         if (known < options.InitialMembers)
             return $"it knows {known} of {options.InitialMembers} initial members. Start the others, or check the seeds.";
         if (membership.Discovery is { } discovery && options.Seeds.Count == 0) return discovery.WhyNotJoined;
+        if (membership.HadLeft)
+            return "it has left its cluster, and no member has answered. Start one, or give it an empty directory to begin a new cluster.";
         const string Unanswered = "none of its seeds has answered. Check the seeds.";
         return options.InitialMembers is not null
             ? Unanswered

@@ -62,6 +62,9 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Null for a node that has only its seeds. Set it before <see cref="Start"/>.</summary>
     public DiscoveryLoop? Discovery { get; set; }
 
+    /// <inheritdoc cref="MembershipSetup.HasLeft"/>
+    public bool HadLeft { get; init; }
+
     /// <summary>Ends once <see cref="IsReady"/> is true.</summary>
     public Task Joined => _joined.Task;
 

@@ -18,7 +18,7 @@ internal sealed class CoreCalls(IApiNode node)
     /// <summary>Throws a refusal as the API's error. <paramref name="wait"/> is how long the command itself asks to wait.</summary>
     public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
-        if (node is NodeParts { HasJoined: false, Options.Discovery: not null } searching)
+        if (node is NodeParts { HasJoined: false } searching && (searching.Options.Discovery is not null || searching.Membership.HadLeft))
             throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY", searching.WhyNotJoined, true);
         if (!node.HasJoined)
             throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",

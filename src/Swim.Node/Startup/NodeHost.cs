@@ -221,8 +221,9 @@ public sealed class NodeHost : IAsyncDisposable
         _deployment.TellOfFileSystem();
         _watching = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
         if (_membership.Discovery is { } discovery)
-            _discovering = Faults.TryAsync("Discovery", () =>
-                discovery.RunAsync(_hadData, () => Parts.Departure.HasLeft, () => Parts.State.WhyDegraded is not null, _stopping.Token));
+            _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(
+                _hadData && !_membership.HadLeft, () => Parts.Departure.HasLeft, () => Parts.State.WhyDegraded is not null,
+                _stopping.Token));
     }
 
     private void OnDeclaredLeft(ulong epoch)
@@ -280,6 +281,7 @@ public sealed class NodeHost : IAsyncDisposable
             _disk, _counters, _metrics, _log, OnFatal)
         {
             Seeds = new SeedNames(_options.Seeds, IPAddress.Parse(_options.Bind), meta),
+            HadLeft = setup.HasLeft,
         };
         _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost)
         {

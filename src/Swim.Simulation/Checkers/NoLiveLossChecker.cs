@@ -117,10 +117,9 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         var ageMs = tombstone.Timestamp.PhysicalMs - known.All.Max(static cell => cell.Timestamp).PhysicalMs;
         if (_deleted.Contains(known.RootId)) return;
 
-        // A node of which the collector has not heard yet, or only that it has left, may have accepted the same key.
+        // A node of which the collector has not heard yet may have accepted the same key.
         var members = work.Cluster.Nodes[work.Cluster.World.IndexOf(tombstone.Node)].Replica!.Placement!;
-        var isOfStranger = known.All.Any(cell => members.Find(cell.Node) is null
-            || (members.HasLeft(cell.Node) && !work.Cluster.Nodes[work.Cluster.World.IndexOf(cell.Node)].HasLeft));
+        var isOfStranger = known.All.Any(cell => members.Find(cell.Node) is null);
         if (isOfStranger && work.Cluster.Excuses.Use(Excuse.DeletionWins, known.Id)) return;
         // A child goes with its top-level workflow, whose end begins the retention.
         if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs)

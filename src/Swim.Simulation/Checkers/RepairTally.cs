@@ -36,6 +36,9 @@ internal sealed class RepairTally
     /// <summary>Cells of writes that their receiver had seen.</summary>
     public long Known { get; private set; }
 
+    /// <summary>Writes that contexts name one by one, since their sender lacks an earlier write.</summary>
+    public long BeyondGaps { get; private set; }
+
     /// <summary>Bytes of all messages of repair but for the cells in them.</summary>
     public long BytesBesides { get; private set; }
 
@@ -58,6 +61,7 @@ internal sealed class RepairTally
                 return;
             case RepairCells cells:
                 Count(cells.Frame, receiver);
+                BeyondGaps += cells.Frame.Context?.Cloud.Count ?? 0;
                 BytesBesides += EmptyAnswer + ContextBytes(cells);
                 return;
             case RepairGroups or RepairDigests { Equal: false }:

@@ -14,6 +14,7 @@ internal sealed class SyncBytesLinearInDiffChecker : IChecker, IObserver, IWatch
     private const int SearchBytes = 2_048;
     private const int BucketBytes = 512;
     private const int CellBytes = 40;
+    private const int DotBytes = 12;
     private readonly RepairTally _tally = new();
     private Simulator? _cluster;
 
@@ -37,6 +38,7 @@ internal sealed class SyncBytesLinearInDiffChecker : IChecker, IObserver, IWatch
     {
         // An exchange that is under way when counting begins was opened before.
         var most = ((_tally.Exchanges + cluster.Nodes.Count) * ExchangeBytes) + (_tally.Named * BucketSet.Size) + ((_tally.Searches + 1) * SearchBytes) + (_tally.Buckets * BucketBytes) + ((_tally.Lacked + _tally.Known) * CellBytes);
+        most += _tally.BeyondGaps * DotBytes;
         return _tally.BytesBesides <= most
             ? null
             : $"repair sent {_tally.BytesBesides} bytes besides {_tally.Lacked + _tally.Known} cells of {_tally.Buckets} buckets in {_tally.Exchanges} exchanges; at most {most} were to be";

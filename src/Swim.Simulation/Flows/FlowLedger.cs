@@ -44,6 +44,7 @@ internal sealed class FlowLedger(Workload work) : IObserver
 {
     private readonly Dictionary<WorkflowId, FlowRun> _children = [];
     private readonly Dictionary<(WorkflowId Run, int Task, ulong Token), FlowClaim> _claims = [];
+    private readonly Dictionary<(WorkflowId Run, ulong Stamp), TimeSpan> _beginnings = [];
 
     // Two planners may give the same token.
     private readonly Dictionary<(WorkflowId Run, int Task, ulong Token, NodeId Planner), FlowClaim> _byPlanner = [];
@@ -91,12 +92,19 @@ internal sealed class FlowLedger(Workload work) : IObserver
         Writing = StateOf(work.Cluster.Nodes[node].Replica?.Find(cell.Key.Workflow));
         Status = Writing is null || cell.Key.Kind != CellKind.Status ? null
             : new(Writing, (int)cell.Key.Subkey.A, cell.Status, now.WallMs);
+        if (cell.Key.Kind is CellKind.Definition or CellKind.PhaseEntered)
+            _beginnings.TryAdd((cell.Key.Workflow, cell.Timestamp.Value), work.Cluster.Elapsed);
         if (cell.Key.Kind == CellKind.AttemptPassed) _passed = cell.Key.Subkey;
         if (Status is { IsClaim: true }) Note(Status);
         else if (Status is { KeepsChild: true } && ClaimOf(Status.State, Status.Task) is { } claim)
             _claims[(cell.Key.Workflow, Status.Task, cell.Timestamp.Value)] = claim;
         else if (Status is { Child: not null, Status.State: TaskState.Running }) Note(Status, HandlerOf(Status));
     }
+
+    /// <summary>True if the run has outlasted its timeout in true time, whatever a wrong clock has stamped.</summary>
+    public bool IsTrulyOverdue(FlowState state) =>
+        _beginnings.TryGetValue((state.Run.Id, (state.Cells.Entered?.Timestamp ?? state.Cells.Created).Value), out var begun)
+        && (work.Cluster.Elapsed - begun).TotalMilliseconds >= state.Run.Body.TimeoutMs;
 
     public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
 

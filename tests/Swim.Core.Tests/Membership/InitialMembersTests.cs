@@ -34,6 +34,23 @@ public sealed class InitialMembersTests
     }
 
     [Fact]
+    public void A_node_that_has_left_waits_for_a_member_even_without_seeds()
+    {
+        var meta = new MemberMeta("n2", "h2", 1, 0, 3, "", 1);
+        MemberRecord[] known =
+            [new(VirtualCluster.IdOf(1), 1, 1, MemberState.Left, meta), new(VirtualCluster.IdOf(2), 1, 0, MemberState.Alive, meta)];
+        _cluster.Adjust = setup => setup.Id == known[0].Id ? setup with { WasMember = true, Known = known } : setup;
+        var returned = _cluster.Start(1, epoch: 2);
+        _cluster.Run(TimeSpan.FromSeconds(30));
+        Assert.False(returned.Core.IsReady);
+
+        _cluster.Start(2, epoch: 2);
+        _cluster.Run(TimeSpan.FromSeconds(60));
+
+        Assert.True(returned.Core.IsReady);
+    }
+
+    [Fact]
     public void A_node_that_was_a_member_waits_for_nobody()
     {
         _cluster.Adjust = static setup => setup with { InitialMembers = 3, WasMember = true };

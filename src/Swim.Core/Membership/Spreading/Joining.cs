@@ -17,7 +17,7 @@ internal sealed class Joining(Roster roster, Exchange exchange, MembershipSetup 
     private TimeSpan _retry = options.SeedRetryFirst;
 
     /// <summary>True when there is nobody to wait for before serving.</summary>
-    public bool IsReadyAtOnce => setup.Bootstrap || setup.WasMember || !setup.LooksForOthers;
+    public bool IsReadyAtOnce { get; } = setup.Bootstrap || (!setup.HasLeft && (setup.WasMember || !setup.LooksForOthers));
 
     /// <summary>True when another member has answered, and as many are known as the node waits for.</summary>
     public bool HasGathered => exchange.HasJoined && roster.Table.Count >= setup.InitialMembers;

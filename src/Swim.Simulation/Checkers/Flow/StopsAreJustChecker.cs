@@ -27,7 +27,7 @@ internal sealed class StopsAreJustChecker(FlowLedger ledger) : FlowChecker(ledge
     private bool Holds(StopCause cause, FlowState state, Now now) => cause switch
     {
         StopCause.None => true,
-        StopCause.Timeout => now.WallMs >= state.DeadlineMs,
+        StopCause.Timeout => now.WallMs >= state.DeadlineMs || Ledger.IsTrulyOverdue(state),
         StopCause.Superseded => state.Parent is { } parent && parent.Cells.ChildIdOf(state.Run.Task) != state.Run.Id,
         _ when state.Parent?.Stops(state.Run.Task) == true => true,
         StopCause.NotNeeded => state.Run.Body.EndsEarly && new FlowCompletion(state).IsMet,
