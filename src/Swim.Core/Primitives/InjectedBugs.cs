@@ -676,6 +676,9 @@ internal enum Mutant : byte
 
     /// <summary>A node that has left accepts work before it has joined again.</summary>
     LeftNodeServesAlone,
+
+    /// <summary>The success of a retry that this planner has not seen counts as a second effect.</summary>
+    UnknownRetryHasNewKey,
 }
 
 /// <summary>

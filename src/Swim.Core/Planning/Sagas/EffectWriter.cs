@@ -54,7 +54,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var task = cells.Definition!.Tasks[attempt.Task];
         if (task.Compensation?.Group!.IfUnknown != IfUnknown.Run || InjectedBugs.Is(Mutant.LateEffectCountsAsUndone)) return true;
         if (cells.Effects is not { } book) return cells.Root is not null;
-        var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
+        if (EffectOf(cells, attempt) is not { } id) return false;
         var claim = KnownClaimOf(cells, attempt);
         if (claim.End != ClaimEnd.Ended && MayUndoAgain(task, book.Find(id))) Write(cells.Root!, id, claim with { End = ClaimEnd.Ended });
         return true;
@@ -139,7 +139,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         if (cells.Effects is not { } book) return cells.Root is not null;
         if (InjectedBugs.Is(Mutant.LateSuccessNotRecorded) && cells.Run![task.Index] is not (TaskState.Claimed or TaskState.Running))
             return true;
-        var id = new EffectId(cells.SagaId, KeyOf(cells, attempt));
+        if (EffectOf(cells, attempt) is not { } id) return false;
         if (book.Find(id)?.IsDone == true) return true;
         var claim = KnownClaimOf(cells, attempt);
         var json = ReturnedWorkflow.IsIn(output) ? Null : output;
@@ -147,6 +147,19 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;
         Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = kept, End = ClaimEnd.Untracked });
         return true;
+    }
+
+    // A worker can report an attempt that a retry beyond a partition has begun. Under a wrong key its effect would be undone twice, so
+    // this is null while that retry may still arrive. One that was lost with its disk is taken to have kept the key, as retries do.
+    private EffectId? EffectOf(WorkflowCells cells, AttemptId attempt)
+    {
+        if (cells.Effects!.ClaimOf(attempt) is not null || InjectedBugs.Is(Mutant.UnknownRetryHasNewKey))
+            return new EffectId(cells.SagaId, KeyOf(cells, attempt));
+        var known = cells.StatusOf(attempt.Task)?.Generation ?? 0;
+        var lacksKey = Generations.LacksKey(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
+        if ((lacksKey || known < attempt.Generation) && call.Placement.OtherHolders.Any(call.Placement.IsDown)) return null;
+        var generation = lacksKey ? Generations.LastRetry(cells, attempt.Task, attempt.Generation) : attempt.Generation;
+        return new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, generation));
     }
 
     // The undo needs the output even where the workflow has used up its share, so only the memory of the node counts.
