@@ -22,6 +22,7 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     private readonly HashSet<int> _setBack = [];
     private readonly HashSet<WorkflowId> _deleted = [];
     private readonly Dictionary<WorkflowId, HlcTimestamp> _replacedAt = [];
+    private readonly HashSet<(WorkflowId Workflow, NodeId Node)> _repeats = [];
     private Owners? _owners;
     private string? _violation;
 
@@ -66,6 +67,9 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind == CellKind.Definition && _collected.Contains(cell.Key.Workflow)) _replacedAt[cell.Key.Workflow] = cell.Timestamp;
+        if (cell.Key.Kind == CellKind.Definition && _lives.ContainsKey(cell.Key.Workflow)
+            && _lives[cell.Key.Workflow].Known.Find(cell.Key.Workflow)?.Run?.Outcome.IsTerminal() == true)
+            _repeats.Add((cell.Key.Workflow, cell.Node));
         if (cell.Key.Kind != CellKind.Tombstone) return;
 
         if (Owners.Cells(work.Cluster.Nodes[node], cell.Key.Workflow) is { } cells) Note(node, cells);
@@ -122,10 +126,14 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
         var isOfStranger = known.All.Any(cell => members.Find(cell.Node) is null);
         if (isOfStranger && work.Cluster.Excuses.Use(Excuse.DeletionWins, known.Id)) return;
         // A child goes with its top-level workflow, whose end begins the retention.
-        if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs)
+        if (known.Lineage is null && ageMs < forgetting.Retention.TotalMilliseconds - SkewMs && !IsOnlyRepeated(known))
             _violation ??= $"{known.Id} was collected {ageMs} ms after somebody wrote in it";
         if (known.Run?.Outcome.IsTerminal() != true) _violation ??= $"{known.Id} was collected while it was open";
     }
+
+    // A stand-in that lacks an ended workflow may accept its key again just as an owner lets it expire.
+    private bool IsOnlyRepeated(WorkflowCells known) => _repeats.Contains((known.Id, known.All.MaxBy(static cell => cell.Timestamp)!.Node))
+        && work.Cluster.Excuses.Use(Excuse.DeletionWins, known.Id);
 
     // Whatever a client was promised is held by somebody, in memory or on the disk of a node that is down, unless it was collected.
     private string? FindLost(Simulator cluster)
