@@ -23,6 +23,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     private readonly Dictionary<(WorkflowId Workflow, Dot Dot), long> _writtenTicks = [];
     private long _lookTicks;
     private bool _hasTwoClusters;
+    private bool _keepsUnreadable;
     private Owners? _owners;
     private string? _violation;
 
@@ -53,6 +54,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     {
         _owners ??= cluster.Owners;
         _hasTwoClusters = cluster.Faults.Exists(static fault => fault is SeedsFault);
+        _keepsUnreadable = cluster.Nodes.Count == 1 && cluster.Faults.Exists(static fault => fault is RotFault);
         _lookTicks = cluster.Timeline.Ticks;
         foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable)) Look(node, cluster.Timeline.Ticks, cluster.Excuses);
     }
@@ -64,7 +66,8 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
         {
             foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
                 _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks, replica.Placement));
-            foreach (var workflow in bucket.Workflows)
+            // Checkers see into a damaged pack, which a replay has to leave in the index. The node itself only has what it can load.
+            foreach (var workflow in (_keepsUnreadable ? replica.FindInMemory(bucket.Number)! : bucket).Workflows)
             {
                 if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
                 // A key that has become free may be used again, and another cluster may have used it before the two joined.
