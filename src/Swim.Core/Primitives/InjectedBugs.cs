@@ -679,6 +679,9 @@ internal enum Mutant : byte
 
     /// <summary>The success of a retry that this planner has not seen counts as a second effect.</summary>
     UnknownRetryHasNewKey,
+
+    /// <summary>The last page of a repair marks the cells as seen that an earlier page has refused.</summary>
+    RefusedPageCountsAsSeen,
 }
 
 /// <summary>

@@ -452,7 +452,7 @@ internal sealed class Replicator
         var isCopy = InitialSync.IsUnderWay(cells.Frame.Bucket) || !_call.Placement.Holds(from, cells.Frame.Bucket);
         if (isCopy && cells is { Last: true, Frame.Context: { } seen }) Collector.OnCopied(cells.Frame.Bucket, cells.Floor, seen);
         Collector.OnFloorOffered(cells.Frame.Bucket, cells.Floor);
-        Repairer.OnCells(from, cells);
+        Repairer.OnCells(from, cells, Intake.HasLeftOut);
         _writer.CheckRollback(from);
         PassOn();
         if (!cells.Last || cells.Frame.Context is not { } theirs || _store.Find(cells.Frame.Bucket) is not { } bucket) return;

@@ -7,10 +7,12 @@ using Swim.Core.Replication.Push;
 namespace Swim.Simulation.Checkers;
 
 /// <summary>No node sends or acknowledges a write before the record that holds it is on its disk.</summary>
-internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
+internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatcher
 {
     private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
     private readonly Dictionary<(int Node, int Bucket), DotContext> _learned = [];
+    private readonly HashSet<(int Node, int Bucket, Dot Dot)> _passedOver = [];
+    private bool _hasWrongClocks;
     private string? _violation;
 
     /// <inheritdoc/>
@@ -21,6 +23,9 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
 
     /// <inheritdoc/>
     public string? FindViolation(Simulator cluster) => _violation;
+
+    /// <inheritdoc/>
+    public void Look(Simulator cluster) => _hasWrongClocks = cluster.Skew > cluster.World.Forgetting.Grace;
 
     /// <inheritdoc/>
     public void OnRecovered(int node, long position) => _undurable[node] = new Queue<List<DeltaFrame>>();
@@ -38,8 +43,14 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver
             frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell))] }));
         foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
 
-        bool IsKnown(int bucket, Cell cell) =>
-            cell.Key.Kind == CellKind.Tombstone && _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true;
+        // Where clocks differ by more than the grace, a push can be passed over as an earlier use of its key, and repair stores it later.
+        foreach (var push in frames.Where(frame => _hasWrongClocks && frame is { Writer: not 0, Cells.Count: 0 }))
+        {
+            for (var seq = push.SeqFrom; seq <= push.SeqTo; seq++) _passedOver.Add((node, push.Bucket, new Dot(push.Writer, seq)));
+        }
+
+        bool IsKnown(int bucket, Cell cell) => _passedOver.Contains((node, bucket, cell.Dot))
+            || (cell.Key.Kind == CellKind.Tombstone && _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true);
     }
 
     /// <inheritdoc/>

@@ -20,10 +20,14 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
     /// <summary>Workflows refused so far; one that is offered again counts again.</summary>
     public long RefusedCount { get; private set; }
 
+    /// <summary>True where cells of the last frame were left out that must not count as seen.</summary>
+    public bool HasLeftOut { get; private set; }
+
     /// <summary>The part of a frame that may be merged. Its cells were checked and ascend by key.</summary>
     /// <remarks><paramref name="theirs"/> is the sender's context, also where it must not be learned yet.</remarks>
     public DeltaFrame Pass(NodeId from, DeltaFrame frame, DotContext? theirs)
     {
+        HasLeftOut = false;
         if (store.Find(frame.Bucket) is not { } bucket) return frame;
         if (!InjectedBugs.Is(Mutant.EarlierUseMergesIn)) frame = _earlierUses.Separate(from, bucket, frame, theirs);
         if (!IsAboutDeletion(bucket, frame)) return frame;
@@ -31,6 +35,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
+        HasLeftOut = !pass.IsWhole;
         if (!pass.IsWhole) return new DeltaFrame(frame.Bucket, 0, 0, 0, pass.Passed, null);
         return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
     }

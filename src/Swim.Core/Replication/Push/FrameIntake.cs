@@ -43,6 +43,9 @@ internal sealed class FrameIntake(
     /// <summary>True when the frame merged last told something new: a cell, or that a write is overwritten.</summary>
     public bool WasNews { get; private set; }
 
+    /// <inheritdoc cref="LowWaterMarkCheck.HasLeftOut"/>
+    public bool HasLeftOut => _guard.HasLeftOut;
+
     /// <summary>How far the frame merged last knew a writer whose entry was not learned: this node holds all that its sender does of it.</summary>
     public ulong SkippedUpTo(ulong writer) => _writers.SkippedUpTo(writer);
 

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -34,6 +35,9 @@ internal sealed class BucketRepair(int bucket)
 
     /// <summary>True where a page had cells that its sender's context has not seen.</summary>
     public bool IsFromPartialCopy { get; set; }
+
+    /// <summary>True where cells of an earlier page were refused, so that the sender's context says more than is here.</summary>
+    public bool HasLeftOut { get; set; }
 
     /// <summary>What the last page had of workflows that are new here.</summary>
     public int NewBytes { get; set; }
@@ -83,11 +87,16 @@ internal sealed class BucketRepair(int bucket)
     public DotContext? LearnedAtEnd(DotContext theirs)
     {
         if (StreamContext is null) return theirs;
+        if (HasLeftOut && !InjectedBugs.Is(Mutant.RefusedPageCountsAsSeen)) return null;
         return theirs.Covers(StreamContext) ? StreamContext : null;
     }
 
     /// <summary>Begins at the first page again.</summary>
-    public void Rewind() => (After, StreamContext, Detours) = (null, null, null);
+    public void Rewind()
+    {
+        (After, StreamContext, Detours) = (null, null, null);
+        HasLeftOut = false;
+    }
 
     /// <summary>Goes back by the page that has just come.</summary>
     public void TurnBack() => After = _beforeLast;
@@ -97,6 +106,7 @@ internal sealed class BucketRepair(int bucket)
     {
         (After, StreamContext, IsWhole) = (broken.After, broken.StreamContext, broken.IsWhole);
         (_beforeLast, Detours, IsCopy) = (broken._beforeLast, broken.Detours, broken.IsCopy);
+        HasLeftOut = broken.HasLeftOut;
     }
 
     /// <summary>Begins to decode; false when the other side began anew too often.</summary>

@@ -175,12 +175,13 @@ internal sealed class Repairer(
     }
 
     /// <summary>Cells were merged by the caller, with the context that <see cref="Settle"/> left of them; goes on.</summary>
-    public void OnCells(NodeId from, RepairCells cells)
+    public void OnCells(NodeId from, RepairCells cells, bool hasLeftOut)
     {
         if (cells.Frame.Context is not { } theirs) return;
         if (cells is { Request: 0, Last: true } && NoteIfEqual(from, cells, theirs)) Skip(from, cells.Frame.Bucket);
         if (Under(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
         var exchange = Progress(from, repair);
+        repair.HasLeftOut |= hasLeftOut;
         repair.IsCopy ??= store.Find(repair.Bucket)?.HasSealed != true;
         exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), copiedBytes: repair.IsCopy == true ? repair.NewBytes : 0);
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
