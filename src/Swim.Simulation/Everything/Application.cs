@@ -117,7 +117,8 @@ internal sealed class Application(Workload work, Transcript transcript)
         _caller.Repeat(3 * Second, () =>
         {
             if (Cluster.IsHealed && Cluster.Stepped < wait) _caller.Ask(new CancelCommand(Caller.Namespace, submit.Id));
-            return transcript.Find(submit.Id)?.HasEnded != true;
+            // An end that a wrong clock has caused is refused by the other owners, and so can be lost with one disk.
+            return transcript.Find(submit.Id)?.HasEnded != true || Cluster.Skew >= wait;
         });
     }
 
