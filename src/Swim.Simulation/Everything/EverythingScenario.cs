@@ -49,6 +49,7 @@ internal static class EverythingScenario
         work.HasOtherClients = true;
         var transcript = new Transcript(work.Cluster);
         work.Cluster.World.Observers.Add(transcript);
+        work.Cluster.OnFault += transcript.OnFault;
         var operators = new Operators(recipe, work, transcript);
         operators.Start();
         for (var key = 0; recipe.Has(Feature.Keys) && key < Keys; key++)

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Simulation.Faults;
 using Swim.Simulation.Workers;
 using Swim.Simulation.Workloads;
 
@@ -36,6 +37,14 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     /// <summary>When a disk was last lost or damaged, in true time; zero for never.</summary>
     public long LastDiskLossMs { get; private set; }
+
+    /// <summary>When two clusters were told to join; zero where there was only one. Until then each denies the other's work.</summary>
+    public TimeSpan JoinedAt { get; private set; }
+
+    public void OnFault(Fault fault)
+    {
+        if (fault is SeedsFault) JoinedAt = cluster.Elapsed;
+    }
 
     public void Expect(WorkflowId id, ExpectedRun document) => _documents[id] = document;
 

@@ -33,7 +33,8 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     {
         var isDeleted = job.MissingSince is not null && transcript.WasAsked<DeleteCommand>(job);
         var steps = transcript.Skew + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
-        if (!isDeleted && (job.CollectedSince ?? job.MissingSince) is { } gone
+        var missingSince = job.MissingSince < transcript.JoinedAt ? transcript.JoinedAt : job.MissingSince;
+        if (!isDeleted && (job.CollectedSince ?? missingSince) is { } gone
             && gone - job.Submitted + steps < cluster.World.Forgetting.Retention)
             return $"is not found since {gone.TotalSeconds:0.0} s";
 
