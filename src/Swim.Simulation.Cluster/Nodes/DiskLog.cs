@@ -176,7 +176,7 @@ internal sealed class DiskLog
     private CheckpointStep? WriteAll()
     {
         _log.Flush();
-        return _piece is null ? null : _log.Write(_piece);
+        return _piece is null || _isFull ? null : _log.Write(_piece);
     }
 
     private void GoOn(CheckpointStep? step)

@@ -15,7 +15,9 @@ namespace Swim.Simulation.Checkers;
 internal sealed class BackupRestoresChecker(Workload work, BackupClient client) : IChecker, IObserver, IWatcher
 {
     private static readonly TimeSpan Paused = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(120);
+
+    // A task that was lost twice may wait ten minutes for its trial.
+    private static readonly TimeSpan Within = TimeSpan.FromMinutes(12);
 
     private readonly Dictionary<(WorkflowId Workflow, int Task), long> _succeededTicks = [];
     private readonly HashSet<WorkflowId> _deleted = [];

@@ -38,7 +38,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        foreach (var node in cluster.UpNodes)
+        // What is not on a disk yet may be gone after a crash, and nobody else has seen it.
+        foreach (var node in cluster.UpNodes.Where(DiskLosses.Of(cluster).IsDurable))
         {
             foreach (var bucket in node.Replica!.Held)
             {

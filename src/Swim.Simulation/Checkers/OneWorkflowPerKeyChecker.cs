@@ -40,6 +40,8 @@ internal sealed class OneWorkflowPerKeyChecker(Workload work) : IChecker
                 if (holder != agreed) return $"{rivals.Key} belongs to {agreed} or to {holder}, as n{owner.Index} has it";
                 var isOpen = id != holder && !run.Outcome.IsTerminal();
                 if (isOpen) return $"{id} has lost {rivals.Key} and still runs on n{owner.Index}";
+                // The workflow to which it has lost the key may have expired since.
+                if (work.Submissions.Any(other => other.Key == rivals.Key && other.IsGone)) continue;
                 if (id == holder && run.Outcome == WorkflowState.Cancelled && !rivals.Any(its => its.Id == id && its.CancelAsked))
                     return $"{id} has {rivals.Key} and was cancelled on n{owner.Index}";
             }
