@@ -3,6 +3,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Replication.Push;
+using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Checkers;
 
@@ -12,7 +13,7 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
     private readonly Dictionary<(int Node, int Bucket), DotContext> _learned = [];
     private readonly HashSet<(int Node, int Bucket, Dot Dot)> _passedOver = [];
-    private bool _hasWrongClocks;
+    private bool _mixesUses;
     private string? _violation;
 
     /// <inheritdoc/>
@@ -25,7 +26,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void Look(Simulator cluster) => _hasWrongClocks = cluster.Skew > cluster.World.Forgetting.Grace;
+    public void Look(Simulator cluster) =>
+        _mixesUses = cluster.Skew > cluster.World.Forgetting.Grace || cluster.Faults.Exists(static fault => fault is RestoreFault);
 
     /// <inheritdoc/>
     public void OnRecovered(int node, long position) => _undurable[node] = new Queue<List<DeltaFrame>>();
@@ -43,8 +45,8 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
             frame with { Cells = [.. frame.Cells.Where(cell => !IsKnown(frame.Bucket, cell))] }));
         foreach (var frame in frames.Where(static frame => frame.Context is not null)) _learned[(node, frame.Bucket)] = frame.Context!;
 
-        // Where clocks differ by more than the grace, a push can be passed over as an earlier use of its key, and repair stores it later.
-        foreach (var push in frames.Where(frame => _hasWrongClocks && frame is { Writer: not 0, Cells.Count: 0 }))
+        // With a very wrong clock or an old disk, a push can lose against another use of its key, and repair stores it later.
+        foreach (var push in frames.Where(frame => _mixesUses && frame is { Writer: not 0, Cells.Count: 0 }))
         {
             for (var seq = push.SeqFrom; seq <= push.SeqTo; seq++) _passedOver.Add((node, push.Bucket, new Dot(push.Writer, seq)));
         }
