@@ -51,8 +51,9 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
             for (var seq = push.SeqFrom; seq <= push.SeqTo; seq++) _passedOver.Add((node, push.Bucket, new Dot(push.Writer, seq)));
         }
 
-        bool IsKnown(int bucket, Cell cell) => _passedOver.Contains((node, bucket, cell.Dot))
-            || (cell.Key.Kind == CellKind.Tombstone && _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true);
+        bool IsKnown(int bucket, Cell cell) => cell.Key.Kind == CellKind.Tombstone
+            ? _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true
+            : _passedOver.Contains((node, bucket, cell.Dot));
     }
 
     /// <inheritdoc/>
