@@ -68,8 +68,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IObserver, IW
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind == CellKind.Definition && _collected.Contains(cell.Key.Workflow)) _replacedAt[cell.Key.Workflow] = cell.Timestamp;
-        if (cell.Key.Kind == CellKind.Definition && _lives.ContainsKey(cell.Key.Workflow)
-            && _lives[cell.Key.Workflow].Known.Find(cell.Key.Workflow)?.Run?.Outcome.IsTerminal() == true)
+        if (cell.Key.Kind == CellKind.Definition && _lives.TryGetValue(cell.Key.Workflow, out var life)
+            && life.Known.Find(cell.Key.Workflow)?.Run?.Outcome.IsTerminal() == true)
             _repeats.Add((cell.Key.Workflow, cell.Node));
         if (cell.Key.Kind != CellKind.Tombstone) return;
 
