@@ -1,5 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -10,6 +11,7 @@ namespace Swim.Simulation.Checkers;
 /// </summary>
 internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IObserver
 {
+    private readonly HashSet<WorkflowId> _ackedBySoleMember = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -19,7 +21,7 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     public bool IsEventual => false;
 
     /// <inheritdoc/>
-    public string? FindViolation(Simulator cluster) => _violation ?? (work.Acked.FirstOrDefault(static submission => submission.WasAckedEarly) is { } early
+    public string? FindViolation(Simulator cluster) => _violation ?? (work.Acked.FirstOrDefault(WasEarly) is { } early
         ? $"{early.Id} was acked {early.Acked} while one node had it"
         : null);
 
@@ -28,9 +30,14 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     {
         // What was deleted is answered from its tombstone, which the owners get and drop one by one.
         if (message is ForwardAnswer { Reply: Submitted answer } && MayBeDeleted(answer)) return;
+        if (message is ForwardAnswer { Reply: Submitted sole } && work.Cluster.Nodes[from].Replica?.Placement?.Map.Members.Length == 1)
+            _ackedBySoleMember.Add(sole.Id);
         if (_violation is null && message is ForwardAnswer { Reply: Submitted { Acked: >= AckLevel.K } submitted } && !work.HaveTwo(submitted.Id, from))
             _violation = $"n{from} told n{to} that {submitted.Id} was acked {submitted.Acked} while one node had it, at {work.Cluster.Elapsed}";
     }
+
+    // Such an answer was judged when it was sent. A second member may have come before the client has heard it.
+    private bool WasEarly(Submission submission) => submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id);
 
     private bool MayBeDeleted(Submitted answer) => work.Find(answer.Id) is null
         ? answer.Existing
