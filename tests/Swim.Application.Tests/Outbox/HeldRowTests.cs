@@ -63,9 +63,7 @@ public sealed class HeldRowTests(Databases databases)
     {
         var connection = await databases.NewAsync(Databases.Sqlite);
         var port = 0;
-        // At an address of its own, no other test takes its port while it is down.
-        await using var cluster = await TestCluster.StartAsync(
-            2, (index, options) => index == 1 ? options with { Bind = "127.0.52.6", GrpcPort = port } : options);
+        await using var cluster = await TestCluster.StartAsync(2, (_, options) => options with { GrpcPort = port });
         port = cluster[1].GrpcPort;
         await using var app = await TestApp.WorkerAsync(swim => Shops.Add(swim, connection), cluster.Address(0));
         await using var db = ShopDb.Open(connection);
