@@ -47,12 +47,9 @@ sweep --seeds "$(seeds 1 20)" --nodes 100
 sweep --scenario worker-moves --seeds "$(seeds 1 20)" --nodes 5
 sweep --scenario steal,priorities,preempt,limits,scheduling --seeds "$(seeds 1 4)" --nodes 6
 sweep --scenario flow,retry,returned,schedules --seeds "$(seeds 11 14)" --nodes 4
-sweep --scenario liar --seeds "$(seeds 2 8)" --nodes 4
+sweep --scenario liar --seeds "$(seeds 1 8)" --nodes 4
 sweep --scenario sealed-rot --seeds "$(seeds 1 3)" --nodes 5
 sweep --scenario centre-lost --seeds "$(seeds 3 8)" --nodes 6
 sweep --scenario slow --seeds "$(seeds 1 12)" --nodes 5
 sweep --scenario pods-deleted,pods-split --seeds "$(seeds 1 4)" --nodes 3
 sweep --scenario steal --seeds "$(seeds 3 4)" --nodes 100
-
-# This seed shows an open fault, which blocks a release: after a member has lied, two owners keep different cells of a child.
-if [[ $MODE == --all-seeds ]]; then sweep --scenario liar --seed 1 --nodes 4; fi
