@@ -21,7 +21,10 @@ internal sealed class ScheduleServer(
         var schedule = ScheduleState.Of(call, store, command.Id);
         if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);
         var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None);
-        return command.IsRead ? shown : waits.Add(waits.For(asker, store.Find(command.Id)!) with { Done = shown });
+        if (command.IsRead) return shown;
+        return store.Find(command.Id) is { Submission: not null } cells
+            ? waits.Add(waits.For(asker, cells) with { Done = shown })
+            : new Refused(RefusalReason.FailedPrecondition, "IMPOSSIBLE_STATE", "The schedule's data is damaged. Use another name.");
     }
 
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>

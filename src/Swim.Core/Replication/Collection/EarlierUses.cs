@@ -85,9 +85,10 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     private static bool IsRestamped(Bucket bucket, Cell cell) =>
         bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.Dot == cell.Dot;
 
+    // A stamp from before the first writer ID is false. No use of a key was deleted there, so its sender would never give way.
     private WorkflowCells? LaterUse(Bucket bucket, WorkflowId id, HlcTimestamp written) =>
         id.Content != ScheduleCommand.Content && bucket.Find(id) is { Submission: not null, Root: { Submission.Key.Length: > 0 } root }
-        && IsGraceAfter(root.Created, written)
+        && IsGraceAfter(root.Created, written) && written >= WriterId.TimeOf(0)
             ? root
             : null;
 
