@@ -52,7 +52,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     {
         if (!_relays.TryGetValue(answer.Request, out var relay)) return;
         relay.OnAnswered(from, answer.Reply);
-        if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
+        if (MayBeOutdated(relay, answer.Reply)) relay.AwaitOverdue((Refused)answer.Reply);
+        else if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
         else if (CountUnknown(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
         else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
         else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
@@ -74,6 +75,11 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected }
         or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
+
+    // The key may have been used again, which an owner that was asked earlier would be the first to know.
+    private bool MayBeOutdated(Relay relay, Reply reply) =>
+        relay.IsOfClient && reply is Refused { Code: WorkflowFinder.Collected } && !relay.Overdue.All(call.Placement.IsDown)
+        && !InjectedBugs.Is(Mutant.OldTombstoneAnswersFirst);
 
     private Refused? WhyNot(BucketCommand command, int level)
     {
@@ -158,7 +164,7 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private Refused? CountUnknown(Relay relay, NodeId from, Reply reply)
     {
-        if (reply is not Refused { Reason: RefusalReason.NotFound } unknown) return null;
+        if (reply is not Refused { Reason: RefusalReason.NotFound } unknown || relay.Denial?.Code == WorkflowFinder.Collected) return null;
         relay.Strangers.Add(from);
         var verdict = absence.Judge(relay, unknown);
         if (verdict != unknown || !relay.IsOfClient || InjectedBugs.Is(Mutant.LastOwnerIsNotAsked)) return verdict;

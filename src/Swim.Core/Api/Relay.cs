@@ -53,6 +53,13 @@ internal sealed record Relay(long Request, BucketCommand Command, Action<Reply> 
         if (IsOnItsWay) Denial = null;
     }
 
+    /// <summary>Asks no further owner. The refusal stands unless one that has yet to answer knows better.</summary>
+    public void AwaitOverdue(Refused refusal)
+    {
+        Denial = refusal;
+        Next = Owners.Length;
+    }
+
     /// <summary>The owner's reply, with the tasks that it left out since they have not changed.</summary>
     public Reply Complete(Reply reply)
     {

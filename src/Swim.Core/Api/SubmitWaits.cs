@@ -83,7 +83,9 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         var isCollected = !wait.IsDeletion && store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
         if (level < wait.Level && call.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;
-        var isHere = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
+        // Owners also become equal when this one quarantines the workflow, and then none of them has it.
+        var isHere = isCollected || wait.IsDeletion || store.Find(wait.Id) is not null
+            || (level == AckLevel.All && InjectedBugs.Is(Mutant.QuarantinedWriteIsAcked));
         Reply(wait, isHere ? wait.AnswerAt(level) : OwnerRefusals.NotOwner);
         return true;
     }

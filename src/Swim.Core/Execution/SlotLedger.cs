@@ -19,6 +19,7 @@ public sealed class SlotLedger(int slots)
     private readonly SortedList<NodeId, Account> _accounts = [];
     private readonly Turns _turns = new();
     private NodeId _lastServed;
+    private bool _hasWrittenOff;
 
     /// <summary>True while nothing is granted and everything is recalled.</summary>
     public bool IsClosed { get; private set; }
@@ -78,7 +79,11 @@ public sealed class SlotLedger(int slots)
     /// Grants free slots to the planners whose tasks come first, then in turn to those that would like one in reserve. Gives what to tell
     /// whom, without the executor's epoch.
     /// </summary>
-    public IEnumerable<(NodeId Planner, CreditGrant Grant)> Grant(int running) => GrantOf(slots - running);
+    public IEnumerable<(NodeId Planner, CreditGrant Grant)> Grant(int running)
+    {
+        if (_hasWrittenOff && !InjectedBugs.Is(Mutant.TakenSlotStaysPromised)) Withdraw(running + Outstanding - slots);
+        return GrantOf(slots - running);
+    }
 
     /// <summary>The same where slots come and go: so many are <paramref name="idle"/> now.</summary>
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> GrantOf(int idle)
@@ -106,8 +111,22 @@ public sealed class SlotLedger(int slots)
     {
         foreach (var account in _accounts.Values)
         {
-            if (account.Silent > 0 && account.Silent++ >= SilentMax) account.WriteOff();
             account.IsAskedAnew = true;
+            if (account.Silent == 0 || account.Silent++ < SilentMax) continue;
+            _hasWrittenOff = true;
+            account.WriteOff();
+        }
+    }
+
+    // A task that came with a lost credit has taken a slot that was promised anew. Whoever holds that promise would claim in vain.
+    private void Withdraw(long excess)
+    {
+        for (; excess > 0; excess--)
+        {
+            var holders = _accounts.Values.Where(static account => account.Outstanding > 0);
+            if (holders.MaxBy(static account => account.Surplus) is not { } holder) return;
+            holder.Granted--;
+            holder.IsWithdrawn = true;
         }
     }
 
@@ -119,7 +138,8 @@ public sealed class SlotLedger(int slots)
         var common = Preemptibles.Load with { Waiting = InjectedBugs.Is(Mutant.BidsIgnored) ? null : waiting };
         foreach (var (planner, account) in _accounts)
         {
-            var isRecalled = recall && account.CanSpare;
+            var isRecalled = (recall && account.CanSpare) || account.IsWithdrawn;
+            account.IsWithdrawn = false;
             var load = common with { Spare = (int)Math.Clamp(spare - account.Surplus, 0, slots) };
             if (!account.IsDirty && !isRecalled && !account.WaitsToHear(load)) continue;
             (account.IsDirty, account.Told) = (false, load);
@@ -190,6 +210,7 @@ public sealed class SlotLedger(int slots)
         public long Used { get; set; }
         public long Returned { get; set; }
         public bool IsDirty { get; set; }
+        public bool IsWithdrawn { get; set; }
         public bool IsAskedAnew { get; set; } = true;
         public long Outstanding => Granted - Used - Returned;
         public long Surplus => Math.Max(0, Outstanding - Demand);

@@ -682,6 +682,15 @@ internal enum Mutant : byte
 
     /// <summary>The last page of a repair marks the cells as seen that an earlier page has refused.</summary>
     RefusedPageCountsAsSeen,
+
+    /// <summary>A write is acknowledged as stored everywhere after its workflow was quarantined.</summary>
+    QuarantinedWriteIsAcked,
+
+    /// <summary>An owner's old tombstone answers for a key's new workflow, while the answer of an owner that has it is on its way.</summary>
+    OldTombstoneAnswersFirst,
+
+    /// <summary>A slot stays promised although a task with a lost credit has taken it.</summary>
+    TakenSlotStaysPromised,
 }
 
 /// <summary>

@@ -86,6 +86,8 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         if (!Cluster.IsHealed) return true;
         foreach (var job in transcript.Jobs.Where(static job => job is { View.Facts.IsPaused: true, MissingSince: null }))
             _caller.Ask(new PauseCommand(Caller.Namespace, job.Id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
+        foreach (var id in work.Submissions.Select(static one => one.Id).Distinct().Where(IsPausedUnwatched))
+            _caller.Ask(new PauseCommand(Caller.Namespace, id, IsPaused: false) { RequestId = $"resume-{_requests++}" });
         // A breaker lets a task that always fails wait for minutes between its attempts.
         foreach (var job in transcript.Jobs.Where(static job => job is { View.Name: "bad-input", HasEnded: false, MissingSince: null }))
         {
@@ -102,6 +104,11 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
         else if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
+
+    // No client follows a workflow whose submission was never answered, but a list shows it.
+    private bool IsPausedUnwatched(WorkflowId id) =>
+        Cluster.Elapsed - Cluster.HealedAt > Patience && !transcript.Jobs.Any(job => job.Id == id && job.View is not null)
+        && Cluster.UpNodes.Any(node => node.Replica!.Find(id)?.IsPaused == true);
 
     // Its farewell was lost, so the others list it as dead.
     private bool HasLeftUnheard(SimNode node) =>

@@ -36,6 +36,23 @@ public sealed class SlotLedgerTests
     }
 
     [Fact]
+    public void A_promise_is_withdrawn_when_a_task_with_a_lost_credit_takes_its_slot()
+    {
+        Say(A, demand: 0, reserve: 4);
+        Grant();
+        Say(A, demand: 0, reserve: 0);
+        Say(B, demand: 1, reserve: 3);
+        Grant();
+        for (var tick = 0; tick < SlotLedger.SilentMax; tick++) _ledger.RecallAgain();
+        Assert.Equal([(B, 4L, false)], Grant());
+
+        _ledger.OnDispatch(A, plannerEpoch: 1, used: 1);
+
+        Assert.Equal([(B, 3L, true)], Grant(running: 1));
+        Assert.Equal(3, _ledger.Outstanding);
+    }
+
+    [Fact]
     public void Who_keeps_what_it_was_asked_for_is_asked_again_by_the_timer_only()
     {
         Say(A, demand: 0, reserve: 4);

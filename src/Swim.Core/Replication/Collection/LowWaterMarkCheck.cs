@@ -29,13 +29,15 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
     {
         HasLeftOut = false;
         if (store.Find(frame.Bucket) is not { } bucket) return frame;
+        var offered = frame.Cells.Count;
         if (!InjectedBugs.Is(Mutant.EarlierUseMergesIn)) frame = _earlierUses.Separate(from, bucket, frame, theirs);
+        HasLeftOut = frame.Cells.Count < offered && !hasCopiedFrom(from);
         if (!IsAboutDeletion(bucket, frame)) return frame;
         DropOutlivedTombstones(bucket, frame);
         var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
         Answer(from, bucket, pass);
-        HasLeftOut = !pass.IsWhole;
+        HasLeftOut |= !pass.IsWhole;
         if (!pass.IsWhole) return new DeltaFrame(frame.Bucket, 0, 0, 0, pass.Passed, null);
         return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
     }
