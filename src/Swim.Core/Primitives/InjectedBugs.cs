@@ -691,6 +691,12 @@ internal enum Mutant : byte
 
     /// <summary>A slot stays promised although a task with a lost credit has taken it.</summary>
     TakenSlotStaysPromised,
+
+    /// <summary>A tick awaits the end of each run that it cancels before it cancels the next.</summary>
+    RunsAreCancelledSingly,
+
+    /// <summary>An owner keeps a child that is much older than its root, although the others pass over it.</summary>
+    EarlierChildStays,
 }
 
 /// <summary>

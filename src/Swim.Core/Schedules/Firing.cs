@@ -27,6 +27,7 @@ internal sealed class Firing(
     private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
     private long _version = schedule.Cells.Version;
     private WorkflowId _last = schedule.Progress.Run;
+    private WorkflowId? _cancelled;
 
     /// <summary>False for a tool that needs a worker and has none.</summary>
     public required Predicate<string> IsServed { get; init; }
@@ -67,6 +68,7 @@ internal sealed class Firing(
     private void LookAtNext()
     {
         if (_earlier.TryDequeue(out var run)) LookAt(run);
+        else if (_cancelled is { } cancelled) WaitFor(cancelled);
         else Submit();
     }
 
@@ -125,7 +127,15 @@ internal sealed class Firing(
         if (!IsTriggered(open)) _last = open;
         if (isInLine || _overlap == OverlapPolicy.Queue) WaitFor(open);
         else if (_overlap == OverlapPolicy.Skip) Finish(null);
-        else ask(new CancelCommand(_namespace, open), _ => WaitFor(open));
+        else ask(new CancelCommand(_namespace, open), _ => OnCancelled(open));
+    }
+
+    // All open runs are cancelled before any is awaited. Otherwise frequent triggers could hold the tick for ever.
+    private void OnCancelled(WorkflowId run)
+    {
+        _cancelled ??= run;
+        if (InjectedBugs.Is(Mutant.RunsAreCancelledSingly)) _earlier.Clear();
+        LookAtNext();
     }
 
     private void WaitFor(WorkflowId open)

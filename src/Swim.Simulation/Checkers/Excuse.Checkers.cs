@@ -122,6 +122,15 @@ internal sealed partial record Excuse
     public static Excuse CreditsAfterTrouble { get; } = new(nameof(CreditsAfterTrouble), "docs/internals/invariants.md",
         "until the first suspicion, crash or trouble of the network");
 
+    public static Excuse ContextNamesSingleWrites { get; } = new(nameof(ContextNamesSingleWrites), "docs/internals/protocol.md",
+        "The first list means all writes of that writer up to number n, the second single writes beyond a gap.");
+
+    public static Excuse OtherUseWasPassedOver { get; } = new(nameof(OtherUseWasPassedOver), "docs/internals/state.md",
+        "It passes over them, and counts them as seen once it has completed an exchange with their sender.");
+
+    public static Excuse DeletedRunIsUnreadable { get; } = new(nameof(DeletedRunIsUnreadable), "docs/operations/troubleshooting.md",
+        "those workflows give `HISTORY_UNREADABLE` and keep their keys");
+
     public static Excuse SlotWasPromised { get; } = new(nameof(SlotWasPromised), "docs/internals/invariants.md",
         "at most 2 % of tasks, or five if that is more, start far from their home while a nearer slot stays idle");
 }

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
+using Swim.Core.Kernel;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Simulation.Faults;
@@ -66,18 +67,22 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
         {
             foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
                 _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks, replica.Placement));
-            // Checkers see into a damaged pack, which a replay has to leave in the index. The node itself only has what it can load.
-            foreach (var workflow in (_keepsUnreadable ? replica.FindInMemory(bucket.Number)! : bucket).Workflows)
+            foreach (var workflow in bucket.Workflows)
             {
                 if (_buriedOnFormerDisk.Contains((node.Index, workflow.Id))) excuses.Use(Excuse.DeletedRunOnOldDisk, workflow.Id);
                 // A key that has become free may be used again, and another cluster may have used it before the two joined.
                 if (_buried.TryGetValue((node.Index, workflow.Id), out var buried)
                     && workflow.All.Any(cell => cell.Timestamp < buried.Stamp && WrittenTicks(cell) < buried.SinceTicks
-                        && !(_hasTwoClusters && buried.Members?.Find(cell.Node) is null)))
+                        && !(_hasTwoClusters && buried.Members?.Find(cell.Node) is null))
+                    && !(MayBeUnreadable(replica, workflow) && excuses.Use(Excuse.DeletedRunIsUnreadable, workflow.Id)))
                     _violation ??= $"n{node.Index} had forgotten {workflow.Id} and holds it again";
             }
         }
     }
+
+    // Checkers see into a damaged pack, which a replay has to leave in the index. The node itself only has what it can load.
+    private bool MayBeUnreadable(ReplicaCore replica, WorkflowCells workflow) =>
+        _keepsUnreadable && replica.FindInMemory(workflow.Bucket)!.Find(workflow.Id) is null;
 
     private long WrittenTicks(Cell cell) => _writtenTicks.GetValueOrDefault((cell.Key.Workflow, cell.Dot));
 }

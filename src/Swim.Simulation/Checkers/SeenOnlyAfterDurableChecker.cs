@@ -13,6 +13,7 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     private readonly SortedDictionary<int, Queue<List<DeltaFrame>>> _undurable = [];
     private readonly Dictionary<(int Node, int Bucket), DotContext> _learned = [];
     private readonly HashSet<(int Node, int Bucket, Dot Dot)> _passedOver = [];
+    private ExcuseCounts? _excuses;
     private bool _mixesUses;
     private string? _violation;
 
@@ -26,8 +27,11 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void Look(Simulator cluster) =>
+    public void Look(Simulator cluster)
+    {
+        _excuses = cluster.Excuses;
         _mixesUses = cluster.Skew > cluster.World.Forgetting.Grace || cluster.Faults.Exists(static fault => fault is RestoreFault);
+    }
 
     /// <inheritdoc/>
     public void OnRecovered(int node, long position) => _undurable[node] = new Queue<List<DeltaFrame>>();
@@ -53,7 +57,7 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
 
         bool IsKnown(int bucket, Cell cell) => cell.Key.Kind == CellKind.Tombstone
             ? _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true
-            : _passedOver.Contains((node, bucket, cell.Dot));
+            : _passedOver.Contains((node, bucket, cell.Dot)) && _excuses!.Use(Excuse.OtherUseWasPassedOver, cell.Key.Workflow);
     }
 
     /// <inheritdoc/>

@@ -38,8 +38,9 @@ internal sealed class SyncBytesLinearInDiffChecker : IChecker, IObserver, IWatch
     {
         // An exchange that is under way when counting begins was opened before.
         var most = ((_tally.Exchanges + cluster.Nodes.Count) * ExchangeBytes) + (_tally.Named * BucketSet.Size) + ((_tally.Searches + 1) * SearchBytes) + (_tally.Buckets * BucketBytes) + ((_tally.Lacked + _tally.Known) * CellBytes);
+        if (_tally.BytesBesides <= most) return null;
         most += _tally.BeyondGaps * DotBytes;
-        return _tally.BytesBesides <= most
+        return _tally.BytesBesides <= most && cluster.Excuses.Use(Excuse.ContextNamesSingleWrites, Name)
             ? null
             : $"repair sent {_tally.BytesBesides} bytes besides {_tally.Lacked + _tally.Known} cells of {_tally.Buckets} buckets in {_tally.Exchanges} exchanges; at most {most} were to be";
     }

@@ -6,7 +6,8 @@ using Swim.Core.Primitives;
 namespace Swim.Simulation.Lies;
 
 /// <summary>Makes false cells that decode, from the true ones of a bucket.</summary>
-internal sealed class Forger(Prng prng)
+/// <remarks>With <paramref name="hasPlausibleStamps"/>, early stamps are days old instead of decades.</remarks>
+internal sealed class Forger(Prng prng, bool hasPlausibleStamps)
 {
     private static readonly CellKind[] Kinds = Enum.GetValues<CellKind>();
 
@@ -76,6 +77,7 @@ internal sealed class Forger(Prng prng)
     {
         0 => new HlcTimestamp(prng.Number()),
         1 => HlcTimestamp.From(nowMs + 1_500, ushort.MaxValue),
+        < 6 when hasPlausibleStamps => HlcTimestamp.From(nowMs - ((2 + prng.Next(2)) * TimeSpan.MillisecondsPerDay), 0),
         < 6 => new HlcTimestamp((ulong)prng.Next(2)),
         < 9 => model.Timestamp,
         _ => HlcTimestamp.From(nowMs + prng.Next(400), 0),

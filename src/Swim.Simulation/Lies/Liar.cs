@@ -33,7 +33,7 @@ internal sealed class Liar
         _cluster = cluster;
         _lastLie = silentFrom - ReplayedWithin;
         _prng = cluster.Draw("liar");
-        _forger = new Forger(_prng);
+        _forger = new Forger(_prng, hasPlausibleStamps: cluster.Seed % 3 == 0);
         // Where lies are rare, workflows get far before one meets them.
         _perMille = 150 + _prng.Next(850);
         cluster.World.OnWire = OnWire;

@@ -33,7 +33,9 @@ internal sealed class TicksAreOnTimeChecker(ScheduleLedger ledger) : ScheduleChe
         if (allows) return false;
         var keepsUp = IsOnTime(schedule, version, tick - version.PeriodMs) && schedule.Backfills(tick - IdleMs, latest) is [];
         if (keepsUp && version.Timing.Overlap == OverlapPolicy.CancelRunning) return false;
-        var idleFrom = tick - (keepsUp ? ScheduleLedger.PromptMs : IdleMs);
+        // A clock that was ahead slews back for minutes, and meets its ticks that much earlier.
+        var leadMs = Math.Min(Troubles.SkewMs, (long)Ledger.Cluster.Skew.TotalMilliseconds);
+        var idleFrom = tick - leadMs - (keepsUp ? ScheduleLedger.PromptMs : IdleMs);
         return schedule.CountingRuns.Any(run => run.BegunMs <= latest && run.OpenUntilMs >= idleFrom) && Waits(Excuse.TickWaitsForRun);
 
         // A tick without any run is judged and counted as a lost one.
