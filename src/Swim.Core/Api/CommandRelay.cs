@@ -76,9 +76,9 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected }
         or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
 
-    // The key may have been used again, which an owner that was asked earlier would be the first to know.
+    // The key may have been used again, which an owner that has yet to answer would know.
     private bool MayBeOutdated(Relay relay, Reply reply) =>
-        relay.IsOfClient && reply is Refused { Code: WorkflowFinder.Collected } && !relay.Overdue.All(call.Placement.IsDown)
+        relay.IsOfClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay)
         && !InjectedBugs.Is(Mutant.OldTombstoneAnswersFirst);
 
     private Refused? WhyNot(BucketCommand command, int level)
@@ -162,6 +162,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
 
     private bool AwaitsDownOwner(Relay relay) => relay.Asked is { } owner && call.Placement.IsDown(owner);
 
+    private bool HaveAllAnswered(Relay relay) => (relay.IsAnswered || AwaitsDownOwner(relay)) && relay.Overdue.All(call.Placement.IsDown);
+
     private Refused? CountUnknown(Relay relay, NodeId from, Reply reply)
     {
         if (reply is not Refused { Reason: RefusalReason.NotFound } unknown || relay.Denial?.Code == WorkflowFinder.Collected) return null;
@@ -178,9 +180,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     // An owner that is only slow may still carry out a change, so none is denied before that owner has answered or is down.
     private void DenyIfDue(Relay relay)
     {
-        var haveAllAnswered = (relay.IsAnswered || AwaitsDownOwner(relay)) && relay.Overdue.All(call.Placement.IsDown);
         var isLate = relay.Command.IsRead && call.Now.Since(relay.AskedTicks) >= AnswerWithin(relay);
-        if (haveAllAnswered || isLate) Finish(relay, relay.Denial!);
+        if (HaveAllAnswered(relay) || isLate) Finish(relay, relay.Denial!);
     }
 
     private bool IsHandingOver(BucketCommand command) => command is WorkflowCommand asked && !call.Placement.Acts(command.Bucket)

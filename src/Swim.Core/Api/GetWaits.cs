@@ -4,6 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
@@ -61,8 +62,27 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
     private void AnswerDue(WorkflowCells cells, RunState run, List<Wait> waits)
     {
+        if (MayLackCause(cells, run))
+        {
+            Refuse(cells.Id, WorkflowFinder.Incomplete);
+            return;
+        }
+
         // Most wait only for the end.
         if (run.Outcome.IsTerminal() || waits.Exists(static wait => wait.Get.Known != 0) || AreSomeLate(waits)) Answer(cells, run, waits);
+    }
+
+    // A push that was lost may have held a cancel, without which a stopped task looks like a failure. The planner is asked instead.
+    private bool MayLackCause(WorkflowCells cells, RunState run)
+    {
+        if (run.Outcome is not (WorkflowState.Failed or WorkflowState.Partial) || run.CountOf(TaskState.Cancelled) == 0) return false;
+        if (call.Plans(cells) || InjectedBugs.Is(Mutant.EndIsShownAcrossGap)) return false;
+        foreach (var write in cells.LastWrites)
+        {
+            if (write.Seq > cells.Home!.Context.SeenUpTo(write.Writer)) return true;
+        }
+
+        return false;
     }
 
     private void Answer(WorkflowCells cells, RunState run, List<Wait> waits)

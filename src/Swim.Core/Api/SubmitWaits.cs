@@ -15,6 +15,9 @@ internal sealed record SubmitWait(Origin Origin, WorkflowId Id, LastWrite[] Writ
     /// <summary>True where the write is the workflow's tombstone.</summary>
     public bool IsDeletion { get; init; }
 
+    /// <summary>How many workflows this node had quarantined when the wait began.</summary>
+    public long SetAsideBefore { get; set; }
+
     public Reply AnswerAt(AckLevel level) => Done switch
     {
         Operated done => done with { Acked = level },
@@ -45,6 +48,7 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
     /// <summary>Answers at once where its writes have spread already, else later. Gives null: there is no reply left to send.</summary>
     public Reply? Add(SubmitWait wait)
     {
+        wait.SetAsideBefore = store.SetAsideCount;
         if (!TryAnswer(wait)) _waits.Add(wait.Id, wait);
         return null;
     }
@@ -83,12 +87,14 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         var isCollected = !wait.IsDeletion && store.Find(bucket)?.Forgotten.Find(wait.Id) is not null;
         var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
         if (level < wait.Level && call.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;
-        // Owners also become equal when this one quarantines the workflow, and then none of them has it.
-        var isHere = isCollected || wait.IsDeletion || store.Find(wait.Id) is not null
-            || (level == AckLevel.All && InjectedBugs.Is(Mutant.QuarantinedWriteIsAcked));
+        var isHere = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
         Reply(wait, isHere ? wait.AnswerAt(level) : OwnerRefusals.NotOwner);
         return true;
     }
 
-    private void Reply(SubmitWait wait, Reply reply) => wait.Origin.Answer(call, reply);
+    private void Reply(SubmitWait wait, Reply reply) => wait.Origin.Answer(call, MayBeQuarantined(wait) ? OwnerRefusals.NotOwner : reply);
+
+    // Owners also become equal when this one quarantines the workflow, and then none of them has the write.
+    private bool MayBeQuarantined(SubmitWait wait) =>
+        store.SetAsideCount != wait.SetAsideBefore && store.HasQuarantined(wait.Id) && !InjectedBugs.Is(Mutant.QuarantinedWriteIsAcked);
 }

@@ -11,6 +11,9 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
     /// <summary>The code of the refusal for a workflow that was deleted.</summary>
     public const string Collected = "COLLECTED";
 
+    public static readonly Refused Incomplete =
+        new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole workflow yet. Try again.");
+
     public WorkflowCells? Find(WorkflowCommand command) =>
         store.Find(command.Id) is { Definition: not null } cells && cells.Submission!.Namespace == command.Namespace ? cells : null;
 
@@ -39,7 +42,7 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
         if (!acts) return DiskFull.CannotSay;
         if (store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
         return store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == command.Namespace
-            ? new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole workflow yet. Try again.")
+            ? Incomplete
             : new(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {id} in this namespace. Check the ID and the namespace.");
     }
 

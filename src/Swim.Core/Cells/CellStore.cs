@@ -238,6 +238,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// <summary>True where an earlier use of the workflow's key has been quarantined here since the start.</summary>
     internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var old) && old != cells.Created;
 
+    /// <summary>True where any use of this ID was quarantined since the start.</summary>
+    internal bool HasQuarantined(WorkflowId id) => _quarantinedUses.ContainsKey(id);
+
     /// <summary>Drops tombstones because workflows with the same IDs are about to be stored.</summary>
     public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows)
     {

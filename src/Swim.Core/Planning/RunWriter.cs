@@ -6,6 +6,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
@@ -56,12 +57,13 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     }
 
     /// <summary>
-    /// A key becomes free with the tombstone of its workflow. Those of the children are written later, and may still be here. This may end
+    /// A key becomes free with the tombstone of its workflow. Its children or their tombstones may still be here. This may end
     /// the open record, so it comes before <see cref="WriteChild"/> and before any cell that names the child.
     /// </summary>
-    public void DropOutlivedTombstone(WorkflowId child, byte[] lineage)
+    public void DropEarlierUse(WorkflowId child, byte[] lineage)
     {
         if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
+        if (bucket.Find(child) is { } held && EarlierChildren.Has(Call, held)) EarlierChildren.SetAside(Call, Store, [held]);
         // A replay reads the pack first, so it has to be told that a tombstone there no longer counts.
         if (bucket.MustLoad(child.Place)) Store.DropOutlived(bucket.Number, [child]);
         if (bucket.Forgotten.Find(child) is not { } tombstone) return;

@@ -697,6 +697,9 @@ internal enum Mutant : byte
 
     /// <summary>An owner keeps a child that is much older than its root, although the others pass over it.</summary>
     EarlierChildStays,
+
+    /// <summary>An owner that has missed the push with a cancel shows the workflow as failed.</summary>
+    EndIsShownAcrossGap,
 }
 
 /// <summary>

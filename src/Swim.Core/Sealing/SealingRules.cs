@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
@@ -26,6 +27,7 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
         bool MaySeal(WorkflowCells cells)
         {
             if (!IsOver(cells, bucket, HasEndedAhead(cells) ? long.MaxValue : endedByMs) || isInUse(cells.Id) || !IsSeen(cells, bucket)) return false;
+            if (EarlierChildren.Has(call, cells)) return false;
             if (!runs.MayHaveWork(cells.Id) || (!DerivedRun.Of(cells).IsToReview && !ReplacedResults.IsDue(cells))) return true;
             // Only its planner can settle that, and does so as soon as it has the cells.
             var planner = call.Placement.PlannerOf(cells.Bucket, cells.Level);

@@ -158,6 +158,31 @@ public sealed class ReusedKeyTests
         }
     }
 
+    [Fact]
+    public void The_new_use_does_not_adopt_a_child_that_came_without_its_root()
+    {
+        var job = Submission("k", Loops);
+        var earlier = new SealingCluster();
+        Assert.IsType<Submitted>(earlier.Ask(job));
+        earlier.Run(2);
+        var child = earlier[0].Find(earlier[0].Find(job.Id)!.ChildIds().Single())!;
+        var cluster = new SealingCluster();
+        var submittedMs = cluster.Simulator.TrueMs;
+        var stamp = HlcTimestamp.From(submittedMs - (3 * TimeSpan.MillisecondsPerDay), 0);
+        var writes = 0UL;
+        foreach (var cell in child.All.Where(static cell => cell.Key.Kind is CellKind.Definition or CellKind.Plan or CellKind.Lineage))
+            cluster.Push(new Cell(cell.Key, stamp, new NodeId(77), new Dot(77, ++writes), cell.Payload.ToArray()));
+        cluster.Run(1);
+        Assert.Equal(stamp, cluster[0].Find(child.Id)!.Created);
+
+        Assert.IsType<Submitted>(cluster.Ask(job));
+        cluster.Run(5);
+
+        AssertRanSince(cluster, job.Id, submittedMs);
+        cluster.Restart();
+        AssertRanSince(cluster, job.Id, submittedMs);
+    }
+
     // The parent's tombstone comes late from another owner, so the child's is much younger and stays longer.
     private static SealingCluster WithSealedTombstoneOfChild(SubmitCommand job)
     {

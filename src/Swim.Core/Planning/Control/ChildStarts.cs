@@ -39,7 +39,7 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         var content = WorkflowId.FromRandom(0, definition, InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : input.Json).Content;
         var salt = InjectedBugs.Is(Mutant.ChildIdWithoutInput) ? [] : lineage;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(salt, content));
-        writes.DropOutlivedTombstone(id, lineage);
+        writes.DropEarlierUse(id, lineage);
         controls.Begin(scope, new FollowedChild(id, round), given);
         if (parent.Relative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input.Json, lineage);
         store.Budget.Spend(tasks * CallBudget.OfItem);

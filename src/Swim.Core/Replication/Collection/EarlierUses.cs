@@ -88,17 +88,10 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
 
     // A stamp from before the first writer ID is false. No use of a key was deleted there, so its sender would never give way.
     private WorkflowCells? LaterUse(Bucket bucket, WorkflowId id, HlcTimestamp written) =>
-        id.Content != ScheduleCommand.Content && RootOf(bucket, id) is { Submission.Key.Length: > 0 } root
+        EarlierChildren.KeyedRootOf(bucket, id) is { } root
         && IsGraceAfter(root.Created, written) && written >= WriterId.TimeOf(0)
             ? root
             : null;
-
-    // It goes by the cells alone, so that owners with the same cells agree whatever they have derived from earlier ones.
-    private static WorkflowCells? RootOf(Bucket bucket, WorkflowId id)
-    {
-        if (bucket.Find(id) is not { Submission: not null } cells) return null;
-        return cells.Find(CellKind.Lineage, default) is { } lineage ? bucket.Find(OwnOrRootOf(lineage)) : cells;
-    }
 
     // Two clusters that have joined since may each have used the key.
     private bool WasKnown(NodeId sender, Bucket bucket, HlcTimestamp written, WorkflowCells later) =>
@@ -131,17 +124,10 @@ internal sealed class EarlierUses(ReplicaCall call, CellStore store, Predicate<N
     // A child that came before its root may prove older than that. Other owners pass over it, so keeping it would part them for ever.
     private void SetAsideEarlierChildren(Bucket bucket, DotContext theirs)
     {
-        if (!theirs.SameAs(bucket.Context) || InjectedBugs.Is(Mutant.EarlierChildStays)) return;
-        var earlier = bucket.Workflows.Where(IsEarlier).Select(static child => child.Id).Take(GarbageCollector.CollectsMax).ToList();
-        if (earlier.Count == 0) return;
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], earlier));
-        foreach (var id in earlier) call.Outbox.Notify(new WorkflowSetAside(id));
-        store.Cut?.Invoke();
-
-        bool IsEarlier(WorkflowCells child) =>
-            child.Submission is not null && child.Find(CellKind.Lineage, default) is { } lineage
-            && IsGraceAfter(store.Clock.Last, child.Created) && LaterUse(bucket, OwnOrRootOf(lineage), child.Created) is { } root
-            && root.Created.PhysicalMs <= call.Now.WallMs && theirs.Contains(lineage.Dot);
+        if (!theirs.SameAs(bucket.Context)) return;
+        var earlier = bucket.Workflows.Where(child => EarlierChildren.Has(call, child)
+            && theirs.Contains(child.Find(CellKind.Lineage, default)!.Dot));
+        EarlierChildren.SetAside(call, store, [.. earlier.Take(GarbageCollector.CollectsMax)]);
     }
 
     // Cells of the later use may have come before its definition. A page of them stays, and repair has to find any more.

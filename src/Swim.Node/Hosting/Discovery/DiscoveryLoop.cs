@@ -110,8 +110,9 @@ internal sealed class DiscoveryLoop(
     private async Task<bool> SearchAsync(Reading reading)
     {
         var view = reading.View;
-        // A node that is listed already has won before, and has missed the answer or has crashed.
-        if (view.IsListed || MayFound(view))
+        // A node that is listed already has won before, and has missed the answer or has crashed. One that has left may only
+        // have failed to take its entry off the list.
+        if ((view.IsListed && !membership.HadLeft) || MayFound(view))
         {
             if (!view.IsListed && !await TryWriteAsync(reading, [view.Own]).ConfigureAwait(false)) return false;
             membership.Bootstrap();

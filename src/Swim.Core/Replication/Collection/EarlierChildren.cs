@@ -1,0 +1,44 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Collection;
+
+/// <summary>
+/// The children that a node holds from an earlier use of a key, beside the later use. All is decided by cells alone, so that owners with
+/// the same cells agree whatever they have derived before.
+/// </summary>
+internal static class EarlierChildren
+{
+    /// <summary>True for a child that is older than its top-level workflow by more than the grace period.</summary>
+    public static bool Has(ReplicaCall call, WorkflowCells child)
+    {
+        var freeFromMs = child.Created.PhysicalMs + (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
+        if (freeFromMs >= call.Now.WallMs || child.Created < WriterId.TimeOf(0) || InjectedBugs.Is(Mutant.EarlierChildStays)) return false;
+        // A root from the future shows a wrong clock, and no later use.
+        return NamedRootOf(child) is { } id && KeyedRootOf(child.Home!, id) is { Created.PhysicalMs: var rootMs }
+            && rootMs > freeFromMs && rootMs <= call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
+    }
+
+    /// <summary>Gives the top-level workflow of a workflow, or null if that is unknown or has no key.</summary>
+    public static WorkflowCells? KeyedRootOf(Bucket bucket, WorkflowId id)
+    {
+        if (id.Content == ScheduleCommand.Content || bucket.Find(id) is not { Submission: not null } cells) return null;
+        var root = NamedRootOf(cells) is { } named ? bucket.Find(named) : cells;
+        return root is { Submission.Key.Length: > 0 } ? root : null;
+    }
+
+    /// <summary>Quarantines children of one bucket.</summary>
+    public static void SetAside(ReplicaCall call, CellStore store, List<WorkflowCells> children)
+    {
+        if (children.Count == 0) return;
+        store.Forget(new Forgetting(children[0].Bucket, HlcTimestamp.Zero, [], children.ConvertAll(static child => child.Id)));
+        foreach (var child in children) call.Outbox.Notify(new WorkflowSetAside(child.Id));
+        // Replay applies the cells of a record before what it forgets.
+        store.Cut?.Invoke();
+    }
+
+    private static WorkflowId? NamedRootOf(WorkflowCells cells) =>
+        cells.Find(CellKind.Lineage, default) is { } lineage ? CellPayloads.Read(lineage, Lineage.Read).Root : null;
+}
