@@ -62,24 +62,20 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
     private void AnswerDue(WorkflowCells cells, RunState run, List<Wait> waits)
     {
-        if (MayLackCause(cells, run))
-        {
-            Refuse(cells.Id, WorkflowFinder.Incomplete);
-            return;
-        }
-
         // Most wait only for the end.
         if (run.Outcome.IsTerminal() || waits.Exists(static wait => wait.Get.Known != 0) || AreSomeLate(waits)) Answer(cells, run, waits);
     }
 
-    // A push that was lost may have held a cancel, without which a stopped task looks like a failure. The planner is asked instead.
+    // A push that was lost may have held a cancel, without which a stopped task looks like a failure. The planner does not wait
+    // for a writer that is up, since that may have lost the write too.
     private bool MayLackCause(WorkflowCells cells, RunState run)
     {
         if (run.Outcome is not (WorkflowState.Failed or WorkflowState.Partial) || run.CountOf(TaskState.Cancelled) == 0) return false;
-        if (call.Plans(cells) || InjectedBugs.Is(Mutant.EndIsShownAcrossGap)) return false;
+        if (cells.Phase != WorkflowPhase.Active || InjectedBugs.Is(Mutant.EndIsShownAcrossGap)) return false;
         foreach (var write in cells.LastWrites)
         {
-            if (write.Seq > cells.Home!.Context.SeenUpTo(write.Writer)) return true;
+            if (write.Seq <= cells.Home!.Context.SeenUpTo(write.Writer)) continue;
+            if (!call.Plans(cells) || (call.Placement.IsDown(write.Node) && call.Placement.OtherHolders.Contains(write.Node))) return true;
         }
 
         return false;
@@ -104,7 +100,9 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
         bool TryAnswer(Wait wait)
         {
             if (!hasEnded && !IsLate(wait) && !HasNews(wait.Get)) return false;
-            wait.Asker.Answer(call, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
+            // A schedule asks for no tasks. It only needs to know that the run has ended.
+            if (wait.Get.Page != (0, 0) && MayLackCause(cells, run)) wait.Asker.Answer(call, WorkflowFinder.Incomplete);
+            else wait.Asker.Answer(call, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
             return true;
         }
     }

@@ -1,7 +1,9 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Outside;
 
@@ -51,8 +53,15 @@ internal sealed class WorkEndsChecker(Transcript transcript) : IChecker
     private bool MayFail(Simulator cluster, Job job) => transcript.WasAsked<CancelCommand>(job)
         || (transcript.HasRival(job) && cluster.Excuses.Use(Excuse.KeyLostToRival, job))
         || (HasFailedWith(job, MemoryShares.NotEnough) && cluster.Excuses.Use(Excuse.TaskLackedMemory, job))
-        || (job.View?.Name == "bystander" && HasFailedWith(job, "POISONED") && cluster.Faults.Count > 0
-            && cluster.Excuses.Use(Excuse.LostDuringTrial, job));
+        || (HasFailedWith(job, "POISONED") && MayLoseTrial(cluster, job) && cluster.Excuses.Use(Excuse.LostDuringTrial, job));
+
+    // A bystander has its first losses from the bad job beside it. An orderly stop is no loss.
+    private static bool MayLoseTrial(Simulator cluster, Job job) => job.View?.Name == "bystander"
+        ? cluster.Faults.Count > 0
+        : cluster.Faults.Count(EndsProcess) >= Losses.PlacesMax;
+
+    private static bool EndsProcess(Fault fault) => fault is CrashFault or WipeFault or RestoreFault or DecayFault or RestampFault
+        or LoseMachineFault or LosePodFault or WorkerFault { IsKilled: true };
 
     // A loop names the error of its element in its message.
     private static bool HasFailedWith(Job job, string code) =>
