@@ -19,6 +19,8 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
     private readonly SortedDictionary<int, TimeSpan> _waitsSince = [];
     private readonly SortedSet<int> _hasAsked = [];
     private readonly SortedDictionary<int, TimeSpan> _firstRecord = [];
+    private readonly SortedSet<int> _hasSynced = [];
+    private readonly SortedSet<int> _owesQuestion = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -35,12 +37,22 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
     {
         _hasAsked.Remove(node);
         _firstRecord.Remove(node);
+        _hasSynced.Remove(node);
+        _owesQuestion.Remove(node);
         _waitsSince[node] = work.Cluster.Elapsed;
+    }
+
+    /// <inheritdoc/>
+    public void OnSynced(int node, long records)
+    {
+        // A question that was asked with the first record has left by the next sync.
+        if (!_hasSynced.Add(node) && _owesQuestion.Contains(node)) _violation ??= $"n{node} wrote before it had asked anybody";
     }
 
     /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message)
     {
+        if (message is RepairOpen) _owesQuestion.Remove(from);
         // One that asks for no buckets has begun alone, and has met the other since.
         if (message is RepairOpen { Asked: null } && !_hasAsked.Contains(from)) _waitsSince.Remove(from);
         if (message is RepairOpen && _waitsSince.ContainsKey(from) && _hasAsked.Add(from)) _waitsSince[from] = _firstRecord.GetValueOrDefault(from, work.Cluster.Elapsed);
@@ -62,6 +74,7 @@ internal sealed class NoWriteBeforeExchangeChecker(Workload work) : IChecker, IO
         if (work.Cluster.Nodes[node].Replica?.Placement is not { } placement || !HasOwnWrite(record)) return;
         // One that has nobody to ask begins alone: the start is over.
         if (!placement.LivePeers.Any()) _waitsSince.Remove(node);
+        else if (!_hasSynced.Contains(node) && work.Cluster.Elapsed - _firstRecord[node] >= Wait) _owesQuestion.Add(node);
         else _violation ??= $"n{node} wrote at {work.Cluster.Elapsed.TotalSeconds:0.000} s before anybody had answered it";
     }
 
