@@ -4,7 +4,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 

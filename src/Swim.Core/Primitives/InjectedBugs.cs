@@ -686,7 +686,7 @@ internal enum Mutant : byte
     /// <summary>A write is acknowledged as stored everywhere after its workflow was quarantined.</summary>
     QuarantinedWriteIsAcked,
 
-    /// <summary>An owner's old tombstone answers for a key's new workflow, while the answer of an owner that has it is on its way.</summary>
+    /// <summary>An owner's old tombstone answers for a key's new workflow, although a slower owner has it.</summary>
     OldTombstoneAnswersFirst,
 
     /// <summary>A slot stays promised although a task with a lost credit has taken it.</summary>
