@@ -695,9 +695,6 @@ internal enum Mutant : byte
     /// <summary>A tick awaits the end of each run that it cancels before it cancels the next.</summary>
     RunsAreCancelledSingly,
 
-    /// <summary>An owner keeps a child that is much older than its root, although the others pass over it.</summary>
-    EarlierChildStays,
-
     /// <summary>An owner that has missed the push with a cancel shows the workflow as failed.</summary>
     EndIsShownAcrossGap,
 }

@@ -15,7 +15,8 @@ internal static class EarlierChildren
     public static bool Has(ReplicaCall call, WorkflowCells child)
     {
         var freeFromMs = child.Created.PhysicalMs + (long)call.Settings.Forgetting.Grace.TotalMilliseconds;
-        if (freeFromMs >= call.Now.WallMs || child.Created < WriterId.TimeOf(0) || InjectedBugs.Is(Mutant.EarlierChildStays)) return false;
+        if (freeFromMs >= call.Now.WallMs || child.Created < WriterId.TimeOf(0)) return false;
+        if (InjectedBugs.Is(Mutant.EarlierChildMergesIn)) return false;
         // A root from the future shows a wrong clock, and no later use.
         return NamedRootOf(child) is { } id && KeyedRootOf(child.Home!, id) is { Created.PhysicalMs: var rootMs }
             && rootMs > freeFromMs && rootMs <= call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
