@@ -11,6 +11,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
@@ -79,7 +80,10 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
             ? $"Skipped: dependency {failed.Id} did not succeed."
             : $"Skipped. {FlowWords.WhySkipped(cells, task).Message}";
 
-    private static string EndOf(TaskStatus status) => status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})" : "was interrupted";
+    private static string EndOf(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
+        cells.IsSnoozed(task.Index, status) ? "has put its work off"
+        : status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})"
+        : "was interrupted";
 
     private NodeId PlannerOf(WorkflowCells cells) => call.Placement.PlannerOf(cells.Bucket, cells.Level);
 
@@ -92,12 +96,15 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         // One that was handed back waits for a slot again.
         if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);
         if (run.Stops(task)) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
+        if (cells is { AwaitsParent: true, AwaitedParent: { } parent }) return Of(task, current, WaitReason.Dependencies, FlowWords.OfParent(parent));
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
+        if (cells.Predecessor is { } earlier)
+            return Of(task, current, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");
         if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > call.Now.WallMs)
             return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - call.Now.WallMs)}.", 0,
                 dueMs);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > call.Now.WallMs)
-            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - call.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
+            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(cells, task, status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - call.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
         return Ready(cells, task, current, ahead);
     }
 

@@ -13,7 +13,7 @@ internal static class InputViews
     {
         if (command.Task.Length > 0) return OfTask(new TaskSearch(top, command.Task), command.Attempt);
         return top.Input is { } input && top.BytesOf(top.Submission!.Definition) is { } definition
-            ? new InputShown(input, definition, default, 0)
+            ? new InputShown(input, definition, default, 0) { Headers = top.Headers }
             : OwnerRefusals.NotYet;
     }
 

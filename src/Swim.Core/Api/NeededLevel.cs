@@ -29,9 +29,9 @@ internal static class NeededLevel
     }
 
     /// <summary>Why an owner does not store it now; null where it does.</summary>
-    public static Refused? WhyNotStore(ReplicaCall call, CellStore store, SubmitCommand submit)
+    public static Refused? WhyNotStore(ReplicaCall call, CellStore store, BucketCommand command)
     {
-        if (Of(submit) is var level && WhyNot(call, level) is { } refusal) return refusal;
+        if (Of(command) is var level && WhyNot(call, level) is { } refusal) return refusal;
         return level <= store.System.Level.Value ? null : new Refused(
             RefusalReason.Unavailable, "LEVEL_NOT_YET_HERE",
             $"This node has not heard yet that the cluster uses language level {level}. Try again.");

@@ -6,6 +6,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -27,6 +28,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
             Done with { Count = CellPayloads.Read(known, Intervention.Read).Tasks },
         RetryCommand retry => Retry(retry),
         PauseCommand pause => Pause(pause),
+        RescheduleCommand move => Reschedule(move),
         _ when cells != _root => Refuse("IS_CHILD", $"That is done to the top-level workflow, {_root.Id}."),
         RollbackCommand rollback => WhyNotStart(rollback) ?? Noted(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
         WaiveCommand waive => Noted(waive, HistoryKind.Waived, Rollback.Waive(waive.Task)),
@@ -37,6 +39,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
 
     private Reply Retry(RetryCommand command)
     {
+        if (_root is { HasReusableKey: true, IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
+            return Refuse("KEY_TAKEN", $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
         var choice = new RetryChoice(cells, command);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
         // What a failed undo holds back comes first.
@@ -98,6 +102,21 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
         if (!command.IsPaused && InjectedBugs.Is(Mutant.ResumeUndoesCancel)) new Reopener(call, writes).Activate(_root);
         Note(command, command.IsPaused ? HistoryKind.Paused : HistoryKind.Resumed, 0);
         return Done;
+    }
+
+    private Reply Reschedule(RescheduleCommand command)
+    {
+        var mover = new Rescheduler(call, writes);
+        var tasks = mover.MovableOf(cells);
+        if (tasks.Count == 0) return Done;
+        if (tasks.Count > Operated.NamedMax)
+            return Refuse("TOO_MANY_TASKS", $"{tasks.Count} tasks of this workflow wait, and at most {Operated.NamedMax} can be moved.");
+        if ((WhyNotStart(command) ?? writes.Memory.WhyNotAdd(cells, OperateCommand.ReasonBytesMax)) is { } refusal) return refusal;
+        var dueMs = Math.Clamp(command.AtUnixMs, call.Now.WallMs, call.Now.WallMs + (long)WorkflowLimits.WaitMax.TotalMilliseconds);
+        foreach (var task in tasks) mover.Move(cells, task, dueMs);
+        var reason = $"to {MomentText.Of(dueMs)}{(command.Reason.Length > 0 ? $": {command.Reason}" : "")}";
+        Note(command with { Reason = reason }, HistoryKind.Rescheduled, tasks.Count);
+        return new Operated(default, tasks.ConvertAll(task => cells.PathOf(task.Index)), tasks.Count);
     }
 
     private Reply Delete()

@@ -8,6 +8,9 @@ internal static class OwnerRefusals
     public static readonly Refused NotOwner =
         new(RefusalReason.Unavailable, "NOT_OWNER", "The owners of this data have just changed. Try again.");
 
+    public static readonly Refused NotPlanner =
+        new(RefusalReason.Unavailable, "NOT_OWNER", "Only the planner serves this, and another owner is the planner now. Try again.");
+
     public static readonly Refused NotYet =
         new(RefusalReason.Unavailable, "NOT_YET_HERE", "This node is still copying the workflow's data. Try again.");
 }

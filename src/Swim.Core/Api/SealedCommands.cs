@@ -22,14 +22,15 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
         "The workflow has ended and cannot be read from this node's history files, and no other node stores it. Its key stays taken "
         + "until it expires. To give it up now, stop the node and run 'swim log drop-unreadable'.");
 
-    public bool MustWait(BucketCommand command) => PlaceOf(command) is { } place && loads.MustLoad(place)
+    public bool MustWait(BucketCommand command) => (MustLoad(PlaceOf(command)) || MustLoad(ParentPlaceOf(command)))
         && !(command is SubmitCommand && InjectedBugs.Is(Mutant.SealedKeyIsFree));
 
     /// <summary>Gives a refusal, or null: then <paramref name="serve"/> is called later, and its reply is sent.</summary>
     public Refused? Wait(Origin asker, BucketCommand command, Func<Reply?> serve)
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
-        if (loads.TryLoad([PlaceOf(command)!.Value], bytes, isRead => asker.Answer(call, WhyNot(command, isRead) ?? serve()))) return null;
+        ulong[] places = ParentPlaceOf(command) is { } parent ? [PlaceOf(command)!.Value, parent] : [PlaceOf(command)!.Value];
+        if (loads.TryLoad(places, bytes, isRead => asker.Answer(call, WhyNot(command, isRead) ?? serve()))) return null;
         // The asker tries the next owner only after Unavailable.
         return call.Placement.ActingOwners(command.Bucket).Length > 1 ? Busy with { Reason = RefusalReason.Unavailable } : Busy;
     }
@@ -40,6 +41,10 @@ internal sealed class SealedCommands(ReplicaCall call, PackLoads loads)
         FindCommand find => find.Place,
         _ => null,
     };
+
+    private static ulong? ParentPlaceOf(BucketCommand command) => (command as SubmitCommand)?.Terms?.After?.Place;
+
+    private bool MustLoad(ulong? place) => place is { } known && loads.MustLoad(known);
 
     private Refused? WhyNot(BucketCommand command, bool isRead)
     {

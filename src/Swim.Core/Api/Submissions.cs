@@ -24,10 +24,16 @@ internal sealed class Submissions(
 
     public required SealedCommands History { get; init; }
 
+    public required KeyCalls Keys { get; init; }
+
     public Reply? Serve(Origin asker, SubmitCommand submit, bool isAdmitted = false)
     {
+        // A repeated call finds what it has stored, and changes nothing.
+        var isReusable = submit.Terms?.IsReusable == true;
+        if (isReusable && HolderOf(submit) is null && Keys.TryAnswer(asker, submit, out var unserved)) return unserved;
+        var isPlain = submit.Key.Length > 0 && !isReusable;
         if (WhyNot(submit) is { } refusal) return refusal;
-        if (finder.FindTombstone(submit.Id) is not null) return new Submitted(submit.Id, AckLevel.K, submit.Key.Length > 0);
+        if (finder.FindTombstone(submit.Id) is not null) return new Submitted(submit.Id, AckLevel.K, isPlain);
         var isKnown = store.Find(submit.Id)?.IsComplete == true;
         if (!isKnown && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
         {
@@ -38,11 +44,12 @@ internal sealed class Submissions(
 
         if (!isKnown)
         {
-            writes.WriteDefinition(submit);
+            writes.WriteDefinition(submit.Terms is null ? submit : submit with { Terms = Keys.TermsToStore(submit) });
+            Keys.OnStored(submit);
             Plans.PlanNow(submit.Id);
         }
 
-        return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && submit.Key.Length > 0 });
+        return waits.Add(waits.For(asker, store.Find(submit.Id)!, submit.Ack) with { Existing = isKnown && isPlain });
     }
 
     // The sentence is fixed: see OldTexts.
@@ -67,8 +74,19 @@ internal sealed class Submissions(
         if (Cap.IsBarred(submit.Bucket)) return Cap.Refusal;
         if (NeededLevel.WhyNotStore(call, store, submit) is { } refusal) return refusal;
         if (finder.FindTombstone(submit.Id) is not null) return null;
+        if (submit.Terms?.After is { } parent && WhyNotContinue(submit, parent) is { } noParent) return noParent;
         if (EphemeralVoters.WhyNot(call, submit.Definition.Span) is { } noVoters) return noVoters;
         return Backlog.Refusal ?? writes.Memory.WhyNotTake(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
+    }
+
+    private Refused? WhyNotContinue(SubmitCommand submit, WorkflowId parent)
+    {
+        var get = new GetCommand(submit.Namespace, parent, TimeSpan.Zero);
+        if (finder.Find(get) is not null || finder.FindTombstone(parent) is not null) return null;
+        var unknown = finder.WhyUnknown(get);
+        return unknown.Reason != RefusalReason.NotFound ? unknown : new Refused(
+            RefusalReason.NotFound, "PARENT_NOT_FOUND",
+            $"There is no workflow {parent} in this namespace to continue. Check the ID, and that both have the same namespace.");
     }
 
     private WorkflowId? HolderOf(SubmitCommand submit) =>

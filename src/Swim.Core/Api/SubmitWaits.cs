@@ -45,6 +45,15 @@ internal sealed class SubmitWaits(ReplicaCall call, CellStore store, Replication
         asker, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,
         call.Now.After(call.Settings.AckTimeout));
 
+    /// <summary>A wait until the tombstone with that ID is on two disks.</summary>
+    public SubmitWait ForTombstone(Origin asker, WorkflowId id)
+    {
+        var bucket = store.Find(Buckets.BucketOf(id.Place))!;
+        var tombstone = bucket.Forgotten.Find(id)!;
+        var write = new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, bucket.Version);
+        return new SubmitWait(asker, id, [write], AckLevel.K, false, call.Now.After(call.Settings.AckTimeout)) { IsDeletion = true };
+    }
+
     /// <summary>Answers at once where its writes have spread already, else later. Gives null: there is no reply left to send.</summary>
     public Reply? Add(SubmitWait wait)
     {

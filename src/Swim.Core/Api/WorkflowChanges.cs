@@ -9,7 +9,7 @@ namespace Swim.Core.Api;
 
 /// <summary>Serves the commands that change a workflow which is there. A null reply follows once the change is durable.</summary>
 internal sealed class WorkflowChanges(
-    ReplicaCall call, CellStore store, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans)
+    ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties)
 {
     public Reply Cancel(CancelCommand cancel)
     {
@@ -40,6 +40,8 @@ internal sealed class WorkflowChanges(
     {
         if (command is DeleteCommand && finder.FindTombstone(command.Id) is not null) return AwaitDeletion(asker, command);
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
+        // Another owner may not have seen yet that the task has started.
+        if (command is RescheduleCommand && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
         var reply = WhyNotChange(cells) ?? new Operations(call, writes, cells).Carry(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         return command is DeleteCommand ? AwaitDeletion(asker, command) : waits.Add(waits.For(asker, cells.Root!) with { Done = reply });
@@ -51,11 +53,6 @@ internal sealed class WorkflowChanges(
         return cells.Root is null ? OwnerRefusals.NotYet : null;
     }
 
-    private Reply? AwaitDeletion(Origin asker, OperateCommand delete)
-    {
-        var tombstone = finder.FindTombstone(delete.Id)!;
-        var write = new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, store.Find(delete.Bucket)!.Version);
-        var wait = new SubmitWait(asker, delete.Id, [write], AckLevel.K, false, call.Now.After(call.Settings.AckTimeout));
-        return waits.Add(wait with { Done = Operations.Done, IsDeletion = true });
-    }
+    private Reply? AwaitDeletion(Origin asker, OperateCommand delete) =>
+        waits.Add(waits.ForTombstone(asker, delete.Id) with { Done = Operations.Done });
 }

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Runs.Keys;
 
 namespace Swim.Core.Api;
 
@@ -23,6 +24,10 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
     public Reply FindByKey(FindCommand find)
     {
         if (!call.Placement.Acts(find.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
+        // The newest open workflow counts, and before that one which is not being cancelled.
+        var open = KeyedJobs.OpenOf(store.Find(find.Bucket), find.Namespace, find.Place);
+        if (open.Exists(static job => job.HasReusableKey))
+            return new Found((open.FindLast(static job => job.Phase == WorkflowPhase.Active) ?? open[^1]).Id);
         if (store.Find(find.Bucket)?.HolderOf(find.Place, find.Namespace, find.Key) is not { } holder)
             return new Refused(RefusalReason.NotFound, "KEY_NOT_FOUND", "No workflow in this namespace has that key.");
         return FindTombstone(holder) is { } tombstone ? Deleted(holder, tombstone) : new Found(holder);

@@ -76,6 +76,9 @@ public sealed partial class Bucket
     /// <summary>What was forgotten here, and what must not come back.</summary>
     internal Forgotten Forgotten { get; } = new();
 
+    /// <summary>Null until it has a workflow with a reusable key.</summary>
+    internal KeyIndex? Keys { get; set; }
+
     /// <summary>Entries of writers that were given up until then are not learned: there were too many. Kept in memory.</summary>
     internal HlcTimestamp RelievedTo { get; set; }
 
@@ -130,7 +133,7 @@ public sealed partial class Bucket
     public WorkflowId? HolderOf(ulong place, string @namespace, string key)
     {
         var one = _byPlace.GetValueOrDefault(place)?.AtPlace.FirstOrDefault(cells => cells.Submission is { } its && its.Key == key && its.Namespace == @namespace);
-        return one?.SupersededBy ?? one?.Id ?? Forgotten.FirstAt(place);
+        return (one?.IsReplaced == false ? one.SupersededBy : null) ?? one?.Id ?? Forgotten.FirstAt(place);
     }
 
     /// <summary>It is dropped: its pages are for others, and whoever has it goes on reading.</summary>

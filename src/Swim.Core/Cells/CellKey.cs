@@ -95,6 +95,12 @@ public enum CellKind : byte
     /// <summary>Register, in the system bucket: when clusters with separate origins became one. Subkey (how many origins).</summary>
     ClustersJoined = 0x1F,
 
+    /// <summary>Register: the latest call with its key that was skipped in its favour. At most one per workflow.</summary>
+    SkippedCall = 0x20,
+
+    /// <summary>Register, of a continuation: what it has last seen of the workflow that it waits for. At most one.</summary>
+    AwaitedParent = 0x21,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 
@@ -151,6 +157,12 @@ public enum CellKind : byte
     /// Presence, of a top-level workflow: the rollback of an element cannot be called off any more. Subkey (saga, cause).
     /// </summary>
     RollbackBegun = 0x90,
+
+    /// <summary>Presence, of a continuation: it waits for its parent no longer. At most one.</summary>
+    Released = 0x91,
+
+    /// <summary>Presence: the job that reports the workflow's failure is stored. Subkey (generation of the workflow).</summary>
+    FailureReported = 0x92,
 }
 
 /// <summary>How two values of one cell become one.</summary>

@@ -61,6 +61,8 @@ public sealed partial class WorkflowCells
     {
         switch (cell.Key.Kind)
         {
+            case CellKind.Definition: NoteTerms(cell); break;
+            case CellKind.Released: (_flow ??= new()).IsReleased = true; break;
             case CellKind.Lineage when MayTakeLineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
             case CellKind.PhaseEntered: Enter(CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from))); break;
@@ -102,5 +104,13 @@ public sealed partial class WorkflowCells
         public bool HasRetries { get; set; }
 
         public bool IsPaused { get; set; }
+
+        public ulong? ReusableKey { get; set; }
+
+        public bool IsContinuation { get; set; }
+
+        public bool IsReleased { get; set; }
+
+        public bool HasFailureHandler { get; set; }
     }
 }

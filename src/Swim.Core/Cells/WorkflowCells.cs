@@ -120,6 +120,7 @@ public sealed partial class WorkflowCells
     internal void OnTaken()
     {
         _commons.Loans.OnTaken(this);
+        if (HasReusableKey) Home?.Keys?.Remove(KeyPlace, Id);
         var freedBytes = _heldBytes;
         Charge(-freedBytes);
         if (_read.Definition is { } read && !_isTaken) _commons.Memory.Release(read);
@@ -155,6 +156,9 @@ public sealed partial class WorkflowCells
             return holder == Id ? null : holder;
         }
     }
+
+    /// <summary>True if a later call with its key has taken its place. Unlike a rival, that is no result of a partition.</summary>
+    internal bool IsReplaced => Lineage is null && Entered is { Cause: StopCause.Superseded };
 
     /// <summary>True while this node, planning it, last saw it open: its end is still to be told of.</summary>
     internal bool WasSeenOpen { get; set; }
@@ -234,6 +238,11 @@ public sealed partial class WorkflowCells
     public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
         EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
+    /// <summary>True if the attempt that the status names has ended with a snooze.</summary>
+    internal bool IsSnoozed(int task, TaskStatus status) =>
+        Find(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, status.Detail.Executor)) is { } end
+        && CellPayloads.AttemptEnd(end).IsSnooze;
+
     /// <summary>The cell of that kind and subkey, or null.</summary>
     public Cell? Find(CellKind kind, Subkey subkey) => new LwwRegister(_cells, kind, subkey).Value;
 
@@ -276,6 +285,7 @@ public sealed partial class WorkflowCells
         if (cell.Key.Kind == CellKind.LogPage) LogBytes += cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
         KeepFounding(cell);
         NoteFlow(cell, isNew: !spot.IsFound);
+        if (HasReusableKey && Home is { } home) (home.Keys ??= new()).Add(KeyPlace, Id);
         _cells.Put(spot, cell);
         Follower?.OnCell(cell.Key);
         if (cell.Key.Kind == CellKind.Definition) _definition = null;

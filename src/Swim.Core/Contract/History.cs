@@ -133,4 +133,10 @@ public enum HistoryKind : byte
 
     /// <summary>Somebody settled an effect by hand.</summary>
     Waived = 17,
+
+    /// <summary>Somebody moved a delay or a retry to another time.</summary>
+    Rescheduled = 18,
+
+    /// <summary>A handler put its work off, which is no failure.</summary>
+    Snoozed = 19,
 }

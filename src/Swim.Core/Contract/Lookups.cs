@@ -61,7 +61,10 @@ public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, 
 public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Arguments, int Attempt)
     : Reply
 {
-    internal static WireForm<InputShown> Form => new(
+    /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
+    internal ReadOnlyMemory<byte> Headers { get; init; }
+
+    internal static WireForm<InputShown> Form => new WireForm<InputShown>(
         4,
         static (ref to, shown) =>
         {
@@ -72,5 +75,10 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
         },
         static (ref from) => new(
             from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadBinary(WorkflowLimits.DefinitionBytesMax),
-            from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadIndex()));
+            from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadIndex()))
+        .Then(
+            JobTerms.Level,
+            static shown => !shown.Headers.IsEmpty,
+            static (ref to, shown) => to.Write(shown.Headers.Span),
+            static (ref from, shown) => shown with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) });
 }

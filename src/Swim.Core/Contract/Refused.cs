@@ -13,6 +13,9 @@ public sealed record Refused(RefusalReason Reason, string Code, string Message) 
 
     /// <summary>Where an idempotency key is taken: the workflow that has it. Else null.</summary>
     public WorkflowId? Holder { get; init; }
+
+    /// <summary>The ID with which a call that is out of order can be repeated, or null.</summary>
+    internal CallId? Call { get; init; }
 }
 
 /// <summary>Kinds of refusal.</summary>

@@ -28,6 +28,15 @@ public sealed record SubmitCommand(
     /// <summary>Of the schedule that submits it; else null. Only to nodes of <see cref="RunZone.Level"/>.</summary>
     public RunZone? Zone { get; init; }
 
+    /// <summary>Null if the submission has none.</summary>
+    internal JobTerms? Terms { get; init; }
+
+    /// <summary>True if the caller has only just drawn the call's ID, and takes another one if that is out of order.</summary>
+    internal bool IsNewCall { get; init; }
+
+    /// <summary>Other names under which an open workflow with the same reusable key counts as the same work.</summary>
+    internal IReadOnlyList<string> Aliases { get; init; } = [];
+
     /// <summary>Bytes of <see cref="Trace"/>.</summary>
     public const int TraceBytesMax = 1_024;
 
@@ -37,9 +46,9 @@ public sealed record SubmitCommand(
 
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => 0;
+    internal override int OwnerLevel => Terms?.NeedsLevel == true ? JobTerms.Level : 0;
 
-    internal override int ClusterLevel => CanonicalWorkflow.LevelOf(Definition.Span);
+    internal override int ClusterLevel => Math.Max(OwnerLevel, CanonicalWorkflow.LevelOf(Definition.Span));
 
     internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
 
@@ -75,7 +84,22 @@ public sealed record SubmitCommand(
             RunZone.Level,
             static submit => submit.Zone is not null,
             static (ref to, submit) => to.WriteOptional(submit.Zone, static (ref inner, zone) => zone.Write(ref inner)),
-            static (ref from, submit) => submit with { Zone = from.ReadOptional(RunZone.Read) });
+            static (ref from, submit) => submit with { Zone = from.ReadOptional(RunZone.Read) })
+        .Then(
+            JobTerms.Level,
+            static submit => submit.Terms is not null,
+            static (ref to, submit) => to.WriteOptional(submit.Terms, JobTerms.Write),
+            static (ref from, submit) => submit with { Terms = from.ReadOptional(JobTerms.Read) })
+        .Then(
+            JobTerms.Level,
+            static submit => submit.IsNewCall,
+            static (ref to, submit) => to.Write(submit.IsNewCall),
+            static (ref from, submit) => submit with { IsNewCall = from.ReadBoolean() })
+        .Then(
+            JobTerms.Level,
+            static submit => submit.Aliases.Count > 0,
+            static (ref to, submit) => to.WriteTexts(submit.Aliases),
+            static (ref from, submit) => submit with { Aliases = from.ReadTexts() });
 }
 
 /// <summary>A submission was stored, or was known.</summary>

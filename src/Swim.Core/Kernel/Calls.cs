@@ -34,6 +34,7 @@ internal enum CommandType : byte
     Elect = 21,
     Backup = 22,
     ResumeCluster = 23,
+    CancelKey = 24,
 }
 
 /// <summary>The same for replies.</summary>
@@ -84,6 +85,7 @@ internal static class Calls
         Add(CommandType.Find, FindCommand.Form, static (api, _, command) => api.Finder.FindByKey(command));
         Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Answer(command));
         Add(CommandType.Cancel, CancelCommand.Form, static (api, _, command) => api.Changes.Cancel(command));
+        Add(CommandType.CancelKey, CancelKeyCommand.Form, static (api, asker, command) => api.Keys.Cancel(asker, command));
         Add(CommandType.Signal, SignalCommand.Form, static (api, asker, command) => api.Changes.Signal(asker, command));
         Add(CommandType.Operate, OperationCodec.Form, static (api, asker, command) => api.Changes.Operate(asker, command));
         Add(CommandType.Schedule, ScheduleCommand.Form, static (api, asker, command) => api.ScheduleServer.Serve(asker, command));

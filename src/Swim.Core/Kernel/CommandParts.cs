@@ -33,7 +33,8 @@ internal sealed class CommandParts
         Finder = new WorkflowFinder(call, store);
         Gets = new GetWaits(call, store, replicator.Acks, Finder);
         Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties);
-        Changes = new WorkflowChanges(call, store, writes, Finder, _writesAwaited, parts.Due);
+        Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties);
+        Keys = new KeyCalls(call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap);
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);
         Schedules = new ScheduleClock(call, store, writes, parts.Duties, parts.Planner.Waiting.Offers, _relay.AskForPart);
@@ -47,6 +48,7 @@ internal sealed class CommandParts
             Duties = parts.Duties,
             Plans = parts.Due,
             History = history,
+            Keys = Keys,
         };
         var offers = parts.Planner.Waiting.Offers;
         var held = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers);
@@ -66,6 +68,8 @@ internal sealed class CommandParts
     public Explainer Explainer { get; }
 
     public WorkflowChanges Changes { get; }
+
+    public KeyCalls Keys { get; }
 
     public NamespaceAccounts Accounts { get; }
 

@@ -21,7 +21,7 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
         Writes = new RunWriter(Call, Store);
         Replicator = new Replicator(Call, Store, Writes, listener: this, packUser: this);
         Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
-        Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks);
+        Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.Loads);
         Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner.Claims, Runs));
         Inbox = new PlannerInbox(Call, Planner, Duties, Due);
         Displaced = new DisplacedEnds(Call, Store, Writes, MayWrite);

@@ -22,6 +22,9 @@ internal sealed class Duties(
         return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || call.Plans(cells);
     }
 
+    /// <summary>True where this node is the bucket's planner and has what its predecessor wrote, even if the cluster is paused.</summary>
+    public bool Leads(int bucket) => call.Placement.Plans(bucket) && IsComplete(bucket) && !takeover.IsUnderWay(bucket);
+
     /// <summary>
     /// True where it commits the ends of attempts. An executor that sees another ring reports to an owner in its next try.
     /// </summary>

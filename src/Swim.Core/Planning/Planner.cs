@@ -3,10 +3,12 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Control;
+using Swim.Core.Planning.FollowUps;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
@@ -35,9 +37,11 @@ internal sealed class Planner
     private readonly ClaimGrants _grants;
     private readonly ReplacedResults _flips;
     private readonly ControlFlow _flow;
+    private readonly Continuations _continuations;
+    private readonly FailureHooks _hooks;
 
     /// <summary>A planner that watches nothing yet.</summary>
-    public Planner(ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks)
+    public Planner(ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, PackLoads loads)
     {
         _call = call;
         _store = store;
@@ -54,7 +58,13 @@ internal sealed class Planner
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
         Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times);
+        Keys = new KeyKeeper(store, writes, _flow.Agenda);
+        _continuations = new Continuations(call, store, writes, _flow.Agenda, loads);
+        _hooks = new FailureHooks(store, writes, _flow.Agenda);
     }
+
+    /// <summary>Keeps the rules of reusable keys.</summary>
+    public KeyKeeper Keys { get; }
 
     /// <summary>Where ready tasks wait.</summary>
     public WaitingRoom Waiting { get; }
@@ -83,6 +93,8 @@ internal sealed class Planner
     /// <summary>Does all that can be done now for the tasks of a workflow that moved, or were touched (<see cref="RunState.TakeTouched"/>).</summary>
     public void Plan(WorkflowId id)
     {
+        Keys.OnChanged(id);
+        _continuations.OnChanged(id);
         if (_store.Find(id) is not { } cells) return;
         // Its states would take memory, and nothing could be done with them in this call.
         if (_store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
@@ -113,12 +125,21 @@ internal sealed class Planner
         _flips.Answer(cells);
         var run = cells.Run!;
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();
+        _continuations.Follow(cells);
         if (!_flow.Prepare(cells, run)) return;
         if (!_store.Budget.IsSpent) LookAtTouched(cells, run);
         if (run.Effects is { } book) _flow.Rollbacks.Plan(cells, book);
         if (_store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
         TellOfEnd(cells, run);
+        if (run.Outcome.IsTerminal()) FollowUp(cells, run);
         if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
+    }
+
+    private void FollowUp(WorkflowCells ended, RunState run)
+    {
+        Keys.OnEnded(ended);
+        _continuations.OnChanged(ended.Id);
+        _hooks.Report(ended, run);
     }
 
     private void LookAtTouched(WorkflowCells cells, RunState run)
@@ -174,6 +195,7 @@ internal sealed class Planner
     {
         Voter.OnPlacement();
         Claims.OnPlacement();
+        _continuations.OnPlacement();
     }
 
     /// <summary>A voter answered; gives the workflows to plan anew.</summary>
@@ -274,16 +296,16 @@ internal sealed class Planner
         return run[task.Index] switch
         {
             TaskState.Pending => _flow.Allows(cells, task, generation) ? new NextAttempt(cells, task, generation, 1) : null,
-            TaskState.RetryWait => After(RetryWaitOf(task, status!), cells, task, status!),
+            TaskState.RetryWait => After(RetryWaitOf(cells, task, status!), cells, task, status!),
             _ => Watch(cells, task, status!),
         };
     }
 
-    private TimeSpan RetryWaitOf(TaskDefinition task, TaskStatus status)
+    private TimeSpan RetryWaitOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var longestMs = (long)(status.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
-        // A handler may have asked for more than the longest backoff, which can even be zero.
-        if (task.Need.IsForHandler && status.Detail.Failure.Retryable)
+        // A handler or a person may have asked for more than the longest backoff, which can even be zero.
+        if ((task.Need.IsForHandler && status.Detail.Failure.Retryable) || cells.Root?.MayHave(CellKind.Intervention) == true)
             longestMs = Math.Max(longestMs, (long)_call.Settings.SleepMax.TotalMilliseconds);
         return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
     }

@@ -34,7 +34,11 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0) WritePlan(submit);
         WritePrincipal(submit.Id, CellKind.Submitter, submit.By);
         if (submit.Trace.Length > 0) Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));
-        var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input) { Voters = VotersOf(submit) };
+        var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input)
+        {
+            Voters = VotersOf(submit),
+            Terms = submit.Terms,
+        };
         Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
     }
 
@@ -50,7 +54,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// <summary>Writes a child, with the namespace, acknowledgement level and voters of its parent.</summary>
     public void WriteChild(WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
-        var value = parent with { Key = "", Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
+        var value = parent with { Key = "", Terms = null, Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
         Write(new CellKey(id, CellKind.Lineage, default), lineage);
         Write(new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(Blob.Of(default)));
         Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
@@ -79,7 +83,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     public void WriteStop(WorkflowCells cells, StopCause cause, WorkflowId by = default)
     {
         var entry = new PhaseEntry(cells.Generation, WorkflowPhase.Cancelling, cause, by);
-        if (entry.Generation > 0 || cells.Level >= TaskFlow.Level)
+        if (entry.Generation > 0 || cells.Level >= TaskFlow.Level || cause != StopCause.Cancelled)
             Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
         if (entry.Generation == 0) Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }

@@ -54,14 +54,15 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
     public TimeSpan? FailAttempt(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report)
     {
         var (attempt, outcome) = report;
-        var failure =
-            outcome.Failure with { Message = CellPayloads.Clip(outcome.Failure.Message, ErrorMessageBytesMax), RetryAfter = default };
+        var message = CellPayloads.Clip(outcome.Failure.Message, ErrorMessageBytesMax);
+        var failure = new TaskFailure(outcome.Failure.Code, message, outcome.Failure.Retryable);
+        var isSnooze = outcome.Failure.IsSnooze && MaySnooze(cells, attempt);
         var key = new CellKey(
             cells.Id, CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor));
         var stamp = writes.Tick();
-        writes.Write(stamp, key, CellPayloads.Encode(new AttemptEndValue(false, failure)));
-        call.Outbox.Notify(new AttemptFailed(task.Tool, failure.Code));
-        var wait = RetryWaitOf(cells, task, report);
+        writes.Write(stamp, key, CellPayloads.Encode(new AttemptEndValue(false, failure) { IsSnooze = isSnooze }));
+        if (!isSnooze) call.Outbox.Notify(new AttemptFailed(task.Tool, failure.Code));
+        var wait = isSnooze ? AskedWaitOf(outcome) : RetryWaitOf(cells, task, report);
         var detail = TaskStatusDetail.Empty with
         {
             Executor = executor,
@@ -76,14 +77,22 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
         return wait;
     }
 
+    private static TimeSpan AskedWaitOf(AttemptOutcome outcome) =>
+        new(Math.Min(outcome.Failure.RetryAfter.Ticks, WorkflowLimits.RetryAfterMax.Ticks));
+
+    // An older planner would count the snooze as a failure, so it is one for all while such a node is a member.
+    private bool MaySnooze(WorkflowCells cells, AttemptId attempt) => call.Placement.Lowest?.Meta.Level >= JobTerms.Level
+        && cells.EndsOf(attempt.Task, attempt.Generation).Count(static ended => ended.End.IsSnooze) < WorkflowLimits.SnoozesMax;
+
     private static TimeSpan? RetryWaitOf(WorkflowCells cells, TaskDefinition task, AttemptEnded report)
     {
-        var failures = cells.EndsOf(task.Index, report.Attempt.Generation).Count(static ended => !ended.End.Lost);
+        var failures = cells.EndsOf(task.Index, report.Attempt.Generation)
+            .Count(static ended => !ended.End.Lost && (!ended.End.IsSnooze || InjectedBugs.Is(Mutant.SnoozeCountsAsFailure)));
         var allowed = task.Retry.MaxAttempts > 0 ? task.Retry.MaxAttempts : report.HandlerAttempts;
         if (!report.Outcome.Failure.Retryable || failures >= allowed || cells.Run!.Stops(task)) return null;
         if (task.Retry.IsFinal(report.Outcome.Failure.Code)) return null;
         var key = task.Retry.JitterPercent == 0 ? 0 : TaskKeys.Of(cells, task.Index, report.Attempt.Generation);
-        var asked = new TimeSpan(Math.Min(report.Outcome.Failure.RetryAfter.Ticks, WorkflowLimits.RetryAfterMax.Ticks));
+        var asked = AskedWaitOf(report.Outcome);
         var capped = task.Retry.WaitAfter(failures, (long)asked.TotalMilliseconds, key);
         // The cap keeps a foreign server from parking a task. A handler is the user's own code.
         return task.Need.IsForHandler && asked > capped ? asked : capped;

@@ -8,7 +8,11 @@ namespace Swim.Core.Planning;
 /// <param name="Namespace">That of the workflow.</param>
 /// <param name="Trace">As <see cref="SubmitCommand.Trace"/>.</param>
 /// <param name="Checkpoint">What an earlier attempt saved, as JSON; empty for nothing.</param>
-public sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint);
+public sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint)
+{
+    /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
+    internal ReadOnlyMemory<byte> Headers { get; init; }
+}
 
 /// <summary>An attempt that a worker runs, and how far it is.</summary>
 public readonly record struct HeldAttempt(AttemptId Attempt, TaskProgress? Progress);

@@ -28,6 +28,9 @@ public static class Buckets
     /// </summary>
     public static int BucketOf(ulong workflowKeyHash) => (int)(workflowKeyHash >> (64 - Bits));
 
+    /// <summary>Returns a place in the same bucket as <paramref name="place"/>, whose other bits come from the hash.</summary>
+    internal static ulong Beside(ulong place, ulong hash) => (place & ~(ulong.MaxValue >> Bits)) | (hash & (ulong.MaxValue >> Bits));
+
     /// <summary>Where a bucket stands on the ring: the lowest hash that belongs to it. The system bucket stands where the first one does.</summary>
     internal static ulong PositionOf(int bucket) => (ulong)(bucket % Count) << (64 - Bits);
 

@@ -697,6 +697,33 @@ internal enum Mutant : byte
 
     /// <summary>An owner that has missed the push with a cancel shows the workflow as failed.</summary>
     EndIsShownAcrossGap,
+
+    /// <summary>A job starts while an earlier one with its reusable key runs.</summary>
+    JobsOfOneKeyOverlap,
+
+    /// <summary>A skipped call leaves no note, so an earlier cancel that arrives later ends the job that stands for it.</summary>
+    SkipIsNotNoted,
+
+    /// <summary>A job that arrives after the cancel of its key runs.</summary>
+    CancelOvertakesJob,
+
+    /// <summary>A replacement that arrives late supersedes a later one.</summary>
+    LastArrivalKeepsKey,
+
+    /// <summary>An owner that is not the planner serves calls with reusable keys.</summary>
+    AnyOwnerServesKeys,
+
+    /// <summary>A new call keeps its time although that lies before an earlier call with its key.</summary>
+    SlowClockIsBelieved,
+
+    /// <summary>The end of a workflow does not wake its continuations.</summary>
+    ParentWakesNobody,
+
+    /// <summary>A new planner does not look at a failed workflow whose failure has not been reported.</summary>
+    OwedReportIsForgotten,
+
+    /// <summary>A snooze uses up an attempt.</summary>
+    SnoozeCountsAsFailure,
 }
 
 /// <summary>

@@ -10,4 +10,7 @@ public sealed record TaskFailure(string Code, string Message, bool Retryable, Ti
 {
     /// <summary>No failure.</summary>
     public static readonly TaskFailure None = new("", "", false);
+
+    /// <summary>True if the handler has only put its work off for <see cref="RetryAfter"/>. A status does not store it.</summary>
+    internal bool IsSnooze { get; init; }
 }

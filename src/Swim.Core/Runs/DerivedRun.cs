@@ -80,7 +80,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait, a loop or a retry ends.
     /// </summary>
     public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasVerdicts
-        || (State is { } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run))));
+        || (State is { } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run)
+            || (FailureReports.IsOwed(cells, run) && !InjectedBugs.Is(Mutant.OwedReportIsForgotten)))));
 
     /// <summary>A planner has seen it as it is.</summary>
     public void NoteReviewed()
@@ -96,7 +97,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         {
             if (Report is not { } report) return null;
             // A rival may come without a change here.
-            if (cells.SupersededBy is { } holder) report = MergeReports.Yielded(report, cells, holder);
+            if (cells is { IsReplaced: false, SupersededBy: { } holder }) report = MergeReports.Yielded(report, cells, holder);
             return report.IsEmpty ? null : report;
         }
     }

@@ -115,6 +115,7 @@ public sealed class RunState
     /// <summary>True when nothing in its own workflow keeps it from starting.</summary>
     internal bool IsReadyByOwnCells(TaskDefinition task)
     {
+        if (_cells.AwaitsParent && task.Flow.Section == Section.Tasks) return false;
         var status = _cells.StatusOf(task.Index);
         if (IsDecided(task, status)) return Rules.HasValues(task);
         return Rules.Judge(task) == Ending.Succeeded && (HasStarted(status) || Rules.Elements.Admits(task.Index));
@@ -137,7 +138,7 @@ public sealed class RunState
         _ when EndedCount < _states.Length || Effects?.IsBusy == true => Open,
         { Effects.Debts.Failed: > 0 } => WorkflowState.Failed,
         { IsCutShort: true } or { Phase: WorkflowPhase.RollingBack } =>
-            _cells.Cause is StopCause.Timeout or StopCause.Failed ? WorkflowState.Failed : WorkflowState.Cancelled,
+            _cells.Cause is StopCause.Timeout or StopCause.Failed or StopCause.ParentGone ? WorkflowState.Failed : WorkflowState.Cancelled,
         { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
         { Effects.IsWholeDue: true } or { Definition.Group.Kind: GroupKind.Saga } => WorkflowState.Failed,
         _ => Rules.Main.Succeeded > (Jobs.IsDelayed(Definition) ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
@@ -205,7 +206,7 @@ public sealed class RunState
             case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
             case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: Comparisons?.Add((int)key.Subkey.A); break;
             case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
-            case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused: OnPhase(); break;
+            case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused or CellKind.Released: OnPhase(); break;
             case CellKind.Effect or CellKind.SagaVerdict or CellKind.RollbackBegun when Effects is not null: OnEffect(key); break;
             case CellKind.Event: _memory?.OnEvent(key.Subkey.A); break;
             case CellKind.Chunk: OnChunk(key.Subkey.A); break;

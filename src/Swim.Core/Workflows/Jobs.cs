@@ -8,7 +8,7 @@ internal static class Jobs
     /// <summary>The index of a delayed job's wait.</summary>
     public const int Wait = 0;
 
-    private const string TaskId = "swim-job";
+    public const string TaskId = "swim-job";
 
     public static bool IsDelayed(WorkflowDefinition definition) => definition.Tasks is [{ Tool: ControlTools.Wait }, { Id: TaskId }];
 }

@@ -51,6 +51,9 @@ public static class WorkflowLimits
     /// <summary>The longest wait that a handler can ask for before its next attempt.</summary>
     internal static readonly TimeSpan RetryAfterMax = TimeSpan.FromDays(366);
 
+    /// <summary>Each snooze leaves cells, so a task's further snoozes count as failures.</summary>
+    internal const int SnoozesMax = 1_000;
+
     /// <summary>Longest wait of <c>wait_for</c>, and longest <c>timeout</c> of a workflow: 3,650 days.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromDays(3_650);
 }

@@ -28,6 +28,8 @@ internal static class ApiErrors
 
     public static RpcException Of(Refused refused) => refused.Reason switch
     {
+        _ when refused.Call is { } call =>
+            Of(StatusCode.FailedPrecondition, new V1.Error { Code = refused.Code, Message = refused.Message, CallId = call.ToString() }),
         _ when refused.Holder is { } holder =>
             Of(StatusCode.AlreadyExists, new V1.Error { Code = refused.Code, Message = refused.Message, Holder = holder.ToString() }),
         RefusalReason.NotFound => Of(StatusCode.NotFound, refused.Code, refused.Message),

@@ -56,6 +56,8 @@ public static class WorkflowDocument
 
     private static DocumentReading? ReadTree(string document, string format) => format switch
     {
+        // A submission names one of these formats to be refused by nodes below language level 4.
+        "json4" or "yaml4" => ReadTree(document, format[..^1]),
         "json" => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document)),
         "yaml" => YamlDocumentReader.ReadText(document),
         "" => ReadTree(document, LooksLikeJson(document) ? "json" : "yaml"),

@@ -33,6 +33,7 @@ internal static class WorkerMapping
             { HasHeartbeat: true } => new WorkerHeartbeat(),
             { Drain: true } => new WorkerDrains(),
             { HasOutputJson: true } => EndOf(token, OutcomeOf(message.OutputJson)),
+            { Failure: { Snooze: true } snooze } => new ResultInput(token, AttemptOutcomeKind.Failed, default, SnoozeOf(snooze)),
             { Failure: { } failure } => EndOf(token, OutcomeOf(failure)),
             { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
             { Progress: { } said } => new ProgressInput(token, new TaskProgress(MillionthsOf(said.Fraction), Cut(said.Message))),
@@ -76,7 +77,7 @@ internal static class WorkerMapping
     {
         var (dispatch, terms) = (assign.Dispatch, assign.Dispatch.ForWorker!);
         var trace = terms.Trace.Split(' ', 2);
-        return new V1.Assignment
+        var assignment = new V1.Assignment
         {
             Tool = dispatch.Tool,
             ArgumentsJson = Encoding.UTF8.GetString(dispatch.Arguments.Span),
@@ -92,6 +93,8 @@ internal static class WorkerMapping
             Tracestate = trace.ElementAtOrDefault(1) ?? "",
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
         };
+        if (!terms.Headers.IsEmpty) assignment.Headers.Add(JobMapping.HeadersOf(terms.Headers));
+        return assignment;
     }
 
     // A long name is not repeated for each task.
@@ -110,6 +113,9 @@ internal static class WorkerMapping
         failure.Code.Length == 0
             ? "TASK_FAILED"
             : failure.Code, failure.Message, !failure.Permanent, RetryAfterOf(failure));
+
+    private static TaskFailure SnoozeOf(V1.AttemptFailure snooze) =>
+        ToolOutcome.Failed("SNOOZED", snooze.Message, retryable: true, RetryAfterOf(snooze)).Failure! with { IsSnooze = true };
 
     private static TimeSpan RetryAfterOf(V1.AttemptFailure failure) =>
         TimeSpan.FromMilliseconds(Math.Clamp(failure.RetryAfterMs, 0, (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));

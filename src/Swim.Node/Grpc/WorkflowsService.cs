@@ -3,6 +3,7 @@ using System.Text;
 using Grpc.Core;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Calls;
@@ -48,17 +49,24 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
         CheckWait(request.WaitMs);
+        var terms = JobMapping.TermsOf(request, ApiCall.Of(context));
         var (read, definition, inputBytes) = await _compiler.CompileAsync(request, context).ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
             : WorkflowId.FromRandom(StableHash.Of(node.NewGuid().ToString()), definition, inputBytes);
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
-            By = ApiCall.Of(context)?.ActOn(id),
+            Terms = terms,
+            IsNewCall = request.CallIsNew,
+            Aliases = JobMapping.AliasesOf(request),
             LeastLevel = read.Definition.MembersLevel,
             Trace = read.UsesTrace || NodeSpans.AreWanted ? TraceOf(context) : "",
         };
-        var reply = await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false);
+        var stored = terms is { IsReusable: true } && request.CallId.Length == 0
+            ? OrderedCalls.DrawAndAskAsync(
+                node, (call, isNew) => StoreAsync(command with { Terms = terms with { Call = call }, IsNewCall = isNew }, context))
+            : StoreAsync(command, context);
+        var reply = await stored.ConfigureAwait(false);
         var answer = new SubmitWorkflowResponse
         {
             WorkflowId = reply.Id.ToString(),
@@ -67,6 +75,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Warnings = { reply.Existing ? [] : _compiler.Warnings(read, inputBytes) },
         };
         return (answer, reply.Id);
+    }
+
+    private Task<Submitted> StoreAsync(SubmitCommand command, ServerCallContext context)
+    {
+        if (command.Terms is { } terms) command = command with { Id = terms.Place(command.Id) };
+        if (ApiCall.Of(context)?.ActOn(command.Id) is { } by) command = command with { By = by };
+        return _core.AskAsync<Submitted>(command, context);
     }
 
     public override Task<SubmitWorkflowsResponse> SubmitWorkflows(SubmitWorkflowsRequest request, ServerCallContext context) =>
@@ -95,6 +110,31 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         var reply = await _core.AskAsync<CancelAccepted>(command, context).ConfigureAwait(false);
         return new CancelWorkflowResponse { State = (V1.WorkflowState)reply.State };
+    }
+
+    public override async Task<CancelByKeyResponse> CancelByKey(CancelByKeyRequest request, ServerCallContext context)
+    {
+        var space = NamespaceOf(request.Namespace, context);
+        Check("key", request.Key);
+        if (request.Key.Length == 0) throw ApiErrors.Invalid("key is missing: give the idempotency key of the submissions.");
+        var by = ApiCall.Of(context)?.ActOn($"key {request.Key}");
+        var asked = request.CallId.Length > 0
+            ? AskAsync(JobMapping.CallOf(request.CallId), request.CallIsNew)
+            : OrderedCalls.DrawAndAskAsync(node, AskAsync);
+        var done = await asked.ConfigureAwait(false);
+        return new CancelByKeyResponse { WorkflowIds = { done.Tasks }, Acked = ProtoMapping.ToProto(done.Acked) };
+
+        Task<Operated> AskAsync(CallId call, bool isNew) =>
+            _core.AskAsync<Operated>(new CancelKeyCommand(space, request.Key, call) { IsNewCall = isNew, By = by }, context);
+    }
+
+    public override async Task<RescheduleWorkflowResponse> RescheduleWorkflow(RescheduleWorkflowRequest request, ServerCallContext context)
+    {
+        if (request.AtUnixMs > node.NowMs + WorkflowLimits.WaitMax.TotalMilliseconds)
+            throw ApiErrors.Invalid($"at_unix_ms {request.AtUnixMs} is more than {WorkflowLimits.WaitMax.Days} days ahead. Give milliseconds since 1970.");
+        var command = new RescheduleCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), Math.Max(0, request.AtUnixMs));
+        var done = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
+        return new RescheduleWorkflowResponse { Moved = done.Count > 0, Acked = ProtoMapping.ToProto(done.Acked) };
     }
 
     public override async Task<ExplainWorkflowResponse> ExplainWorkflow(ExplainWorkflowRequest request, ServerCallContext context)
@@ -136,6 +176,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             DocumentJson = Encoding.UTF8.GetString(shown.Definition.Span),
             ArgumentsJson = Encoding.UTF8.GetString(shown.Arguments.Span),
             Attempt = shown.Attempt,
+            Headers = { JobMapping.HeadersOf(shown.Headers) },
         };
     }
 

@@ -16,9 +16,22 @@ internal static class OperationCodec
         Rollback = 5,
         Waive = 6,
         KeepEffects = 7,
+        Reschedule = 8,
     }
 
-    public static WireForm<OperateCommand> Form => CommandForm.Of<OperateCommand>(7, Write, Read);
+    public static WireForm<OperateCommand> Form => CommandForm.Of<OperateCommand>(7, Write, Read)
+        .Then(
+            0,
+            static command => command is RescheduleCommand,
+            static (ref to, command) => to.Write(((RescheduleCommand)command).AtUnixMs),
+            ReadTime);
+
+    private static OperateCommand ReadTime(ref MessagePackReader reader, OperateCommand command)
+    {
+        if (command is RescheduleCommand move) return move with { AtUnixMs = reader.ReadCount() };
+        Malformed.Skip(ref reader);
+        return command;
+    }
 
     private static void Write(ref MessagePackWriter writer, OperateCommand command)
     {
@@ -31,6 +44,7 @@ internal static class OperationCodec
             RollbackCommand => Operation.Rollback,
             WaiveCommand => Operation.Waive,
             KeepEffectsCommand => Operation.KeepEffects,
+            RescheduleCommand => Operation.Reschedule,
             _ => Operation.Delete,
         }));
         writer.Write(retry.Task);
@@ -43,7 +57,7 @@ internal static class OperationCodec
 
     private static OperateCommand Read(ref MessagePackReader reader, string @namespace, WorkflowId id)
     {
-        var operation = reader.ReadOneOf(Operation.Retry, Operation.KeepEffects);
+        var operation = reader.ReadOneOf(Operation.Retry, Operation.Reschedule);
         var retry = new RetryCommand(@namespace, id, reader.ReadText())
         {
             WithDependents = reader.ReadBoolean(),
@@ -57,6 +71,7 @@ internal static class OperationCodec
             Operation.Rollback => new RollbackCommand(@namespace, id, retry.Task),
             Operation.Waive => new WaiveCommand(@namespace, id, retry.Task),
             Operation.KeepEffects => new KeepEffectsCommand(@namespace, id),
+            Operation.Reschedule => new RescheduleCommand(@namespace, id, 0),
             _ => new PauseCommand(@namespace, id, operation == Operation.Pause),
         };
         return command with { RequestId = reader.ReadText(), Reason = reader.ReadText(OperateCommand.ReasonBytesMax) };

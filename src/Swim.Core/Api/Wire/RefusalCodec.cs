@@ -25,7 +25,12 @@ internal static class RefusalCodec
             LanguageLevel.SkipsFields,
             static refusal => refusal.Holder is not null,
             static (ref to, refusal) => to.WriteId(refusal.Holder ?? default),
-            static (ref from, refusal) => refusal with { Holder = from.ReadId().OrNull() });
+            static (ref from, refusal) => refusal with { Holder = from.ReadId().OrNull() })
+        .Then(
+            JobTerms.Level,
+            static refusal => refusal.Call is not null,
+            static (ref to, refusal) => (refusal.Call ?? default).Write(ref to),
+            static (ref from, refusal) => refusal with { Call = CallId.Read(ref from) is { UnixUs: > 0 } call ? call : null });
 
     private static Refused WithOldHolder(Refused refusal) => refusal with { Holder = OldTexts.HolderIn(refusal) };
 }

@@ -25,6 +25,9 @@ internal sealed class HeldMemory
 
     public const int OfTombstone = 350;
 
+    /// <summary>The entry of a workflow in the index of reusable keys.</summary>
+    public const int OfKeyEntry = 200;
+
     /// <summary>A page of the index of packs, beside its entries.</summary>
     public const int OfIndexPage = 72;
 

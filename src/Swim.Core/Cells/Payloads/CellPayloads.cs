@@ -19,6 +19,9 @@ public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack,
     /// </summary>
     public IReadOnlyList<NodeId> Voters { get; init; } = [];
 
+    /// <summary>Null for most workflows, and for every child.</summary>
+    internal JobTerms? Terms { get; init; }
+
     /// <summary>Most of <see cref="Voters"/>.</summary>
     public const int VotersMax = 1_024;
 
@@ -47,10 +50,17 @@ public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 
     /// <summary>The milliseconds from the claim of a lost attempt until its loss was noticed; null where that was not recorded.</summary>
     internal long? RunMs { get; init; }
+
+    /// <summary>True if the handler has only put its work off. Such an attempt is neither lost nor failed.</summary>
+    internal bool IsSnooze { get; init; }
 }
 
 /// <summary>The value of a tombstone: when the workflow was submitted and how it had ended.</summary>
-public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome);
+public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
+{
+    /// <summary>Set if it stands for the cancel of a key, and not for a workflow.</summary>
+    internal CancelMark? Mark { get; init; }
+}
 
 /// <summary>
 /// Canonical bytes of each kind's value. Readers take what they know of a list and pass over what follows: a later program may have added
@@ -59,6 +69,7 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 public static class CellPayloads
 {
     private const int SpareBytes = 1_024;
+    private const int FieldsWithTerms = 7;
 
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _spare;
@@ -66,16 +77,20 @@ public static class CellPayloads
     /// <summary>Bytes of a definition.</summary>
     public static byte[] Encode(DefinitionValue value) => Write((ref MessagePackWriter writer) =>
     {
-        writer.WriteArrayHeader(value.Voters.Count == 0 ? 5 : 6);
+        writer.WriteArrayHeader(value.Terms is not null ? FieldsWithTerms : value.Voters.Count == 0 ? 5 : 6);
         writer.Write(value.Namespace);
         writer.Write(value.Key);
         writer.Write((byte)value.Ack);
         value.Definition.Write(ref writer);
         value.Input.Write(ref writer);
-        if (value.Voters.Count == 0) return;
+        if (value.Voters.Count == 0 && value.Terms is null) return;
         writer.WriteArrayHeader(value.Voters.Count);
         foreach (var voter in value.Voters) writer.Write(voter.Value);
+        if (value.Terms is { } terms) JobTerms.Write(ref writer, terms);
     });
+
+    /// <summary>Tells without decoding it whether a definition cell has <see cref="DefinitionValue.Terms"/>.</summary>
+    internal static bool HasTerms(Cell definition) => new MessagePackReader(definition.Payload).ReadArrayHeader() >= FieldsWithTerms;
 
     /// <summary>Bytes of a plan.</summary>
     public static byte[] Encode(Blob plan) => Write((ref MessagePackWriter writer) => plan.Write(ref writer));
@@ -107,29 +122,34 @@ public static class CellPayloads
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
     {
         // A node of the first release would drop the cell for a fifth field. It can be an owner after a partition.
-        var needsWorker = value.RunMs is not null || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
-        writer.WriteArrayHeader(value.RunMs is not null ? 6 : needsWorker ? 5 : 4);
+        var needsWorker = value.IsSnooze || value.RunMs is not null || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
+        writer.WriteArrayHeader(value.IsSnooze ? 7 : value.RunMs is not null ? 6 : needsWorker ? 5 : 4);
         writer.Write(value.Lost);
         writer.Write(value.Failure.Code);
         writer.Write(value.Failure.Message);
         writer.Write(value.Failure.Retryable);
         if (needsWorker) writer.Write(value.Worker);
         if (value.RunMs is { } runMs) writer.Write(runMs);
+        else if (value.IsSnooze) writer.WriteNil();
+        if (value.IsSnooze) writer.Write(true);
     });
 
-    /// <summary>Bytes of a tombstone: at most 11.</summary>
+    /// <summary>Bytes of a tombstone: at most 11, unless it is a mark.</summary>
     public static byte[] Encode(TombstoneValue value) => Write((ref MessagePackWriter writer) =>
     {
-        writer.WriteArrayHeader(2);
+        writer.WriteArrayHeader(value.Mark is null ? 2 : 4);
         writer.Write(value.Created.Value);
         writer.Write((byte)value.Outcome);
+        if (value.Mark is not { } mark) return;
+        mark.Call.Write(ref writer);
+        writer.Write(mark.Namespace);
     });
 
     /// <summary>Reads a tombstone that was checked.</summary>
     public static TombstoneValue Tombstone(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
-        return ReadTombstone(ref reader);
+        return ReadTombstone(cell, ref reader);
     }
 
     /// <summary>Reads a definition cell that was checked.</summary>
@@ -177,7 +197,7 @@ public static class CellPayloads
             case CellKind.Phase: if (reader.ReadByte() > (byte)WorkflowPhase.RollingBack) return false; break;
             case CellKind.Status: TaskStatusCodec.Read(ref reader, cell.Timestamp, cell.Node); break;
             case CellKind.AttemptEnd: ReadAttemptEnd(ref reader); break;
-            case CellKind.Tombstone: if (!ReadTombstone(ref reader).Outcome.IsTerminal()) return false; break;
+            case CellKind.Tombstone: if (!ReadTombstone(cell, ref reader).Outcome.IsTerminal()) return false; break;
             case CellKind.Result: if (!IsResult(cell, ref reader)) return false; break;
             case CellKind.Inputs: RunPayloads.ReadInputs(ref reader); break;
             case CellKind.Duplicate: RunPayloads.ReadDuplicate(ref reader); break;
@@ -203,6 +223,8 @@ public static class CellPayloads
             case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
             case CellKind.Votes: VoterTotals.Read(ref reader); break;
+            case CellKind.SkippedCall: CallId.Read(ref reader); break;
+            case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;
@@ -237,7 +259,9 @@ public static class CellPayloads
         var key = reader.ReadString() ?? "";
         var ack = (AckLevel)reader.ReadByte();
         var value = new DefinitionValue(@namespace, key, ack, Blob.Read(ref reader), Blob.Read(ref reader));
-        return fields == 5 ? value : value with { Voters = ReadVoters(ref reader) };
+        if (fields > 5) value = value with { Voters = ReadVoters(ref reader) };
+        var hasTerms = fields >= FieldsWithTerms && reader.NextMessagePackType == MessagePackType.Array;
+        return hasTerms ? value with { Terms = JobTerms.Read(ref reader) } : value;
     }
 
     private static NodeId[] ReadVoters(ref MessagePackReader reader)
@@ -252,10 +276,12 @@ public static class CellPayloads
         return voters;
     }
 
-    private static TombstoneValue ReadTombstone(ref MessagePackReader reader)
+    private static TombstoneValue ReadTombstone(Cell cell, ref MessagePackReader reader)
     {
-        Expect(reader.ReadArrayHeader() >= 2);
-        return new TombstoneValue(new HlcTimestamp(reader.ReadUInt64()), (WorkflowState)reader.ReadByte());
+        var fields = reader.ReadArrayHeader();
+        Expect(fields >= 2);
+        var value = new TombstoneValue(new HlcTimestamp(reader.ReadUInt64()), (WorkflowState)reader.ReadByte());
+        return fields >= 4 && CancelMark.IsIn(cell) ? value with { Mark = new CancelMark(CallId.Read(ref reader), reader.ReadText()) } : value;
     }
 
     private static AttemptEndValue ReadAttemptEnd(ref MessagePackReader reader)
@@ -268,6 +294,7 @@ public static class CellPayloads
         {
             Worker = fields > 4 ? reader.ReadText() : OldTexts.WorkerIn(failure),
             RunMs = fields > 5 && reader.NextMessagePackType == MessagePackType.Integer ? reader.ReadCount(1L << 48) : null,
+            IsSnooze = fields > 6 && reader.TryReadNil() && reader.NextMessagePackType == MessagePackType.Boolean && reader.ReadBoolean(),
         };
     }
 

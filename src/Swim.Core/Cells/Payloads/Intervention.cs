@@ -12,6 +12,7 @@ internal sealed record Intervention(HistoryKind Kind, string By, string Reason, 
         PauseCommand pause => pause.IsPaused ? 1UL : 2,
         RollbackCommand => 3,
         WaiveCommand => 4,
+        RescheduleCommand => 5,
         _ => 0,
     });
 

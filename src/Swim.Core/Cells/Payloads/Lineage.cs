@@ -30,12 +30,8 @@ internal sealed record Lineage(
     public ulong Covers { get; init; }
 
     /// <summary>The first half of a child's ID: in its parent's bucket.</summary>
-    public static ulong PlaceOf(WorkflowId parent, int task, int round)
-    {
-        const ulong WithinBucket = ulong.MaxValue >> Buckets.Bits;
-        var hash = StableHash.Of(StableHash.Of(parent.Place, parent.Content), (ulong)task << 32 | (uint)round);
-        return (parent.Place & ~WithinBucket) | (hash & WithinBucket);
-    }
+    public static ulong PlaceOf(WorkflowId parent, int task, int round) =>
+        Buckets.Beside(parent.Place, StableHash.Of(StableHash.Of(parent.Place, parent.Content), (ulong)task << 32 | (uint)round));
 
     public static Lineage Read(ref MessagePackReader reader)
     {

@@ -5,7 +5,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A phase within a generation of a workflow, with its cause. <paramref name="By"/> is the child that superseded it, or zero.
+/// A phase within a generation of a workflow, with its cause. <paramref name="By"/> is the workflow that superseded it, or zero.
 /// </summary>
 internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId By = default)
 {
@@ -48,7 +48,7 @@ internal enum StopCause : byte
 {
     None = 0,
 
-    /// <summary>Its parent follows another child.</summary>
+    /// <summary>Its parent follows another child, or a later call with its key has replaced it.</summary>
     Superseded = 1,
 
     Timeout = 2,
@@ -66,4 +66,10 @@ internal enum StopCause : byte
 
     /// <summary>Somebody asked for a rollback.</summary>
     RolledBack = 7,
+
+    /// <summary>It is a continuation, and its parent was cancelled.</summary>
+    ParentCancelled = 8,
+
+    /// <summary>It is a continuation, and its parent can no longer succeed. It ends as FAILED.</summary>
+    ParentGone = 9,
 }

@@ -12,8 +12,10 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Claims;
 
@@ -25,6 +27,9 @@ internal sealed class ClaimGrants(
     ReplicaCall call, CellStore store, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
+
+    // The end of a predecessor wakes those behind it. This pause is for one that vanishes without an end.
+    private static readonly TimeSpan PredecessorPause = TimeSpan.FromMinutes(1);
 
     private readonly EffectWriter _effects = new(call, writes);
 
@@ -54,7 +59,8 @@ internal sealed class ClaimGrants(
     }
 
     /// <summary>
-    /// True while the task's workflow or the cluster is paused, or an owner's memory is full. It holds nothing meanwhile, and is looked at again.
+    /// True while the task's workflow or the cluster is paused, an owner's memory is full, or a workflow with the same key runs. It
+    /// holds nothing meanwhile, and is looked at again.
     /// </summary>
     public bool HoldsBack(WorkflowCells cells, TaskDefinition task)
     {
@@ -63,6 +69,13 @@ internal sealed class ClaimGrants(
             majority.Forget(cells.Id, task.Index);
             Pause(cells, task, MemoryPause);
             Oldest.Await(cells, task.Index);
+            return true;
+        }
+
+        if (cells.HasReusableKey && task.Tool != ControlTools.Wait && cells.Predecessor is not null)
+        {
+            majority.Forget(cells.Id, task.Index);
+            Pause(cells, task, PredecessorPause);
             return true;
         }
 

@@ -38,7 +38,10 @@ internal static class Dispatches
     {
         var checkpoint = InjectedBugs.Is(Mutant.CheckpointNotPassedOn) ? null : CheckpointOf(cells, task, attempt);
         var trace = TraceOf(cells);
-        return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default);
+        return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
+        {
+            Headers = cells.Headers,
+        };
     }
 
     /// <summary>The trace that the submitter was in; empty for none.</summary>

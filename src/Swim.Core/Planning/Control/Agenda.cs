@@ -15,6 +15,9 @@ internal sealed class Agenda(Deadlines deadlines, TimeSpan sleepMax)
     /// <summary>The same, for a rollback that waits for cells.</summary>
     public const int Rollback = -3;
 
+    /// <summary>The same, for a continuation that cannot see its parent.</summary>
+    public const int Parent = -4;
+
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     public static bool IsWhole(TaskRef due) => due.Task < 0;

@@ -34,7 +34,7 @@ internal sealed class Backlog(ReplicaCall call, CellStore store)
     /// <summary>The workflow was planned.</summary>
     public void Follow(WorkflowCells cells, RunState run)
     {
-        var (count, hasEnded) = (CountOf(run), run.Outcome.IsTerminal());
+        var (count, hasEnded) = (cells.AwaitsParent ? 0 : CountOf(run), run.Outcome.IsTerminal());
         var isNew = !_counts.TryGetValue(cells.Id, out var before) && cells.Lineage is null;
         var (more, workflows) = (count - before.Tasks, hasEnded || cells.Lineage is not null ? 0 : 1);
         Count += more;

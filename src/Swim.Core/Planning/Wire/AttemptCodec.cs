@@ -29,7 +29,12 @@ internal static class AttemptCodec
             0,
             static outcome => RetryAfterMs(outcome) > 0,
             static (ref to, outcome) => to.Write(RetryAfterMs(outcome)),
-            static (ref from, outcome) => outcome with { Failure = outcome.Failure with { RetryAfter = ReadWait(ref from) } });
+            static (ref from, outcome) => outcome with { Failure = outcome.Failure with { RetryAfter = ReadWait(ref from) } })
+        .Then(
+            JobTerms.Level,
+            static outcome => outcome.Failure.IsSnooze,
+            static (ref to, outcome) => to.Write(outcome.Failure.IsSnooze),
+            static (ref from, outcome) => outcome with { Failure = outcome.Failure with { IsSnooze = from.ReadBoolean() } });
 
     // Without their attempt, which stands before them.
     private static readonly WireForm<AttemptNotes> NotesForm = new(

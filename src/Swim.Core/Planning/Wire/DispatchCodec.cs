@@ -58,6 +58,12 @@ internal static class DispatchCodec
                 LeaseUntilUnixMs = from.ReadCount(),
                 ForWorker = new WorkerTerms(from.ReadCount(), from.ReadText(), from.ReadText(), from.ReadText(), from.ReadBinary()),
             })
+            .Then(
+                JobTerms.Level,
+                static dispatch => !dispatch.ForWorker!.Headers.IsEmpty,
+                static (ref to, dispatch) => to.Write(dispatch.ForWorker!.Headers.Span),
+                static (ref from, dispatch) =>
+                    dispatch with { ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) } })
             .OnlyIf(0, static dispatch => dispatch.ForWorker is not null));
 
         table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, leastTicks: 1))

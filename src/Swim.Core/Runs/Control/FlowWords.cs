@@ -33,6 +33,10 @@ internal static class FlowWords
         StopCause.Timeout => new(FlowCodes.Timeout, $"The 'timeout' of {cells.Definition!.Name} has passed.", false),
         StopCause.Failed => new("CANCELLED", "Another task has failed, so the rest is stopped for the rollback.", false),
         StopCause.RolledBack => new("CANCELLED", "Somebody has asked for a rollback.", false),
+        StopCause.ParentCancelled => new("PARENT_CANCELLED", $"Workflow {cells.AwaitedParent?.Id}, which it continues, was cancelled.", false),
+        StopCause.ParentGone => WhyParentIsGone(cells.AwaitedParent),
+        StopCause.Superseded when cells.IsReplaced =>
+            new("SUPERSEDED", $"Workflow {cells.SupersededBy} has the same key, and has replaced it.", false),
         StopCause.Superseded => new("SUPERSEDED", "The parent follows another child, which was started with other values.", false),
         _ => null,
     };
@@ -57,6 +61,15 @@ internal static class FlowWords
         { HasMainEnded: true, Effects.IsBusy: true } => "Waits for the end of the rollback.",
         _ => "Waits for the end of the tasks before it.",
     };
+
+    /// <summary>What a continuation waits for.</summary>
+    public static string OfParent(AwaitedParent parent) => parent.State == ParentState.Failed
+        ? $"Waits for workflow {parent.Id}, which has failed. Retry that one, or cancel this one."
+        : $"Waits for the end of workflow {parent.Id}.";
+
+    private static TaskFailure WhyParentIsGone(AwaitedParent? parent) => parent?.State == ParentState.Unknown
+        ? new("PARENT_NOT_FOUND", $"Workflow {parent.Id}, which it continues, is on none of its owners. A retry runs it anyway.", false)
+        : new("PARENT_FAILED", $"Workflow {parent?.Id}, which it continues, has failed and was deleted. A retry runs it anyway.", false);
 
     private static string WhyPassed(RunState run, TaskDefinition task)
     {

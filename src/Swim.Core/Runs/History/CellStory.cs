@@ -73,6 +73,8 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     {
         CellKind.Result => OfResult(RunPayloads.Result(cell)),
         CellKind.Status => OfStatus(cell.Status),
+        CellKind.AttemptEnd when CellPayloads.AttemptEnd(cell) is { IsSnooze: true } snooze =>
+            OfAttempt(HistoryKind.Snoozed, snooze.Failure.Message),
         CellKind.AttemptEnd when CellPayloads.AttemptEnd(cell) is var end =>
             OfAttempt(end.Lost ? HistoryKind.Lost : HistoryKind.Failed, $"{end.Failure.Code}: {end.Failure.Message}"),
         CellKind.Duplicate => OfAttempt(HistoryKind.Succeeded, $"result {Short(RunPayloads.Duplicate(cell).Hash)}, too late to count"),

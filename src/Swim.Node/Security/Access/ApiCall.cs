@@ -47,9 +47,12 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     public static string TextOf(IPAddress? address) => $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
 
     /// <summary>Notes the workflow for the audit trail; returns who is to be kept with it.</summary>
-    public Principal ActOn(WorkflowId workflow)
+    public Principal ActOn(WorkflowId workflow) => ActOn(workflow.ToString());
+
+    /// <summary>The same for a call that names no workflow.</summary>
+    public Principal ActOn(string subject)
     {
-        Subject = workflow.ToString();
+        Subject = subject;
         return new Principal(Name, Grants.ToString());
     }
 

@@ -1,0 +1,131 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Writers;
+using Swim.Core.Runs.Keys;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Serves cancels by key, and decides whether a submission with a reusable key is stored. Only the planner does that, so concurrent
+/// callers see each other. Design: docs/internals/jobs.md.
+/// </summary>
+internal sealed class KeyCalls(
+    ReplicaCall call, CellStore store, RunWriter writes, KeyKeeper keeper, Duties duties, SubmitWaits waits, WriterCap cap)
+{
+    /// <summary>The code of the refusal that offers a caller another call ID.</summary>
+    public const string OutOfOrder = "CALL_OUT_OF_ORDER";
+
+    // A call from further ahead would outrank calls that others have yet to make.
+    private const long AheadUsMax = 500 * CallId.UsPerMs;
+
+    // No call from so far ahead was accepted by the present clock, which must therefore have been set back.
+    private const long ImplausibleUs = 4 * AheadUsMax;
+
+    private static readonly TimeSpan RetryAfterMax = TimeSpan.FromMinutes(1);
+
+    private long NowUs => call.Now.WallMs * CallId.UsPerMs;
+
+    /// <summary>
+    /// Looks at a new submission with a reusable key. Returns false if it is to be stored. Otherwise it is refused with
+    /// <paramref name="refusal"/>, or it is skipped and answered later.
+    /// </summary>
+    public bool TryAnswer(Origin asker, SubmitCommand submit, out Refused? refusal)
+    {
+        var (terms, place) = (submit.Terms!, WorkflowId.PlaceOf(submit.Namespace, submit.Key));
+        var jobs = KeyedJobs.OpenOf(store.Find(submit.Bucket), submit.Namespace, place);
+        refusal = WhyNotServe(submit) ?? WhyNotInOrder(terms.Call, submit.IsNewCall, jobs, MarkOf(place)) ?? WhyTaken(submit, jobs);
+        if (refusal is not null) return true;
+        // A call that a cancel has overtaken is stored, and ends at once. So it is in the history, and has no part in the holder.
+        if (terms.Call < MarkOf(place)?.Call || HolderOf(terms.Policy, jobs) is not { } holder) return false;
+        keeper.NoteCall(holder, terms.Call);
+        waits.Add(waits.For(asker, holder, submit.Ack) with { Existing = true });
+        return true;
+    }
+
+    /// <summary>The submission has been stored.</summary>
+    public void OnStored(SubmitCommand submit)
+    {
+        if (submit.Terms?.IsReusable == true && store.Find(submit.Id) is { Definition: not null } cells) keeper.OnStored(cells);
+    }
+
+    /// <summary>
+    /// Returns the terms to store. A plain key is never refused for its call. So it loses that where a member would drop it, and where a
+    /// wrong clock would let it be cancelled unjustly.
+    /// </summary>
+    public JobTerms? TermsToStore(SubmitCommand submit)
+    {
+        if (submit.Terms is not { IsReusable: false } terms || terms.Call == default) return submit.Terms;
+        var latestUs = Math.Max(terms.Call.UnixUs, MarkOf(submit.Id.Place)?.Call.UnixUs ?? 0);
+        if (latestUs <= NowUs + ImplausibleUs && NeededLevel.WhyNot(call, JobTerms.Level) is null) return terms;
+        return terms.NeedsLevel ? terms with { Call = default } : null;
+    }
+
+    public Reply? Cancel(Origin asker, CancelKeyCommand cancel)
+    {
+        var jobs = KeyedJobs.OpenOf(store.Find(cancel.Bucket), cancel.Namespace, cancel.Place);
+        var mark = MarkOf(cancel.Place);
+        if ((WhyNotServe(cancel) ?? WhyNotInOrder(cancel.Call, cancel.IsNewCall, jobs, mark)) is { } refusal) return refusal;
+        // A cancel that ends work also frees memory, so only one that finds nothing can be too much.
+        if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotGrow(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
+        if (mark is null || mark.Call < cancel.Call || mark.Namespace != cancel.Namespace) WriteMark(cancel);
+        var cancelled = keeper.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
+        var done = new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
+        // Whoever has the mark derives the cancels from it, so the answer waits for the mark alone.
+        return waits.Add(waits.ForTombstone(asker, CancelMark.IdOf(cancel.Place)) with { Done = done });
+    }
+
+    private static WorkflowCells? HolderOf(KeyPolicy policy, List<WorkflowCells> jobs) => jobs.FindLast(job =>
+        job.Phase == WorkflowPhase.Active && (policy == KeyPolicy.SkipWhileOpen || (policy == KeyPolicy.SkipUntilStarted && !job.HasStarted)));
+
+    private static long LatestUsOf(WorkflowCells job) => Math.Max(job.LatestCall.UnixUs, KeyedJobs.UnixUsOf(job.AskedWithoutCall));
+
+    private Refused? WhyTaken(SubmitCommand submit, List<WorkflowCells> jobs)
+    {
+        var name = store.Read(submit.Definition)?.Name;
+        if (jobs.Find(job => job.Definition!.Name != name && !submit.Aliases.Contains(job.Definition.Name)) is not { } other) return null;
+        var message = $"The key belongs to the open workflow {other.Id}, which is '{other.Definition!.Name}' and not '{name}'. "
+            + "Keys are shared in a namespace: give each kind of work its own prefix.";
+        return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", message) { Holder = other.Id };
+    }
+
+    private CancelMark? MarkOf(ulong place) => store.Find(Buckets.BucketOf(place)) is { } bucket ? CancelMark.Find(bucket, place) : null;
+
+    private Refused? WhyNotServe(BucketCommand command)
+    {
+        if (!duties.Leads(command.Bucket) && !InjectedBugs.Is(Mutant.AnyOwnerServesKeys)) return OwnerRefusals.NotPlanner;
+        if (!call.Placement.Acts(command.Bucket)) return OwnerRefusals.NotOwner;
+        return cap.IsBarred(command.Bucket) ? cap.Refusal : NeededLevel.WhyNotStore(call, store, command);
+    }
+
+    private Refused? WhyNotInOrder(CallId id, bool isNew, List<WorkflowCells> jobs, CancelMark? mark)
+    {
+        if (id == mark?.Call) return null;
+        var latestUs = jobs.Select(LatestUsOf).Append(mark?.Call.UnixUs ?? 0).Max();
+        var aheadUs = id.UnixUs - Math.Max(NowUs + AheadUsMax, latestUs + CallId.UsPerMs);
+        var isBehind = id.UnixUs <= latestUs && !jobs.Exists(job => job.LatestCall == id);
+        var wasClockSetBack = latestUs > NowUs + ImplausibleUs && id.UnixUs <= NowUs + AheadUsMax;
+        if ((isNew && (aheadUs > 0 || isBehind) && !InjectedBugs.Is(Mutant.SlowClockIsBelieved)) || wasClockSetBack)
+        {
+            return new Refused(RefusalReason.FailedPrecondition, OutOfOrder,
+                "The time in call_id does not fit the earlier calls with this key. Repeat the call with the call_id of this error.")
+            { Call = id with { UnixUs = Math.Max(NowUs, latestUs + 1) } };
+        }
+
+        if (aheadUs <= 0) return null;
+        var ahead = TimeSpan.FromMilliseconds((aheadUs / CallId.UsPerMs) + 1);
+        return new Refused(RefusalReason.ResourceExhausted, "CALL_AHEAD",
+            $"The time of this call is {Math.Ceiling(ahead.TotalSeconds)} s ahead of the cluster's. It is accepted once that time has come. "
+            + "Correct the clock of the program that made it.")
+        { RetryAfter = ahead < RetryAfterMax ? ahead : RetryAfterMax };
+    }
+
+    private void WriteMark(CancelKeyCommand cancel)
+    {
+        var stamp = writes.Tick();
+        var value = new TombstoneValue(stamp, WorkflowState.Cancelled) { Mark = new CancelMark(cancel.Call, cancel.Namespace) };
+        writes.Write(stamp, new CellKey(CancelMark.IdOf(cancel.Place), CellKind.Tombstone, default), CellPayloads.Encode(value));
+    }
+}

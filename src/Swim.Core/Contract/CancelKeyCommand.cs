@@ -1,0 +1,36 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract;
+
+/// <summary>
+/// Cancels the workflows of a key that were submitted before this call, also those that arrive later. It is answered with
+/// <see cref="Operated"/>, which has their IDs in place of tasks.
+/// </summary>
+internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Call) : BucketCommand
+{
+    /// <inheritdoc cref="SubmitCommand.IsNewCall"/>
+    public bool IsNewCall { get; init; }
+
+    /// <summary>The place of the key's plain workflow.</summary>
+    public ulong Place => WorkflowId.PlaceOf(Namespace, Key);
+
+    internal override bool IsRead => false;
+
+    internal override int OwnerLevel => JobTerms.Level;
+
+    internal override int ClusterLevel => JobTerms.Level;
+
+    internal override int Bucket => Buckets.BucketOf(Place);
+
+    internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
+
+    internal static WireForm<CancelKeyCommand> Form => CommandForm.Of<CancelKeyCommand>(
+        3,
+        static (ref to, cancel) =>
+        {
+            to.Write(cancel.Key);
+            cancel.Call.Write(ref to);
+            to.Write(cancel.IsNewCall);
+        },
+        static (ref from, space, _) => new(space, from.ReadText(1_024), CallId.Read(ref from)) { IsNewCall = from.ReadBoolean() });
+}

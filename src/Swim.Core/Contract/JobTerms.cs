@@ -1,0 +1,98 @@
+using MessagePack;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Contract;
+
+/// <summary>What a submission does if a workflow with its key is open.</summary>
+internal enum KeyPolicy : byte
+{
+    /// <summary>The key names one workflow, also after that has ended. Such a key is called plain, and any other reusable.</summary>
+    Once = 0,
+
+    /// <summary>Nothing is stored while the key has an open workflow.</summary>
+    SkipWhileOpen = 1,
+
+    /// <summary>Nothing is stored while the key has a workflow that has not started.</summary>
+    SkipUntilStarted = 2,
+
+    /// <summary>The new workflow supersedes one that has not started or waits to retry.</summary>
+    Replace = 3,
+}
+
+/// <summary>What is stored with a top-level workflow beside its document and input. Design: docs/internals/jobs.md.</summary>
+internal sealed record JobTerms
+{
+    /// <summary>The language level that has them.</summary>
+    public const int Level = LanguageLevel.OfLongOperation;
+
+    /// <summary>The limit for the names and values of all headers together, in UTF-8.</summary>
+    public const int HeaderBytesMax = 4 << 10;
+
+    /// <summary>The limit for <see cref="Headers"/>, in which JSON may have escaped every character.</summary>
+    public const int HeaderJsonBytesMax = 8 * HeaderBytesMax;
+
+    private const int Fields = 6;
+    private const int ToolBytesMax = 1_024;
+
+    public KeyPolicy Policy { get; init; }
+
+    /// <summary>The call that has stored it. A plain key has one only if the call came from an outbox.</summary>
+    public CallId Call { get; init; }
+
+    /// <summary>A JSON object of texts in UTF-8, which the core passes on unread. It is empty if there are no headers.</summary>
+    public ReadOnlyMemory<byte> Headers { get; init; }
+
+    /// <summary>The workflow whose end it waits for, or null.</summary>
+    public WorkflowId? After { get; init; }
+
+    /// <summary>True if it also starts after a failure of <see cref="After"/>.</summary>
+    public bool EvenIfFailed { get; init; }
+
+    /// <summary>The tool that is told of its failure, or an empty text.</summary>
+    public string FailureHandler { get; init; } = "";
+
+    public bool IsReusable => Policy != KeyPolicy.Once;
+
+    /// <summary>False if an older node may ignore them. That is so for the call of a plain key alone.</summary>
+    public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
+
+    public static JobTerms Read(ref MessagePackReader reader)
+    {
+        var fields = reader.ReadArrayHeader();
+        Malformed.Unless(fields >= Fields, "the terms of a job have their fields");
+        var terms = new JobTerms
+        {
+            Policy = reader.ReadOneOf(KeyPolicy.Once, KeyPolicy.Replace),
+            Call = CallId.Read(ref reader),
+            Headers = reader.ReadBinary(HeaderJsonBytesMax),
+            After = reader.ReadId().OrNull(),
+            EvenIfFailed = reader.ReadBoolean(),
+            FailureHandler = reader.ReadText(ToolBytesMax),
+        };
+        for (var later = Fields; later < fields; later++) Malformed.Skip(ref reader);
+        return terms;
+    }
+
+    public static void Write(ref MessagePackWriter writer, JobTerms terms)
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.Write((byte)terms.Policy);
+        terms.Call.Write(ref writer);
+        writer.Write(terms.Headers.Span);
+        writer.WriteId(terms.After ?? default);
+        writer.Write(terms.EvenIfFailed);
+        writer.Write(terms.FailureHandler);
+    }
+
+    /// <summary>
+    /// Moves the ID that a submission would have without these terms. Each call with a reusable key gets a place of its own in the key's
+    /// bucket. A continuation lies in its parent's bucket, so that one planner sees both.
+    /// </summary>
+    public WorkflowId Place(WorkflowId plain) => this switch
+    {
+        { After: { } parent } => plain with { Place = Buckets.Beside(parent.Place, StableHash.Of(parent.Place, parent.Content, plain.Place)) },
+        { IsReusable: true } => plain with { Place = Buckets.Beside(plain.Place, StableHash.Of((ulong)Call.UnixUs, Call.Random, plain.Place)) },
+        _ => plain,
+    };
+}

@@ -1,0 +1,39 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>
+/// Moves the time for which a task waits, by writing its status again. That status wins by its later stamp, and loses against the next
+/// attempt and against any end.
+/// </summary>
+internal sealed class Rescheduler(ReplicaCall call, RunWriter writes)
+{
+    /// <summary>Returns the tasks that wait for a delay or for a retry that is not due yet. A wait for an event is none of them.</summary>
+    public List<TaskDefinition> MovableOf(WorkflowCells cells) =>
+        [.. cells.Definition!.Tasks.Where(task => !cells.Run!.Stops(task) && DueMsOf(cells, task) > call.Now.WallMs)];
+
+    public void Move(WorkflowCells cells, TaskDefinition task, long dueMs)
+    {
+        var status = cells.StatusOf(task.Index)!;
+        var detail = cells.FollowedBy(task.Index, status) is FollowedWait wait
+            ? ControlStatus.With(status.Detail, wait with { DeadlineMs = dueMs })
+            : status.Detail with { RetryAtUnixMs = dueMs };
+        var stamp = writes.Tick();
+        var moved = status with { Timestamp = stamp, Node = call.Self, Detail = detail };
+        writes.Write(stamp, new CellKey(cells.Id, CellKind.Status, new Subkey((ulong)task.Index)), CellPayloads.Encode(moved));
+    }
+
+    private static long DueMsOf(WorkflowCells cells, TaskDefinition task) => cells.StatusOf(task.Index) switch
+    {
+        { State: TaskState.RetryWait, IsControl: false } status => status.Detail.RetryAtUnixMs,
+        { State: TaskState.Running } status when cells.FollowedBy(task.Index, status) is FollowedWait wait
+            && !task.Arguments.ContainsKey("event") => wait.DeadlineMs,
+        _ => 0,
+    };
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.FollowUps;
+
+/// <summary>
+/// Reports a final failure by a job for the workflow's failure handler. That job lies in the same bucket, and is written in one record
+/// with the note that it exists. Design: docs/internals/jobs.md.
+/// </summary>
+internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda agenda)
+{
+    private const int Attempts = 15;
+    private const int BackoffMs = 2_000;
+    private const int MaxBackoffMs = 60 * 60 * 1_000;
+    private const int TimeoutMs = 30 * 60 * 1_000;
+
+    /// <summary>
+    /// Stores the report if one is owed. It passes the limits for new work, since a failed workflow cannot be sealed before, and would
+    /// keep a full node full.
+    /// </summary>
+    public void Report(WorkflowCells cells, RunState run)
+    {
+        if (!FailureReports.IsOwed(cells, run)) return;
+        if (cells.Submission!.Terms is { } terms && WorkerTool.Is(terms.FailureHandler)) Store(SubmissionOf(cells, run, terms));
+        writes.Write(new CellKey(cells.Id, CellKind.FailureReported, FailureReports.KeyOf(cells)), CellPayloads.Empty);
+    }
+
+    // A plain key that is used again gives the failed workflow the same ID, so its time of submission is part of the report's place.
+    private static SubmitCommand SubmissionOf(WorkflowCells cells, RunState run, JobTerms terms)
+    {
+        var submission = cells.Submission!;
+        var key = FormattableString.Invariant($"failed/{cells.Id}/{cells.Generation}");
+        var failure = FailureOf(cells, run);
+        var definition = CanonicalJson.Write(DocumentOf(terms.FailureHandler, failure));
+        var input = CanonicalJson.Write(failure);
+        var place = Buckets.Beside(cells.Id.Place, StableHash.Of(key, cells.Created.Value));
+        return new SubmitCommand(WorkflowId.FromRandom(place, definition, input), submission.Namespace, key, definition, input, submission.Ack)
+        {
+            By = cells.Submitter,
+            Trace = Dispatches.TraceOf(cells),
+            Terms = terms.Headers.IsEmpty ? null : new JobTerms { Headers = terms.Headers },
+        };
+    }
+
+    private static JsonObject FailureOf(WorkflowCells cells, RunState run)
+    {
+        var status = (run.FirstFailed() ?? run.FirstFailedHandler()) is { } task ? cells.StatusOf(task) : null;
+        var failure = status?.Detail.Failure ?? FlowWords.WhyStopped(cells) ?? new TaskFailure("FAILED", "The workflow has failed.", false);
+        return new JsonObject
+        {
+            ["attempts"] = status?.Attempt ?? 0,
+            ["code"] = failure.Code,
+            ["id"] = cells.Id.ToString(),
+            ["key"] = cells.Submission!.Key,
+            ["message"] = failure.Message,
+            ["name"] = run.Definition.Name,
+        };
+    }
+
+    // The values stand in the input, where no text of a user is taken for a reference.
+    private static JsonObject DocumentOf(string tool, JsonObject failure) => new()
+    {
+        ["$level"] = WorkerTool.Level,
+        ["name"] = tool,
+        ["tasks"] = new JsonArray(new JsonObject
+        {
+            ["arguments"] = new JsonObject(failure.Select(static field => KeyValuePair.Create(field.Key, (JsonNode?)$"$INPUT.{field.Key}"))),
+            ["id"] = Jobs.TaskId,
+            ["retry"] = new JsonObject { ["backoff_ms"] = BackoffMs, ["max_attempts"] = Attempts, ["max_backoff_ms"] = MaxBackoffMs },
+            ["timeout_ms"] = TimeoutMs,
+            ["tool"] = tool,
+        }),
+    };
+
+    private void Store(SubmitCommand report)
+    {
+        if (store.Find(report.Id)?.IsComplete == true || store.Find(report.Bucket)!.Forgotten.Find(report.Id) is not null) return;
+        writes.WriteDefinition(report);
+        agenda.Soon(report.Id);
+    }
+}

@@ -1,0 +1,97 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Keys;
+
+namespace Swim.Core.Planning;
+
+/// <summary>
+/// Stops the workflows that a later call with their key has cancelled or superseded. It goes by the cells alone, so the same rules hold
+/// for a new call, for one that arrives late, and after a merge. Design: docs/internals/jobs.md.
+/// </summary>
+internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda)
+{
+    /// <summary>A cell with this ID has changed. It may belong to a workflow, or be the mark of a cancel.</summary>
+    public void OnChanged(WorkflowId id)
+    {
+        if (store.System.Level.Value < JobTerms.Level || store.Find(Buckets.BucketOf(id.Place)) is not { } bucket) return;
+        if (CancelMark.KeyPlaceOf(id) is { } keyPlace)
+        {
+            if (CancelMark.Find(bucket, keyPlace) is { } mark) Settle(bucket, mark.Namespace, keyPlace, newcomer: null);
+        }
+        else if (bucket.Find(id) is { Lineage: null, Submission: { } submission } cells && HasFacts(bucket, cells.KeyPlace))
+        {
+            Settle(bucket, submission.Namespace, cells.KeyPlace, newcomer: null);
+        }
+    }
+
+    /// <summary>A call has stored this workflow. Its name was compared with those of the others, and may differ by an alias.</summary>
+    public void OnStored(WorkflowCells cells) => Settle(cells.Home!, cells.Submission!.Namespace, cells.KeyPlace, cells);
+
+    /// <summary>The workflow has ended, so those that wait behind it are looked at.</summary>
+    public void OnEnded(WorkflowCells cells)
+    {
+        foreach (var other in cells.OthersOfKey())
+        {
+            other.Run!.TouchAll();
+            agenda.Soon(other.Id);
+        }
+    }
+
+    /// <summary>Notes that the workflow also stands for that call, so that cancels before the call spare it.</summary>
+    public void NoteCall(WorkflowCells cells, CallId call)
+    {
+        if (call <= cells.LatestCall || InjectedBugs.Is(Mutant.SkipIsNotNoted)) return;
+        writes.Write(new CellKey(cells.Id, CellKind.SkippedCall, default), CellPayloads.Write(call.Write));
+    }
+
+    /// <summary>Cancels the workflows of a key that were asked for before the mark, and returns them.</summary>
+    public List<WorkflowCells> Cancel(List<WorkflowCells> jobs, CancelMark mark, Principal? by)
+    {
+        var earlier = jobs.FindAll(job => job.IsCancelledBy(mark));
+        foreach (var job in earlier.Where(IsActive))
+        {
+            writes.WritePrincipal(job.Id, CellKind.Canceller, by);
+            Stop(job, StopCause.Cancelled);
+        }
+
+        return earlier;
+    }
+
+    private static bool HasFacts(Bucket bucket, ulong keyPlace) =>
+        bucket.Keys?.Has(keyPlace) == true || bucket.Forgotten.Find(CancelMark.IdOf(keyPlace)) is not null;
+
+    private static bool IsActive(WorkflowCells job) => job.Phase == WorkflowPhase.Active;
+
+    // A plain workflow gives way only to what was stored after it, because a plain call ignores the other rules.
+    private static bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
+    {
+        if (!later.HasReusableKey || (!job.HasReusableKey && later.Created < job.Created)) return false;
+        if (later.Definition!.Name != job.Definition!.Name && later != newcomer && job != newcomer) return false;
+        return job.HasStarted ? job.AwaitsRetry && later.Submission!.Terms?.Policy == KeyPolicy.Replace : !later.HasStarted;
+    }
+
+    private void Settle(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)
+    {
+        var jobs = KeyedJobs.OpenOf(bucket, @namespace, keyPlace);
+        if (CancelMark.Find(bucket, keyPlace) is { } mark && !InjectedBugs.Is(Mutant.CancelOvertakesJob)) Cancel(jobs, mark, by: null);
+        jobs.RemoveAll(static job => !IsActive(job));
+        if (newcomer is not null && jobs.Contains(newcomer) && InjectedBugs.Is(Mutant.LastArrivalKeepsKey))
+            jobs = [.. jobs.Where(job => job != newcomer), newcomer];
+        for (var at = 0; at < jobs.Count - 1; at++)
+        {
+            var job = jobs[at];
+            if (jobs.Skip(at + 1).LastOrDefault(later => Supersedes(later, job, newcomer)) is not { } successor) continue;
+            NoteCall(successor, job.LatestCall);
+            Stop(job, StopCause.Superseded, successor.Id);
+        }
+    }
+
+    private void Stop(WorkflowCells job, StopCause cause, WorkflowId by = default)
+    {
+        writes.WriteStop(job, cause, by);
+        agenda.Soon(job.Id);
+    }
+}

@@ -1,0 +1,109 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Calls;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+using Swim.V1;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Checks and translates what a submission says beside its document: its key rule, parent, headers and failure handler.</summary>
+internal static class JobMapping
+{
+    private const int AliasesMax = 64;
+    private const int HeadersMax = 64;
+    private const int HeaderNameLengthMax = 128;
+
+    /// <summary>Returns the terms of a submission, or null if it has none.</summary>
+    public static JobTerms? TermsOf(SubmitWorkflowRequest request, ApiCall? caller)
+    {
+        var policy = PolicyOf(request);
+        var call = request.CallId.Length > 0 ? CallOf(request.CallId) : default;
+        var after = ParentOf(request);
+        var terms = TermsOf(request.Headers, request.FailureHandler, caller);
+        if (policy == KeyPolicy.Once && call == default && after is null) return terms;
+        return (terms ?? new JobTerms()) with { Policy = policy, Call = call, After = after, EvenIfFailed = request.EvenIfFailed };
+    }
+
+    /// <summary>Returns the terms that a schedule can have too, or null if there are none.</summary>
+    public static JobTerms? TermsOf(IReadOnlyDictionary<string, string> headers, string failureHandler, ApiCall? caller)
+    {
+        if (failureHandler.Length == 0) return headers.Count == 0 ? null : new JobTerms { Headers = JsonOf(headers) };
+        if (!WorkerTool.Is(failureHandler))
+            throw ApiErrors.Invalid($"failure_handler '{DocumentPath.Shorten(failureHandler)}' is no tool of a worker: write pool:task.");
+        caller?.RequireTools([failureHandler]);
+        return new JobTerms { Headers = JsonOf(headers), FailureHandler = failureHandler };
+    }
+
+    public static IReadOnlyList<string> AliasesOf(SubmitWorkflowRequest request)
+    {
+        if (request.Aliases.Count == 0) return [];
+        if (request.Aliases.Count > AliasesMax) throw ApiErrors.Invalid($"There are {request.Aliases.Count} aliases; the limit is {AliasesMax}.");
+        foreach (var alias in request.Aliases) RequestText.Check("Each of aliases", alias);
+        return [.. request.Aliases];
+    }
+
+    public static CallId CallOf(string text) => CallId.TryParse(text, out var call) ? call : throw ApiErrors.Invalid(
+        "call_id must be 32 hexadecimal digits: 16 for the microseconds since 1970, and 16 random ones. Leave it empty to have one drawn.");
+
+    /// <summary>Returns stored headers. Bytes that no node of this cluster would have written give none.</summary>
+    public static Dictionary<string, string> HeadersOf(ReadOnlyMemory<byte> json)
+    {
+        var headers = new Dictionary<string, string>(StringComparer.Ordinal);
+        if (!json.IsEmpty && JsonDocumentReader.Read(json.ToArray()).TryGet(out var root, out _) && root.ToJsonNode() is JsonObject all)
+        {
+            foreach (var (name, value) in all)
+            {
+                if (value?.GetValueKind() == JsonValueKind.String) headers[name] = value.GetValue<string>();
+            }
+        }
+
+        return headers;
+    }
+
+    private static KeyPolicy PolicyOf(SubmitWorkflowRequest request)
+    {
+        var policy = request.IfKeyExists switch
+        {
+            IfKeyExists.Unspecified or IfKeyExists.Once => KeyPolicy.Once,
+            IfKeyExists.SkipWhileOpen => KeyPolicy.SkipWhileOpen,
+            IfKeyExists.SkipUntilStarted => KeyPolicy.SkipUntilStarted,
+            IfKeyExists.Replace => KeyPolicy.Replace,
+            var unknown => throw ApiErrors.Invalid($"if_key_exists {(int)unknown} is not known to this version."),
+        };
+        if (request.IdempotencyKey.Length == 0 && (policy != KeyPolicy.Once || request.CallId.Length > 0))
+            throw ApiErrors.Invalid("if_key_exists and call_id need an idempotency_key: give the key that they are about.");
+        if (policy != KeyPolicy.Once && request.After.Length > 0)
+            throw ApiErrors.Invalid("after cannot be combined with if_key_exists. Give the continuation a plain key, or none.");
+        return policy;
+    }
+
+    private static WorkflowId? ParentOf(SubmitWorkflowRequest request)
+    {
+        if (request.After.Length == 0)
+            return request.EvenIfFailed ? throw ApiErrors.Invalid("even_if_failed needs after: name the workflow to wait for.") : null;
+        return WorkflowId.TryParse(request.After, out var parent) && parent != default
+            ? parent
+            : throw ApiErrors.Invalid("after must be the 32 hexadecimal digits of a workflow's ID. To find one by its key, use FindWorkflow.");
+    }
+
+    private static byte[] JsonOf(IReadOnlyDictionary<string, string> headers)
+    {
+        if (headers.Count == 0) return [];
+        var bytes = headers.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
+        if (headers.Count > HeadersMax || bytes > JobTerms.HeaderBytesMax)
+        {
+            throw ApiErrors.Invalid($"There are {headers.Count} headers of {bytes} bytes; the limit is {HeadersMax} headers of "
+                + $"{JobTerms.HeaderBytesMax} bytes together. Pass large values as arguments.");
+        }
+
+        if (headers.Keys.FirstOrDefault(static name => name.Length is 0 or > HeaderNameLengthMax || name.Any(char.IsControl)) is { } wrong)
+            throw ApiErrors.Invalid($"The header '{DocumentPath.Shorten(wrong)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
+        return CanonicalJson.Write(new JsonObject(headers.Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))));
+    }
+}
