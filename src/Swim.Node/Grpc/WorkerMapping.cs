@@ -33,7 +33,7 @@ internal static class WorkerMapping
             { HasHeartbeat: true } => new WorkerHeartbeat(),
             { Drain: true } => new WorkerDrains(),
             { HasOutputJson: true } => EndOf(token, OutcomeOf(message.OutputJson)),
-            { Failure: { Snooze: true } snooze } => new ResultInput(token, AttemptOutcomeKind.Failed, default, SnoozeOf(snooze)),
+            { Failure: { Snooze: true } snooze } => EndOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
             { Failure: { } failure } => EndOf(token, OutcomeOf(failure)),
             { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
             { Progress: { } said } => new ProgressInput(token, new TaskProgress(MillionthsOf(said.Fraction), Cut(said.Message))),
@@ -113,9 +113,6 @@ internal static class WorkerMapping
         failure.Code.Length == 0
             ? "TASK_FAILED"
             : failure.Code, failure.Message, !failure.Permanent, RetryAfterOf(failure));
-
-    private static TaskFailure SnoozeOf(V1.AttemptFailure snooze) =>
-        ToolOutcome.Failed("SNOOZED", snooze.Message, retryable: true, RetryAfterOf(snooze)).Failure! with { IsSnooze = true };
 
     private static TimeSpan RetryAfterOf(V1.AttemptFailure failure) =>
         TimeSpan.FromMilliseconds(Math.Clamp(failure.RetryAfterMs, 0, (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));

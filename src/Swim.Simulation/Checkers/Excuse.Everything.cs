@@ -33,6 +33,12 @@ internal sealed partial record Excuse
     public static Excuse CancelWins { get; } = new(nameof(CancelWins), "docs/internals/execution.md",
         "Each phase of each generation of a workflow is a cell, and the greatest of these cells counts.");
 
+    public static Excuse EachSideRunsKey { get; } = new(nameof(EachSideRunsKey), "docs/guide/job-keys.md",
+        "each side may run a job of the key, even one that the other side has replaced or cancelled");
+
+    public static Excuse SkippedForCancelledJob { get; } = new(nameof(SkippedForCancelledJob), "docs/guide/job-keys.md",
+        "a call may be skipped in favour of a job that the other side has already run or cancelled");
+
     public static Excuse LostDuringTrial { get; } = new(nameof(LostDuringTrial), "docs/guide/concepts.md",
         "a healthy task can still be POISONED if a second bad task, or any other cause, ends its process during its trial");
 }

@@ -34,6 +34,33 @@ internal sealed class Documents(Recipe recipe)
         return Of("job", wait, call);
     }
 
+    /// <summary>Makes a job for a reusable key. It need not run, since a later call may supersede or cancel it.</summary>
+    public static ExpectedRun Keyed(string effect, TimeSpan delay, TimeSpan work)
+    {
+        var call = Call("t", effect, (int)work.TotalMilliseconds);
+        if (delay == TimeSpan.Zero) return Of("keyed", call) with { Effects = 0 };
+        var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
+        call["depends_on"] = new JsonArray("wait");
+        return Of("keyed", wait, call) with { Effects = 0 };
+    }
+
+    /// <summary>Makes a job that fails for good.</summary>
+    public static ExpectedRun Failing(string effect)
+    {
+        var call = Call("t", effect, 500);
+        ValueOf(call)["mood"] = ProbeTool.Broken;
+        return Of("failing", call) with { Effects = 0 };
+    }
+
+    /// <summary>Makes a job for a worker that has a single attempt, and snoozes twice.</summary>
+    public static ExpectedRun Snoozing(string effect)
+    {
+        var call = Call("t", effect, 100);
+        call["tool"] = "sim:delay";
+        ValueOf(call)[SimPool.Snoozes] = 2;
+        return Of("snoozing", call);
+    }
+
     /// <summary>Makes a workflow that waits until a time.</summary>
     public static ExpectedRun Alarm(long unixMs)
     {

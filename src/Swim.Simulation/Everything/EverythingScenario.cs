@@ -61,6 +61,7 @@ internal static class EverythingScenario
             application.Probe(), application.FollowJobs(),
             new EffectKeysChecker(transcript), new MoneyChecker(transcript), new GoneStaysGoneChecker(transcript),
         ];
+        model.AddRange(StartJobClients(recipe, work.Cluster, transcript));
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
         if (recipe.Has(Feature.SmallMemory)) application.Fill(recipe.Draw("fill").Between(WorkFrom, recipe.HealAt - (15 * Second)));
         if (recipe.Has(Feature.ClockStep)) application.SetAlarm(WorkFrom);
@@ -76,5 +77,19 @@ internal static class EverythingScenario
         }
 
         return model;
+    }
+
+    private static List<IChecker> StartJobClients(Recipe recipe, Simulator cluster, Transcript transcript)
+    {
+        var until = recipe.HealAt - (4 * Second);
+        var hasWorkers = recipe.Workers > 0 && !recipe.Has(Feature.Killer);
+        var followUps = new FollowUpClient(cluster, transcript, WorkFrom, until);
+        if (recipe.Has(Feature.Moves)) followUps.StartMoves(hasWorkers);
+        List<IChecker> checkers = recipe.Has(Feature.FollowUps) ? [followUps.StartChains(hasWorkers)] : [];
+        if (!recipe.Has(Feature.ReusableKeys)) return checkers;
+        var keys = new ReusableKeysChecker(transcript);
+        new ReusableKeyClient(cluster, transcript, keys, "busy").Start(until / 2, (until / 2) + (8 * Second));
+        new ReusableKeyClient(cluster, transcript, keys, "calm").Start(WorkFrom, until);
+        return [.. checkers, keys];
     }
 }

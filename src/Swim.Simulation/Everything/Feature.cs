@@ -19,6 +19,9 @@ internal enum Feature
     Workers,
     Majority,
     Killer,
+    ReusableKeys,
+    FollowUps,
+    Moves,
 
     // These are things that people do.
     Cancel,

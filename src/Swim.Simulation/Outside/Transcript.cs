@@ -32,6 +32,8 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public List<HandlerCall> Calls { get; } = [];
 
+    public List<FailureReport> Reports { get; } = [];
+
     /// <summary>How far apart two clocks may have been, with the small skew that every node has.</summary>
     public TimeSpan Skew => cluster.Skew + TimeSpan.FromMilliseconds(200);
 
@@ -88,6 +90,8 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     public void OnFinished(SimAttempt attempt)
     {
         var given = attempt.Assignment.Dispatch;
+        if (given.Tool == SimPool.FailureHandler && SimPool.FailedIdIn(JsonNode.Parse(given.Arguments.Span)!) is { } failed)
+            Reports.Add(new FailureReport(failed, given.ForWorker!.Headers));
         OnEnded(attempt.End!.Kind, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, given.Arguments);
     }
 

@@ -11,6 +11,12 @@ namespace Swim.Simulation.Workers;
 /// <summary>The pool that simulated workers serve: the built-in functions under other names. Sums need a capability.</summary>
 internal static class SimPool
 {
+    /// <summary>With this number in its value, a handler snoozes in so many attempts.</summary>
+    public const string Snoozes = "snoozes";
+
+    /// <summary>This tool also takes the report of a failure in place of its usual arguments.</summary>
+    public const string FailureHandler = "sim:echo";
+
     private const string Capability = "math";
     private static readonly string[] Tools = ["sim:concat", "sim:delay", "sim:echo", "sim:fail", "sim:sum"];
 
@@ -38,7 +44,15 @@ internal static class SimPool
         return new ExpectedRun(CanonicalWorkflow.Write(definition), run.Tasks);
     }
 
-    public static ToolOutcome Run(Dispatch dispatch) =>
-        BuiltinTools.Run(
-            dispatch.Tool.Replace("sim:", "builtin:", StringComparison.Ordinal), JsonNode.Parse(dispatch.Arguments.Span)!.AsObject());
+    public static ToolOutcome Run(Dispatch dispatch)
+    {
+        var arguments = JsonNode.Parse(dispatch.Arguments.Span)!.AsObject();
+        if (FailedIdIn(arguments) is not null) return ToolOutcome.Succeeded(null);
+        if (dispatch.Attempt.Attempt <= (int?)(arguments["value"] as JsonObject)?[Snoozes])
+            return ToolOutcome.Snoozed("Not yet.", TimeSpan.FromSeconds(1));
+        return BuiltinTools.Run(dispatch.Tool.Replace("sim:", "builtin:", StringComparison.Ordinal), arguments);
+    }
+
+    /// <summary>Returns the ID of the failed workflow if these arguments report one, and null otherwise.</summary>
+    public static string? FailedIdIn(JsonNode arguments) => arguments["attempts"] is null ? null : (string?)arguments["id"];
 }

@@ -165,6 +165,9 @@ internal static class PeerSamples
         var late = new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 10, 20)) { IsLate = true };
         var withGap = new DotContext();
         withGap.AddRange(5, 3, 9);
+        var (call, headers) = (new CallId(1_800_000_000_000_000, ulong.MaxValue), """{"a":"b"}"""u8.ToArray());
+        var terms = new JobTerms { Policy = KeyPolicy.Replace, Call = call, Headers = headers, After = Workflow, FailureHandler = "a:b" };
+        var snooze = new TaskFailure("SNOOZED", "", true, TimeSpan.FromMinutes(1)) { IsSnooze = true };
         return
         [
             new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
@@ -178,6 +181,13 @@ internal static class PeerSamples
             late,
             late with { IsFromWorker = true },
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },
+            new Forward(1, new SubmitCommand(Workflow, "default", "k", headers, default, AckLevel.K) { Terms = terms, IsNewCall = true, Aliases = ["a:c"] }),
+            new Forward(1, new CancelKeyCommand("default", "k", call) { IsNewCall = true }),
+            new Forward(1, new RescheduleCommand("default", Workflow, 1_800_000_000_000) { RequestId = "r" }),
+            new ForwardAnswer(1, new Refused(RefusalReason.FailedPrecondition, "CALL_OUT_OF_ORDER", "") { Call = call }),
+            new ForwardAnswer(1, new InputShown(default, default, default, 0) { Headers = headers }),
+            new AttemptEnded(Attempt, new(AttemptOutcomeKind.Failed, default, snooze, 10, 20)),
+            new Dispatch(Attempt, 1, 2, 3, "a:b", headers, TimeSpan.Zero) { ForWorker = new(7, "", "default", "", default) { Headers = headers } },
         ];
     }
 

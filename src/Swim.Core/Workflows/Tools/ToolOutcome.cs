@@ -70,6 +70,10 @@ public sealed record ToolOutcome
     public static ToolOutcome Failed(string code, string message, bool retryable = false, TimeSpan retryAfter = default) =>
         new(default, null, default, new TaskFailure(Cut(code, CodeLengthMax), Cut(message, MessageLengthMax), retryable, retryAfter));
 
+    /// <summary>The handler has put its work off for that time.</summary>
+    internal static ToolOutcome Snoozed(string message, TimeSpan time) =>
+        new(default, null, default, new TaskFailure("SNOOZED", Cut(message, MessageLengthMax), Retryable: true, time) { IsSnooze = true });
+
     private static string Cut(string text, int lengthMax)
     {
         if (text.Length <= lengthMax) return text;

@@ -1,0 +1,14 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Simulation.Outside;
+
+/// <summary>A call with a reusable key that a client has sent. <paramref name="Job"/> is null for a cancel.</summary>
+internal sealed record KeyCall(string Key, CallId Id, WorkflowId? Job)
+{
+    /// <summary>The workflow that the answer has named: its own, or the one in whose favour it was skipped.</summary>
+    public WorkflowId? Answer { get; set; }
+
+    /// <summary>When it was answered; null while it was not.</summary>
+    public TimeSpan? AnsweredAt { get; set; }
+}
