@@ -19,6 +19,7 @@ public sealed class SwimBuilder
     {
         Services = services;
         services.AddOptions<SwimWorkerOptions>();
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<SwimWorkerOptions>, PoolConfiguration>());
         services.TryAddSingleton<AttemptLogs>();
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<ILoggerProvider, AttemptLogs>(static all => all.GetRequiredService<AttemptLogs>()));
@@ -58,6 +59,17 @@ public sealed class SwimBuilder
         ArgumentNullException.ThrowIfNull(handler);
         var task = new SwimTaskAttribute(name) { Attempts = attempts, Timeout = timeout, HeartbeatTimeout = heartbeatTimeout };
         Services.AddSingleton(Handler.Of(task, handler));
+        return this;
+    }
+
+    /// <summary>
+    /// Adds middleware that runs around every attempt, in the attempt's scope and before the handler's class is created. The first one
+    /// added is the outermost. It must call its second argument once and await the result, or throw to fail the attempt.
+    /// </summary>
+    public SwimBuilder Use(Func<TaskContext, Func<Task>, Task> middleware)
+    {
+        ArgumentNullException.ThrowIfNull(middleware);
+        Services.AddSingleton(new Middleware(middleware));
         return this;
     }
 

@@ -11,7 +11,7 @@ namespace Swim.Client;
 public sealed class SwimTaskAttribute(string name) : Attribute
 {
     /// <summary><c>pool:task</c>.</summary>
-    public string Name => name;
+    public string Name { get; } = name;
 
     /// <summary>Further names that the handler serves, such as the one that it had before. New work uses <see cref="Name"/>.</summary>
     [SuppressMessage("Performance", "CA1819", Justification = "An attribute can have no other kind of list.")]
@@ -37,10 +37,30 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// </summary>
     public bool RetryInvalidArguments { get; set; }
 
+    /// <summary>
+    /// Gets or sets how many attempts of this handler may run at once in a namespace of the cluster, from 1 to 100,000. It applies to jobs,
+    /// schedules and steps that name the handler in a lambda. The default, 0, means no limit.
+    /// </summary>
+    public int Concurrency { get; set; }
+
+    /// <summary>
+    /// Gets or sets the name of a parameter, or of a property of the handler's only record. Each of its values then has its own limit of
+    /// <see cref="Concurrency"/>. Null and absent values share one limit.
+    /// </summary>
+    public string? ConcurrencyBy { get; set; }
+
+    /// <summary>The index of the input that <see cref="ConcurrencyBy"/> names in the marked method; null if it names none.</summary>
+    internal int? LimitInput { get; init; }
+
+    /// <summary>What the keys of its limit begin with. A call under an alias keeps it, and so shares the limit.</summary>
+    internal string LimitName { get; private init; } = name;
+
+    internal bool HasLimit => Concurrency != 0 || ConcurrencyBy is not null;
+
     /// <summary>False while <see cref="Attempts"/> is its default.</summary>
     internal bool HasAttempts { get; private set; }
 
-    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments;
+    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments || HasLimit;
 
     /// <summary>The name, and then the aliases.</summary>
     internal IEnumerable<string> Names => (Aliases ?? []).Prepend(Name).Distinct();
@@ -54,5 +74,9 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         Timeout = Timeout,
         HeartbeatTimeout = HeartbeatTimeout,
         RetryInvalidArguments = RetryInvalidArguments,
+        Concurrency = Concurrency,
+        ConcurrencyBy = ConcurrencyBy,
+        LimitInput = LimitInput,
+        LimitName = LimitName,
     };
 }

@@ -11,6 +11,9 @@ public sealed class SwimWorkerOptions
     /// <summary>Tasks at once, for each pool. 1 to 10,000; default the greater of 16 and four for each core.</summary>
     public int Slots { get; set; } = Math.Max(16, 4 * Environment.ProcessorCount);
 
+    /// <summary>Gets the options of single pools, as in <c>Pools["video"].Slots = 2</c>.</summary>
+    public SwimPools Pools { get; } = new();
+
     /// <summary>What tasks can ask for with <c>capabilities</c>, such as <c>gpu</c>. At most 32; default none.</summary>
     public IReadOnlyList<string> Capabilities { get; set; } = [];
 
@@ -44,6 +47,7 @@ public sealed class SwimWorkerOptions
     internal IEnumerable<string> Validate()
     {
         if (Slots is < 1 or > 10_000) yield return $"{nameof(Slots)} ({Slots}) must be 1 to 10000.";
+        foreach (var fault in Pools.Validate()) yield return fault;
         if (DrainTimeout < TimeSpan.Zero || DrainTimeout > SwimClientOptions.TimeMax)
             yield return $"{nameof(DrainTimeout)} ({DrainTimeout}) must be from zero to one day.";
         if (Application is { Length: 0 or > 64 } || Application?.Any(char.IsControl) == true)

@@ -10,7 +10,8 @@ internal sealed class CreateScheduleCommand(Command command)
     private readonly ScheduleName _name = new(command);
     private readonly DocumentFile _document = new(command);
     private readonly InputOption _input = new(command);
-    private readonly Option<string> _cron = Text(command, "--cron", "CRON", "When, such as \"0 2 * * *\" or \"@every 90s\". Required.");
+    private readonly Option<string> _cron =
+        Text(command, "--cron", "CRON", "When, such as \"0 2 * * *\", \"@every 90s\" or @never. Required.");
     private readonly Option<string> _zone = Text(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
     private readonly Option<string> _jitter = Text(command, "--jitter", "TIME", "Each run starts up to this long after its tick.");
     private readonly Option<string> _overlap = Text(command, "--overlap", "POLICY", "skip (default), queue, cancel_running or allow.");

@@ -104,20 +104,30 @@ internal sealed class AttemptRunner(
     private async Task<WorkerMessage> CallAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
-        var handler = handlers[task.Tool];
-        var inputs = new ArgumentReader(handler, task, _json).Read(_ignored);
         var scope = scopes.CreateAsyncScope();
         try
         {
-            var output = await handler.CallAsync(inputs, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
-            return output is ITaskResult result
-                ? await EndOfAsync(task, result, stop).ConfigureAwait(false)
-                : new() { OutputJson = await WriteAsync(task, output, handler.Output!, stop).ConfigureAwait(false) };
+            return await CallFromAsync(0, task, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
         }
         finally
         {
             await CloseAsync(scope, task).ConfigureAwait(false);
         }
+    }
+
+    private Task<WorkerMessage> CallFromAsync(int layer, Assignment task, TaskContext context) => layer < handlers.Middleware.Count
+        ? handlers.Middleware[layer].RunAsync(context, () => CallFromAsync(layer + 1, task, context))
+        : CallHandlerAsync(task, context);
+
+    // The result is written inside the middleware, because the body of an iterator or a query runs only then.
+    private async Task<WorkerMessage> CallHandlerAsync(Assignment task, TaskContext context)
+    {
+        var handler = handlers[task.Tool];
+        var inputs = new ArgumentReader(handler, task, _json).Read(_ignored);
+        var output = await handler.CallAsync(inputs, context).ConfigureAwait(false);
+        return output is ITaskResult result
+            ? await EndOfAsync(task, result, context.CancellationToken).ConfigureAwait(false)
+            : new() { OutputJson = await WriteAsync(task, output, handler.Output!, context.CancellationToken).ConfigureAwait(false) };
     }
 
     // The handler has had its effect, so its outcome stands whatever a service throws now.

@@ -33,6 +33,7 @@ internal sealed class HandlerTable
         _container = program.GetService<IServiceProviderIsService>();
         _log = HandlerLookup.LogOf(program.GetService<ILoggerFactory>());
         _services = new ServiceClasses(_scopes) { MayCreate = false };
+        Middleware = [.. program.GetServices<Middleware>()];
         Json = ValueJson.Complete(_options.Json);
 
         var byRemote = classes.Distinct().ToLookup(static one => one.IsRemote);
@@ -49,6 +50,9 @@ internal sealed class HandlerTable
     public JsonSerializerOptions Json { get; }
 
     public HandlerLookup Lookup { get; }
+
+    /// <summary>What runs around each attempt, the outermost first.</summary>
+    public IReadOnlyList<Middleware> Middleware { get; }
 
     public int Count => _byName.Count;
 
@@ -76,6 +80,8 @@ internal sealed class HandlerTable
             if (await FaultInAsync(one).ConfigureAwait(false) is { } fault) faults.Add(fault);
         }
 
+        // The classes behind interfaces, which may have limits too, are known only now.
+        faults.AddRange(_byName.SelectMany(static same => same).Select(handler => HandlerLimit.FaultIn(handler, Json)).OfType<string>());
         if (faults.Count > 0)
             throw new InvalidOperationException(string.Join("\n- ", faults.Distinct().Prepend("The task handlers cannot start:")));
         _services.MayCreate = true;
@@ -103,8 +109,12 @@ internal sealed class HandlerTable
         HeartbeatTimeoutMs = HandlerRules.MillisecondsOf(task.HeartbeatTimeout)!.Value,
     };
 
-    private V1.WorkerPool PoolOf(IGrouping<string, string> names) =>
-        new() { Name = names.Key, Slots = _options.Slots, Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) } };
+    private V1.WorkerPool PoolOf(IGrouping<string, string> names) => new()
+    {
+        Name = names.Key,
+        Slots = _options.Pools.SlotsOf(names.Key) ?? _options.Slots,
+        Tasks = { names.Select(name => TaskOf(name, this[name].Settings)) },
+    };
 
     private List<Handler> Served(List<Handler> all)
     {
@@ -138,6 +148,7 @@ internal sealed class HandlerTable
             .Select(static one => $"'{one.Handler.Declared.Name}' is not served here. {one.Why}"),
         .. OfClasses().SelectMany(handler => ContractWarnings.Of(handler, _services)),
         .. _byName.SelectMany(static same => same).SelectMany(handler => HandlerRules.WarningsOf(handler, Json)),
+        .. _options.Pools.WarningsFor([.. Names.Select(WorkerTool.PoolOf).Distinct()]),
     ];
 
     private IEnumerable<ClassHandler> OfClasses() =>
@@ -162,7 +173,12 @@ internal sealed class HandlerTable
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             // A constructor may throw anything.
-            return $"{one.Name} cannot be created: {fault.Message}";
+            if (Middleware.Count == 0) return $"{one.Name} cannot be created: {fault.Message}";
+            _services.NoteNeedsMiddleware(one.Type);
+            var unread = one.Type.IsAbstract ? $" Only the settings and limits on {one.Name} itself count, not those on its class." : "";
+            WorkerLog.Doubtful(
+                _log, $"{one.Name} cannot be created at the start, so middleware must supply what it lacks: {fault.Message}{unread}");
+            return null;
         }
     }
 }

@@ -82,7 +82,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             .DistinctBy(static one => one.Declaration).ToList();
         foreach (var same in all.GroupBy(static one => (one.Declaration.Namespace, one.Declaration.Name)).Where(same => same.Count() > 1))
             _faults.Add($"'{same.Key.Name}' is declared in {same.Count()} ways: keep one AddSchedule or RemoveSchedule.");
-        if (all.Count > CountMax) _faults.Add($"An application can declare {CountMax} schedules. Save more with CreateScheduleAsync.");
+        if (all.Count > CountMax) _faults.Add($"An application can declare {CountMax} schedules. Save more with SetScheduleAsync.");
         return all;
     }
 
@@ -90,8 +90,8 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     {
         var space = string.IsNullOrEmpty(schedule.Namespace) ? DefaultNamespace : schedule.Namespace;
         var declaration = new ScheduleDeclaration { Application = Application, Namespace = space, Name = schedule.Name };
-        if (!WorkerTool.IsName(schedule.Name))
-            _faults.Add($"'{schedule.Name}' cannot be the name of a schedule: use {WorkerTool.NameRule}.");
+        if (!ScheduleSyntax.IsName(schedule.Name))
+            _faults.Add($"'{schedule.Name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.");
         try
         {
             var request = schedule.Write?.Invoke(json, handlers.Lookup);

@@ -19,7 +19,12 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
     // What a node gives to one task.
     private const int BytesMax = 2 << 20;
 
-    private static readonly string Tick = Spelling.Embed("$RUN.scheduled_time");
+    private const string TickTime = "$RUN.scheduled_time";
+
+    private static readonly string Tick = Spelling.Embed(TickTime);
+
+    /// <summary>The argument that holds each input of the handler. Null where the members of a record are the arguments.</summary>
+    private IReadOnlyList<string>? Names { get; init; }
 
     /// <summary><paramref name="reserved"/> is the name that <see cref="InputWith"/> will add, if any.</summary>
     /// <exception cref="ArgumentException">A value cannot be passed as JSON, or all are too large; the message says which.</exception>
@@ -35,9 +40,18 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
             nameof(call));
     }
 
-    public static string ReferenceTo(string name) => name.Length > 0 && name.All(char.IsAsciiLetter)
-        ? $"$INPUT.{name}"
-        : Spelling.Embed($"$INPUT[{Spelling.Quote(name)}]");
+    public static string ReferenceTo(string name) => IsPlain(name) ? $"$INPUT.{name}" : Spelling.Embed(PathTo(name));
+
+    /// <summary>
+    /// How the document refers to an input of the handler. Unless a record is wanted as a whole, these are the references of the arguments,
+    /// which a node can resolve wherever the job can run. <paramref name="reserved"/> is a member of the input that is no argument.
+    /// </summary>
+    public Wire ValueOf(int input, bool isWhole, string reserved)
+    {
+        if (Names is null && isWhole) return new Wire.Computed(() => $"$INPUT.transformMap(k, v, k != '{reserved}', v)");
+        if (Names is null) return new Wire.Members(References.ToDictionary(static one => one.Key, static one => MemberOf(one.Key)));
+        return References[Names[input]]!.GetValue<string>() == Tick ? new Wire.Computed(static () => TickTime) : MemberOf(Names[input]);
+    }
 
     /// <summary>The input with a further member, which is no argument. Neither text may need escaping.</summary>
     public string InputWith(string name, string text)
@@ -45,6 +59,12 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         var members = InputJson.Trim()[1..^1].Trim();
         return $"{{{members}{(members.Length > 0 ? "," : "")}\"{name}\":\"{text}\"}}";
     }
+
+    private static bool IsPlain(string name) => name.Length > 0 && name.All(char.IsAsciiLetter);
+
+    private static string PathTo(string name) => $"$INPUT[{Spelling.Quote(name)}]";
+
+    private static Wire MemberOf(string name) => new Wire.Computed(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
 
     // A node counts neither white space nor needless escapes.
     private static long LeastBytesOf(string json)
@@ -72,17 +92,20 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
             if (value != JobCall.Tick) members.Add($"\"{JsonEncodedText.Encode(name)}\":{Write(call, parameter, value, json)}");
         }
 
-        return new JobArguments($"{{{string.Join(',', members)}}}", references);
+        return new JobArguments($"{{{string.Join(',', members)}}}", references)
+        {
+            Names = [.. call.Inputs.All.Select(parameter => HandlerInputs.NameOf(parameter, json.Options))],
+        };
     }
 
     private static JobArguments OfRecord(HandlerBinding call, object? value, ValueJson json, string? reserved)
     {
         const string Whole = HandlerInputs.WholeValue;
-        if (value == JobCall.Tick) return new JobArguments("{}", new JsonObject { [Whole] = Tick });
+        if (value == JobCall.Tick) return new JobArguments("{}", new JsonObject { [Whole] = Tick }) { Names = [Whole] };
         var input = Write(call, call.Inputs.All[0], value, json);
         return RecordMembers.Of(input, reserved) is { } names
             ? new JobArguments(input, new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)ReferenceTo(name)))))
-            : new JobArguments($"{{\"{Whole}\":{input}}}", new JsonObject { [Whole] = $"$INPUT.{Whole}" });
+            : new JobArguments($"{{\"{Whole}\":{input}}}", new JsonObject { [Whole] = $"$INPUT.{Whole}" }) { Names = [Whole] };
     }
 
     private static string Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)

@@ -26,6 +26,7 @@ internal static class JobDocument
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
+    private static readonly TimeSpan BackoffMax = TimeSpan.FromDays(1);
     private static readonly TimeSpan UsualTimeout = TimeSpan.FromMinutes(30);
 
     /// <exception cref="ArgumentException">An option is out of range, or an argument cannot be passed as JSON.</exception>
@@ -37,10 +38,10 @@ internal static class JobDocument
         var wait = WaitOf(options);
         var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : Due);
         var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References }
-            .With("retry", RetryOf(options.Attempts ?? (handler.Task.HasAttempts ? null : usualAttempts)))
+            .With("retry", RetryOf(options, options.Attempts ?? (handler.Task.HasAttempts ? null : usualAttempts)))
             .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(handler.Task) ? null : UsualTimeout)))
             .With("priority", Spelling.Of(options.Priority))
-            .With("concurrency", options.ConcurrencyKey is { } key ? Spelling.AsText(key) : null);
+            .With("concurrency", ConcurrencyOf(options, LimitOf(handler, arguments, json)));
         var tasks = wait is { Field: var field } ? Delayed(task, field) : [task];
         var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" };
         var request = new V1.SubmitWorkflowRequest
@@ -57,10 +58,23 @@ internal static class JobDocument
 
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
 
-    private static JsonObject RetryOf(int? attempts) => new JsonObject()
+    private static JsonObject? LimitOf(HandlerBinding handler, JobArguments arguments, ValueJson json) =>
+        HandlerLimit.Of(handler.Task, handler.Inputs, json.Options) is { } limit
+            ? limit.Write(input => arguments.ValueOf(input, isWhole: limit.Member is null, Due))
+            : null;
+
+    private static JsonNode? ConcurrencyOf(JobOptions options, JsonObject? ofHandler)
+    {
+        if (options.ConcurrencyKey is not { } key) return ofHandler;
+        return ofHandler is null ? Spelling.AsText(key) : new JsonArray(ofHandler, new JsonObject { ["key"] = Spelling.AsText(key) });
+    }
+
+    // A default gives way to the wait that is set.
+    private static JsonObject RetryOf(JobOptions options, int? attempts) => new JsonObject()
         .With("max_attempts", attempts)
-        .With("backoff_ms", Spelling.Milliseconds(FirstWait))
-        .With("max_backoff_ms", Spelling.Milliseconds(LongestWait));
+        .With("backoff_ms", Spelling.Milliseconds(options.Backoff ?? (options.MaxBackoff < FirstWait ? options.MaxBackoff : FirstWait)))
+        .With("max_backoff_ms", Spelling.Milliseconds(
+            options.MaxBackoff ?? (options.Backoff > LongestWait ? options.Backoff : LongestWait)));
 
     private static JsonArray Delayed(JsonObject task, string field) =>
     [
@@ -83,6 +97,10 @@ internal static class JobDocument
         { Attempts: < 1 or > HandlerRules.AttemptsMax } => $"Attempts ({options.Attempts}) must be 1 to {HandlerRules.AttemptsMax}.",
         { Timeout: { } timeout } when timeout.TotalMilliseconds < 1 || timeout > HandlerRules.TimeoutMax =>
             $"Timeout ({timeout}) must be from 1 ms to {HandlerRules.TimeoutMax.Days} days.",
+        { Backoff: { } first } when first < TimeSpan.Zero || first > BackoffMax => $"Backoff ({first}) must be from zero to one day.",
+        { MaxBackoff: { } last } when last < TimeSpan.Zero || last > BackoffMax => $"MaxBackoff ({last}) must be from zero to one day.",
+        { Backoff: { } first, MaxBackoff: { } last } when last < first =>
+            $"MaxBackoff ({last}) is less than Backoff ({first}), the first wait. Raise it, or lower Backoff.",
         { ConcurrencyKey: "" } => "ConcurrencyKey is empty: give a text, or null for none.",
         _ => Submission.FaultInKey(options.Key),
     };

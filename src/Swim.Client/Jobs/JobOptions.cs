@@ -24,6 +24,12 @@ public sealed record JobOptions
     /// <summary>Failures after which it is FAILED, 1 to 1,000. Default 15, with waits that double from 2 s to 1 h.</summary>
     public int? Attempts { get; init; }
 
+    /// <summary>Gets the wait before the first retry, from zero to one day. Each further wait is twice as long. Default 2 s.</summary>
+    public TimeSpan? Backoff { get; init; }
+
+    /// <summary>Gets the longest wait between attempts, up to one day. Default one hour, or <see cref="Backoff"/> if longer.</summary>
+    public TimeSpan? MaxBackoff { get; init; }
+
     /// <summary>How long one attempt may run, up to 7 days. Default 30 minutes.</summary>
     public TimeSpan? Timeout { get; init; }
 

@@ -22,32 +22,23 @@ public static class ScheduleCalls
     /// <exception cref="ArgumentException">The lambda names no handler.</exception>
     public static SwimBuilder AddSchedule<TTasks>(
         this SwimBuilder swim, string name, string cron, Expression<Action<TTasks>> call, ScheduleOptions? options = null) =>
-        AddJob(swim, name, cron, call, options ?? new ScheduleOptions());
+        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions()));
 
     /// <inheritdoc cref="AddSchedule{TTasks}(SwimBuilder, string, string, Expression{Action{TTasks}}, ScheduleOptions?)"/>
     public static SwimBuilder AddSchedule<TTasks>(
         this SwimBuilder swim, string name, string cron, Expression<Func<TTasks, Task>> call, ScheduleOptions? options = null) =>
-        AddJob(swim, name, cron, call, options ?? new ScheduleOptions());
+        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions()));
 
     /// <inheritdoc cref="AddSchedule{TTasks}(SwimBuilder, string, string, Expression{Action{TTasks}}, ScheduleOptions?)"/>
     public static SwimBuilder AddSchedule<TTasks>(
         this SwimBuilder swim, string name, string cron, Expression<Func<TTasks, ValueTask>> call, ScheduleOptions? options = null) =>
-        AddJob(swim, name, cron, call, options ?? new ScheduleOptions());
+        Declare(swim, OfJob(name, cron, call, options ?? new ScheduleOptions()));
 
     /// <summary>Runs a flow with this input at each tick of <paramref name="cron"/>. Its runs have the name of the schedule.</summary>
-    /// <exception cref="ArgumentException"><see cref="ScheduleOptions.Attempts"/> is set.</exception>
+    /// <exception cref="ArgumentException"><see cref="ScheduleOptions.Attempts"/> or a backoff is set.</exception>
     public static SwimBuilder AddSchedule<TIn, TOut>(
-        this SwimBuilder swim, string name, string cron, Flow<TIn, TOut> flow, TIn input, ScheduleOptions? options = null)
-    {
-        ArgumentNullException.ThrowIfNull(flow);
-        options ??= new ScheduleOptions();
-        if (options.Attempts is not null)
-            throw new ArgumentException("Attempts is for jobs. In a flow, give the steps WithRetry.", nameof(options));
-        var ofFlow = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
-        var schedule = InCode(
-            name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json, lookup));
-        return Declare(swim, schedule);
-    }
+        this SwimBuilder swim, string name, string cron, Flow<TIn, TOut> flow, TIn input, ScheduleOptions? options = null) =>
+        Declare(swim, OfFlow(name, cron, flow, input, options ?? new ScheduleOptions()));
 
     /// <summary>
     /// Deletes a schedule that this application declared before, once none of its instances declares it any more. One that is paused
@@ -56,13 +47,32 @@ public static class ScheduleCalls
     public static SwimBuilder RemoveSchedule(this SwimBuilder swim, string name, string @namespace = "") =>
         Declare(swim, new ScheduleInCode(@namespace, name, null));
 
-    private static SwimBuilder AddJob(SwimBuilder swim, string name, string cron, LambdaExpression lambda, ScheduleOptions options)
+    internal static ScheduleInCode OfFlow<TIn, TOut>(string name, string cron, Flow<TIn, TOut> flow, TIn input, ScheduleOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(flow);
+        if (options.Attempts is not null)
+            throw new ArgumentException("Attempts is for jobs. In a flow, give the steps WithRetry.", nameof(options));
+        if ((options.Backoff ?? options.MaxBackoff) is not null)
+            throw new ArgumentException("Backoff and MaxBackoff are for jobs. In a flow, give the steps WithRetry.", nameof(options));
+        var ofFlow = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
+        return InCode(
+            name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json, lookup));
+    }
+
+    internal static ScheduleInCode OfJob(string name, string cron, LambdaExpression lambda, ScheduleOptions options)
     {
         var call = JobCall.ReadScheduled(lambda);
-        var job = new JobOptions { Attempts = options.Attempts, Timeout = options.Timeout, Priority = options.Priority };
+        var job = new JobOptions
+        {
+            Attempts = options.Attempts,
+            Backoff = options.Backoff,
+            MaxBackoff = options.MaxBackoff,
+            Timeout = options.Timeout,
+            Priority = options.Priority,
+        };
         var schedule = InCode(
             name, cron, options, (json, lookup) => JobDocument.Write(call, job, json, lookup, JobDocument.ScheduledAttempts));
-        return Declare(swim, schedule with { Call = lambda });
+        return schedule with { Call = lambda };
     }
 
     private static ScheduleInCode InCode(string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> run)

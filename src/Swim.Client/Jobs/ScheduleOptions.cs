@@ -1,6 +1,6 @@
 namespace Swim.Client.Jobs;
 
-/// <summary>How a schedule that is declared in code runs. Manual: docs/guide/schedules.md.</summary>
+/// <summary>How a schedule that is declared or set in code runs. Manual: docs/guide/schedules.md.</summary>
 public sealed record ScheduleOptions
 {
     /// <summary>The time zone of the cron expression, such as <c>Europe/Berlin</c>. Default UTC.</summary>
@@ -26,6 +26,12 @@ public sealed record ScheduleOptions
 
     /// <summary>Failures after which the job of a tick is FAILED. Default: the handler's, or 8. A flow sets this on its steps.</summary>
     public int? Attempts { get; init; }
+
+    /// <summary>Gets the wait before a job's first retry, up to one day. Each further wait is twice as long. Default 2 s.</summary>
+    public TimeSpan? Backoff { get; init; }
+
+    /// <summary>Gets the longest wait between attempts, up to one day. Default one hour, or <see cref="Backoff"/> if longer.</summary>
+    public TimeSpan? MaxBackoff { get; init; }
 
     /// <summary>How long one attempt of a job may run; default the handler's, or 30 minutes. For a flow, how long a run may take.</summary>
     public TimeSpan? Timeout { get; init; }

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
@@ -38,13 +39,19 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     internal override bool IsRead => Action == ScheduleAction.Get;
 
-    internal override int OwnerLevel => CountsForOverlap ? CountingLevel : TaskFlow.Level;
+    internal override int OwnerLevel => SavesNewSyntax ? LanguageLevel.OfManualSchedules
+        : CountsForOverlap ? CountingLevel
+        : TaskFlow.Level;
 
     internal override int ClusterLevel => CountsForOverlap || Action is ScheduleAction.Create or ScheduleAction.Replace ? OwnerLevel : 0;
 
     internal override int Bucket => Buckets.BucketOf(Id.Place);
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, Id);
+
+    // An older node would refuse every call for such a name, and would take the missing ticks for an unknown time zone.
+    private bool SavesNewSyntax => Action is ScheduleAction.Create or ScheduleAction.Replace
+        && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
 
     internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
         7,

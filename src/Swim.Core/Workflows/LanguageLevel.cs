@@ -9,7 +9,7 @@ public static class LanguageLevel
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
     /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups;
-    /// 4 adds fields to messages, and nothing to documents.
+    /// 4 adds fields to messages, schedules without ticks and colons in their names, and nothing to documents.
     /// </summary>
     public const int Spoken = 4;
 
@@ -27,6 +27,9 @@ public static class LanguageLevel
 
     /// <summary>From this level on, a node understands the messages and cells that release 0.5 has added.</summary>
     internal const int OfLongOperation = 4;
+
+    /// <summary>From this level on, a node understands schedules without ticks, and colons in the names of schedules.</summary>
+    internal const int OfManualSchedules = 4;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;

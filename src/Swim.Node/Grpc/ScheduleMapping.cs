@@ -68,8 +68,11 @@ internal static class ScheduleMapping
         var cron = string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
+        if (ScheduleSyntax.IsNever(cron)) return ScheduleSyntax.Never;
         var ticks = CronTimes.Of(cron, zone, out var fault) ?? throw ApiErrors.Invalid($"cron '{cron}': {fault}");
-        return ticks.Next(nowMs) is null ? throw ApiErrors.Invalid($"cron '{cron}' never occurs: check its day and month.") : cron;
+        return ticks.Next(nowMs) is not null ? cron : throw ApiErrors.Invalid(
+            $"cron '{cron}' never occurs: check its day and month. "
+            + $"For a schedule that runs only by hand, write {ScheduleSyntax.Never} (SwimCron.Never in C#).");
     }
 
     private static NamedZone ZoneOf(ScheduleTiming timing) => TimeZones.Find(timing.Zone)

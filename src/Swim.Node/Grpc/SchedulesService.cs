@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
-using Swim.Core.Workflows.Tools;
+using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
@@ -94,7 +94,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     private static ScheduleCommand CommandOf(string @namespace, string name, ScheduleAction action, ServerCallContext context)
     {
         var command = new ScheduleCommand(RequestText.NamespaceOf(@namespace, context), name, action);
-        if (!WorkerTool.IsName(name)) throw ApiErrors.Invalid($"The name of a schedule has {WorkerTool.NameRule}.");
+        if (!ScheduleSyntax.IsName(name)) throw ApiErrors.Invalid($"The name of a schedule has {ScheduleSyntax.NameRule}.");
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         ApiCall.Of(context)?.Subject = name;
         return command;

@@ -28,7 +28,10 @@ internal static class CronTimes
 
     public static ScheduleTicks? Of(string cron, NamedZone zone, out string fault)
     {
-        var next = IsPeriod(cron) ? OfPeriod(cron, out fault) : OfPattern(cron, zone.Rules, out fault);
+        fault = "";
+        var next = ScheduleSyntax.IsNever(cron) ? static _ => null
+            : IsPeriod(cron) ? OfPeriod(cron, out fault)
+            : OfPattern(cron, zone.Rules, out fault);
         return next is null ? null : new ScheduleTicks(next)
         {
             Zone = zone.Name,

@@ -14,6 +14,7 @@ internal static class CronWords
     /// <summary>Empty where it cannot be read.</summary>
     public static string Of(string cron)
     {
+        if (ScheduleSyntax.IsNever(cron)) return "only when it is triggered";
         if (Timetables.PeriodOf(cron) is { } period) return $"every {DurationText.Of(period)}, counted from the start of 1970 in UTC";
         if (CronPattern.Read(cron, out _)?.Spelled.ToList() is not [var first, ..] all) return "";
         var (clock, days) = (ClockTimesOf(first), all.ConvertAll(DaysOf));

@@ -70,7 +70,7 @@ public sealed class CronTimesTests
     [InlineData("cron", "0 0 6 * * ? 2030", "no field for the year")]
     [InlineData("cron", "0 9 ? * MON-FRI *", "write \"0 9 ? * MON-FRI\"")]
     [InlineData("cron", "* *", "minute, hour")]
-    [InlineData("cron", "@never", "minute, hour")]
+    [InlineData("cron", "@sometimes", "minute, hour")]
     [InlineData("time_zone", "localtime", "is not a time zone")]
     [InlineData("time_zone", "Berlin", "Did you mean 'Europe/Berlin'?")]
     [InlineData("time_zone", "../../etc/hostname", "is not a time zone")]

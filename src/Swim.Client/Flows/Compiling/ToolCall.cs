@@ -29,6 +29,9 @@ internal sealed record ToolCall(string Tool)
 
     public ImmutableList<StepLimit> Concurrency { get; init; } = [];
 
+    /// <summary>The limit that its handler declares; known once the call is bound.</summary>
+    public HandlerLimit? DeclaredLimit { get; init; }
+
     public ImmutableList<StepLimit> Rates { get; init; } = [];
 
     public FlowRetry? Policy { get; init; }
@@ -63,7 +66,12 @@ internal sealed record ToolCall(string Tool)
     {
         if (Target is null) return this;
         var handler = options.Handlers.Find(Target);
-        return this with { Tool = handler.Task.Name, Arguments = Arguments! with { Inputs = handler.Inputs } };
+        return this with
+        {
+            Tool = handler.Task.Name,
+            Arguments = Arguments! with { Inputs = handler.Inputs },
+            DeclaredLimit = HandlerLimit.Of(handler.Task, handler.Inputs, options.Json),
+        };
     }
 
     private JsonObject Write<TIn>(Wire input, JsonSerializerOptions json, bool passesNull) => Write(
@@ -84,9 +92,16 @@ internal sealed record ToolCall(string Tool)
         .With("timeout_ms", Spelling.Milliseconds(Timeout))
         .With("at_most_once", IsAtMostOnce ? true : null)
         .With("priority", Spelling.Of(Priority))
-        .With("concurrency", Write(Concurrency, input, json))
+        .With("concurrency", WriteConcurrency(input, json))
         .With("rate", Write(Rates, input, json))
         .With("circuit_breaker", Breaker?.DeepClone());
+
+    private JsonArray? WriteConcurrency(Wire input, JsonSerializerOptions json)
+    {
+        var limits = Write(Concurrency, input, json);
+        if (DeclaredLimit is not null) (limits ??= []).Add(DeclaredLimit.Write(index => Arguments!.Values[index].Shape([input], json)));
+        return limits;
+    }
 
     private JsonObject WriteRetry() => new JsonObject { ["max_attempts"] = Attempts }
         .With("backoff_ms", Spelling.Milliseconds(Backoff))

@@ -18,6 +18,12 @@ internal static class ContractWarnings
                 + $"Jobs from a program that knows only {TypeNames.Of(type)} get the defaults. Move the settings there.";
         }
 
+        if (handler.Settings.HasLimit && !HaveSameLimit(handler.Settings, known))
+        {
+            yield return $"{running} sets a Concurrency that {declared} does not have. "
+                + $"Jobs from a program that knows only {TypeNames.Of(type)} do not keep to it. Move the limit there.";
+        }
+
         if (!new HandlerInputs(handler.Method.GetParameters()).HasNamesOf(new HandlerInputs(contract.Method.GetParameters())))
             yield return $"{running} and {declared} name their parameters differently. Arguments are stored by name, so make them equal.";
         if (type.IsInterface && handler.Owner.Suffix is null && services.ClassOf(type) is { } other && other != handler.Class)
@@ -26,4 +32,8 @@ internal static class ContractWarnings
                 + $"To run that, call AddTasks<{TypeNames.Of(type)}>() instead.";
         }
     }
+
+    private static bool HaveSameLimit(SwimTaskAttribute one, SwimTaskAttribute other) =>
+        (one.Concurrency, one.LimitInput) == (other.Concurrency, other.LimitInput)
+        && (one.LimitInput is not null || one.ConcurrencyBy == other.ConcurrencyBy);
 }

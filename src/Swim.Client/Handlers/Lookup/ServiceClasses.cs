@@ -11,12 +11,20 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
     private static bool _isCreating;
 
     private readonly ConcurrentDictionary<Type, Type?> _classes = new();
+    private readonly ConcurrentBag<Type> _needMiddleware = [];
 
     /// <summary>False until the handlers are checked. Before that, the caller may be the constructor of one of their services.</summary>
     public bool MayCreate { get; set; } = true;
 
     /// <summary>Saves creating a service that the check at the start has created.</summary>
     public void Note(Type service, object instance) => _classes[service] = instance.GetType();
+
+    /// <summary>For a service that can be created only in an attempt. Its own type has to stand for its class.</summary>
+    public void NoteNeedsMiddleware(Type service)
+    {
+        _classes[service] = service;
+        _needMiddleware.Add(service);
+    }
 
     public Type? Noted(Type service) => _classes.GetValueOrDefault(service);
 
@@ -42,7 +50,8 @@ internal sealed class ServiceClasses(IServiceScopeFactory? scopes)
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             // A constructor may throw anything, for example outside of a request.
-            return typeof(ClassThatCannotBeCreated);
+            // If one handler of this type has failed in the same way at the start, the service is taken to be that one.
+            return _needMiddleware.Where(service.IsAssignableFrom).ToList() is [var only] ? only : typeof(ClassThatCannotBeCreated);
         }
         finally
         {

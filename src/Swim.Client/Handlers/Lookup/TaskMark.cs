@@ -24,12 +24,16 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
     {
         var same = all.Select(static mark => mark.Task).Where(task => task.Name == Task.Name && HandlerRules.AreValid(task))
             .Append(Task).ToList();
+        var limited = all.Append(this).FirstOrDefault(mark => mark.Task.Name == Task.Name && mark.Task.HasLimit);
         var merged = new SwimTaskAttribute(WithSuffix(Task.Name, suffix))
         {
             Aliases = [.. (Task.Aliases ?? []).Select(alias => WithSuffix(alias, suffix))],
             Timeout = same.Select(static task => task.Timeout).FirstOrDefault(IsSet),
             HeartbeatTimeout = same.Select(static task => task.HeartbeatTimeout).FirstOrDefault(IsSet),
             RetryInvalidArguments = same.Exists(static task => task.RetryInvalidArguments),
+            Concurrency = limited?.Task.Concurrency ?? 0,
+            ConcurrencyBy = limited?.Task.ConcurrencyBy,
+            LimitInput = limited?.FindLimitInput(),
         };
         if (same.Find(static task => task.HasAttempts) is { } counted) merged.Attempts = counted.Attempts;
         return merged;
@@ -38,4 +42,8 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
     private static string WithSuffix(string name, string? suffix) => suffix is null ? name : $"{name}-{suffix}";
 
     private static bool IsSet(string? timeout) => !string.IsNullOrWhiteSpace(timeout);
+
+    // Other declarations of the method may have other names for the parameter, but they have it in the same place.
+    private int? FindLimitInput() => new HandlerInputs(Method.GetParameters()).All.Index()
+        .Where(input => input.Item.Name == Task.ConcurrencyBy).Select(static input => (int?)input.Index).FirstOrDefault();
 }

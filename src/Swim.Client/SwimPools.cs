@@ -1,0 +1,52 @@
+using System.Globalization;
+using Microsoft.Extensions.Configuration;
+
+namespace Swim.Client;
+
+/// <summary>Holds the options of pools by name. A pool is the part of a handler's name before the colon.</summary>
+public sealed class SwimPools
+{
+    private const string Section = "Swim:Worker:Pools";
+
+    // The keys of a configuration may have any letter case.
+    private readonly Dictionary<string, SwimPoolOptions> _byName = new(StringComparer.OrdinalIgnoreCase);
+    private readonly List<string> _faults = [];
+
+    internal SwimPools()
+    {
+    }
+
+    /// <summary>Gets the options of a pool, and creates them on first use. The name is not case-sensitive.</summary>
+    public SwimPoolOptions this[string name]
+    {
+        get
+        {
+            ArgumentNullException.ThrowIfNull(name);
+            return _byName.TryGetValue(name, out var pool) ? pool : _byName[name] = new SwimPoolOptions();
+        }
+    }
+
+    internal int? SlotsOf(string pool) => _byName.GetValueOrDefault(pool)?.Slots;
+
+    /// <summary>Takes from the configuration what the code has not set.</summary>
+    internal void Complete(IConfiguration? configuration)
+    {
+        foreach (var pool in configuration?.GetSection(Section).GetChildren() ?? [])
+        {
+            var text = pool[nameof(SwimPoolOptions.Slots)];
+            if (string.IsNullOrWhiteSpace(text) || SlotsOf(pool.Key) is not null) continue;
+            if (int.TryParse(text, CultureInfo.InvariantCulture, out var slots) && AreSlots(slots)) this[pool.Key].Slots = slots;
+            else _faults.Add($"{pool.Path}:Slots ('{text}') must be a number from 1 to 10000.");
+        }
+    }
+
+    internal IEnumerable<string> Validate() => _byName.Where(static pool => pool.Value.Slots is { } slots && !AreSlots(slots))
+        .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.").Concat(_faults);
+
+    /// <summary>Options for an unknown pool are no fault, since several programs may share a configuration.</summary>
+    internal IEnumerable<string> WarningsFor(IReadOnlyList<string> served) =>
+        from name in _byName.Keys.Except(served, StringComparer.OrdinalIgnoreCase)
+        select $"There are options for the pool '{name}', but this program has handlers only in these: {string.Join(", ", served)}.";
+
+    private static bool AreSlots(int count) => count is >= 1 and <= 10_000;
+}
