@@ -92,6 +92,23 @@ public sealed partial class ScheduleTests
         Assert.Equal("1", Runs);
     }
 
+    [Theory]
+    [InlineData("report:7", "@every 10s", 3)]
+    [InlineData("report:7", "@every 10s", 4)]
+    [InlineData("report", "@never", 3)]
+    [InlineData("report", "@never", 4)]
+    public void A_colon_or_a_schedule_without_ticks_needs_level_four_of_all_members(string name, string cron, int lowest)
+    {
+        _cluster = new KernelCluster(3, levels: node => node == 3 ? lowest : 4) { Tool = Note };
+        Assert.IsType<ScheduleShown>(Save(EveryTen));
+        Assert.True(_cluster.Replicas.Values.All(static replica => replica.ClusterLevel < 4));
+
+        var reply = _cluster.Ask(_door, Saving(new ScheduleTiming(cron), 0) with { Name = name });
+
+        Assert.Equal(lowest < 4 ? "MEMBER_TOO_OLD" : null, (reply as Refused)?.Code);
+        Assert.Equal(lowest == 4, _cluster.Replicas.Values.Any(static replica => replica.ClusterLevel == 4));
+    }
+
     private Submitted Trigger(string request, bool counts = true) => Assert.IsType<Submitted>(
         _cluster.Ask(_door, Command(ScheduleAction.Trigger) with { RequestId = request, CountsForOverlap = counts }));
 }
