@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.Logging;
+using Swim.Cluster.Tests;
 
 namespace Swim.Application.Tests.Handlers;
 
@@ -8,6 +10,12 @@ public sealed class HandlerLimitTests
     {
         [SwimTask("shelf:sweep", Concurrency = 1, ConcurrencyBy = nameof(library))]
         Task Sweep(int library);
+    }
+
+    public interface ISorter
+    {
+        [SwimTask("shelf:sort")]
+        Task Sort(int library);
     }
 
     public interface IOldName
@@ -48,6 +56,19 @@ public sealed class HandlerLimitTests
 
         for (var job = 0; job < 3; job++) await cluster.Client.EnqueueAsync<Shelves>(s => s.Count());
         Assert.Equal((3, 2), await Overlaps.OfAsync(cluster));
+    }
+
+    [Fact]
+    public async Task The_limit_of_the_class_behind_an_interface_holds_and_gets_a_warning()
+    {
+        using var log = new KeptLines();
+        await using var cluster = Start(swim => swim.AddTasks<ISorter>().Services
+            .AddScoped<ISorter, Sorter>().AddLogging(logging => logging.AddProvider(log)));
+
+        foreach (var id in new[] { 1, 1, 2 }) await cluster.Client.EnqueueAsync<ISorter>(s => s.Sort(id));
+
+        Assert.Equal((3, 2), await Overlaps.OfAsync(cluster));
+        Assert.Contains(log.All, static line => line.Text.Contains("Move the limit there"));
     }
 
     [Fact]
@@ -175,6 +196,12 @@ public sealed class HandlerLimitTests
     private sealed class OtherScanner(Overlaps overlaps) : IScanner
     {
         public Task Sweep(int library) => overlaps.HoldAsync();
+    }
+
+    private sealed class Sorter(Overlaps overlaps) : ISorter
+    {
+        [SwimTask("shelf:sort", Concurrency = 1, ConcurrencyBy = nameof(library))]
+        public Task Sort(int library) => overlaps.HoldAsync();
     }
 
     private sealed class Wrong

@@ -24,6 +24,23 @@ public sealed class RunTimeScheduleTests
     }
 
     [Fact]
+    public async Task The_recipe_of_the_guide_gives_each_tenant_a_schedule()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTasks<Reports>());
+        var (swim, cron) = (cluster.Client, "1 0 * * *");
+
+        foreach (var tenant in new[] { "acme", "globex" })
+        {
+            await swim.SetScheduleAsync<Reports>($"report:{tenant}", cron, r => r.Send(tenant));
+            if (tenant == "acme") continue;
+            await swim.RemoveScheduleIfExistsAsync($"report:{tenant}");
+        }
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(["acme"], journal.Lines);
+    }
+
+    [Fact]
     public async Task A_pause_stays_and_the_job_has_eight_attempts()
     {
         await using var cluster = Clusters.Mailing(out var journal);
@@ -83,4 +100,10 @@ public sealed class RunTimeScheduleTests
     }
 
     private static SwimBuilder Declare(SwimBuilder swim) => swim.AddSchedule<Mailer>(Name, SwimCron.Never, m => m.Send(1));
+
+    private sealed class Reports(Journal journal)
+    {
+        [SwimTask("report:send")]
+        public void Send(string tenant) => journal.Add(tenant);
+    }
 }

@@ -2,10 +2,11 @@ using Xunit;
 
 namespace Swim.Core.Tests.Tidy;
 
-/// <summary>These pages quote samples/shop and the recipes of the outbox, which are compiled and run. So their C# stays right.</summary>
+/// <summary>These pages quote samples/shop and the recipes in some tests, which are compiled and run. So their C# stays right.</summary>
 public sealed class ShopQuotesTests
 {
     private const string Recipes = "tests/Swim.Application.Tests/Outbox/GuideRecipeTests.cs";
+    private const string ScheduleRecipes = "tests/Swim.Application.Tests/Schedules/RunTimeScheduleTests.cs";
 
     private static readonly string[] Files =
         ["App/Program.cs", "App/Orders.cs", "App/OrderTasks.cs", "App/ShopDb.cs", "Tests/CheckoutTests.cs"];
@@ -18,6 +19,7 @@ public sealed class ShopQuotesTests
     {
         var shop = Files.SelectMany(static file => LinesOf(Repository.Read($"samples/shop/{file}"))).ToHashSet();
         shop.UnionWith(LinesOf(Repository.Read(Recipes)));
+        shop.UnionWith(LinesOf(Repository.Read(ScheduleRecipes)));
 
         var quoted = Repository.Read(page).Split("```csharp")[1..].SelectMany(static block => LinesOf(block.Split("```")[0])).ToList();
 
