@@ -87,7 +87,8 @@ public sealed class HandlerLimitTests
         await using var cluster = Start();
         var step = Flow.Step((Shelves s, Box box) => s.Any(0, box.Value));
         var longText = new string('x', 100_000);
-        object?[] values = [null, "", "$INPUT.x ${{ 1 }}\n", longText + "a", longText + "b", 1.50m, true, new[] { 1 }, new { b = 1, a = 2 }];
+        object?[] values =
+            [null, "", "$INPUT.x ${{ 1 }}\n", longText + "a", longText + "b", 1.50m, true, new[] { 1 }, new { b = 1, a = 2 }];
 
         foreach (var value in values)
         {
