@@ -33,7 +33,7 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
         private readonly TaskCompletionSource<Task<T>> _begun = new();
         private int _isUsed;
 
-        public Task Call()
+        public Task<T> Call()
         {
             if (Interlocked.Exchange(ref _isUsed, 1) == 1)
             {

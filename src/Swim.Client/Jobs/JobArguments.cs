@@ -49,7 +49,7 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
     public Wire ValueOf(int input, bool isWhole, string reserved)
     {
         if (Names is null && isWhole) return new Wire.Computed(() => $"$INPUT.transformMap(k, v, k != '{reserved}', v)");
-        if (Names is null) return new Wire.Members(References.ToDictionary(static one => one.Key, static one => MemberOf(one.Key)));
+        if (Names is null) return new Wire.Members(References.ToDictionary(static one => one.Key, static Wire (one) => MemberOf(one.Key)));
         return References[Names[input]]!.GetValue<string>() == Tick ? new Wire.Computed(static () => TickTime) : MemberOf(Names[input]);
     }
 
@@ -64,7 +64,7 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
 
     private static string PathTo(string name) => $"$INPUT[{Spelling.Quote(name)}]";
 
-    private static Wire MemberOf(string name) => new Wire.Computed(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
+    private static Wire.Computed MemberOf(string name) => new(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
 
     // A node counts neither white space nor needless escapes.
     private static long LeastBytesOf(string json)

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using Grpc.Core;
 using Swim.Client.Flows;
@@ -8,6 +9,7 @@ using Task = System.Threading.Tasks.Task;
 namespace Swim.Client.Jobs;
 
 /// <summary>Provides methods that save and delete schedules while the application runs. Manual: docs/guide/schedules.md.</summary>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, as those of AddSchedule do.")]
 public static class RunTimeSchedules
 {
     /// <summary>
