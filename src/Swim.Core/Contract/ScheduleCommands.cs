@@ -37,9 +37,13 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     /// <summary>Of a trigger: until its run has ended, ticks treat it as they treat the last run.</summary>
     public bool CountsForOverlap { get; init; }
 
+    /// <summary>What is saved: the headers and the failure handler of its runs, or null.</summary>
+    internal JobTerms? Terms { get; init; }
+
     internal override bool IsRead => Action == ScheduleAction.Get;
 
     internal override int OwnerLevel => SavesNewSyntax ? LanguageLevel.OfManualSchedules
+        : Terms is not null ? JobTerms.Level
         : CountsForOverlap ? CountingLevel
         : TaskFlow.Level;
 
@@ -78,7 +82,12 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             0,
             static command => command.CountsForOverlap,
             static (ref to, command) => to.Write(command.CountsForOverlap),
-            static (ref from, command) => command with { CountsForOverlap = from.ReadBoolean() });
+            static (ref from, command) => command with { CountsForOverlap = from.ReadBoolean() })
+        .Then(
+            JobTerms.Level,
+            static command => command.Terms is not null,
+            static (ref to, command) => to.WriteOptional(command.Terms, JobTerms.Write),
+            static (ref from, command) => command with { Terms = from.ReadOptional(JobTerms.Read) });
 }
 
 /// <summary>What a <see cref="ScheduleCommand"/> does.</summary>

@@ -43,7 +43,7 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         const int ToolsMax = 200;
         if (store.Read(command.Definition) is not { } definition) return NeededLevel.NotReadable;
         if (command.Action == ScheduleAction.Create && _old is not null) return IsSame(_old) ? null : Taken();
-        var tools = GuardedTools.Of(definition).ToList();
+        var tools = GuardedTools.Of(definition).Union(command.Terms is { FailureHandler: [_, ..] handler } ? [handler] : []).ToList();
         if (tools.Count > ToolsMax || tools.Sum(System.Text.Encoding.UTF8.GetByteCount) > Blob.ChunkBytes / 2)
             return new Refused(
                 RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
@@ -51,8 +51,8 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         var hasSameTicks = _old is not null && TimingOf(_old) is var old && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
         var sinceMs = hasSameTicks ? _old!.Stored.SinceMs : call.Now.WallMs;
         var (document, input) = (writes.WriteParts(command.Id, command.Definition), writes.WriteParts(command.Id, command.Input));
-        var stored =
-            new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, command.By ?? StoredSchedule.Nobody);
+        var by = command.By ?? StoredSchedule.Nobody;
+        var stored = new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, by) { Terms = command.Terms };
         if (store.Find(command.Id)?.Submission is null) WriteHead();
         else if (_old is null) BeginAnew();
         Write(CellKind.Schedule, CellPayloads.Write(stored.Write));
@@ -66,7 +66,10 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
             : old.Stored.Timing;
 
     private bool IsSame(ScheduleState old) => (TimingOf(old), old.Stored.Definition.Fingerprint, old.Stored.Input.Fingerprint)
-        == (command.Timing, Blob.FingerprintOf(command.Definition.Span), Blob.FingerprintOf(command.Input.Span));
+        == (command.Timing, Blob.FingerprintOf(command.Definition.Span), Blob.FingerprintOf(command.Input.Span))
+        && BytesOf(old.Stored.Terms).AsSpan().SequenceEqual(BytesOf(command.Terms));
+
+    private static byte[] BytesOf(JobTerms? terms) => CellPayloads.Write((ref writer) => writer.WriteOptional(terms, JobTerms.Write));
 
     private Refused Taken() =>
         new(RefusalReason.AlreadyExists, "SCHEDULE_EXISTS", $"There is another schedule '{command.Name}'. To change it, add --replace.");

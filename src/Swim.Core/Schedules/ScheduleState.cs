@@ -132,6 +132,7 @@ internal sealed class ScheduleState(ReplicaCall call, WorkflowCells cells, Store
         {
             By = stored.By == StoredSchedule.Nobody ? null : stored.By,
             Zone = ZoneAt(Timetables.TickOf(key) ?? NowMs),
+            Terms = stored.Terms is { } terms ? new JobTerms { Headers = terms.Headers, FailureHandler = terms.FailureHandler } : null,
         };
     }
 

@@ -20,6 +20,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     {
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
+        command = command with { Terms = JobMapping.TermsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
         var (document, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
         var read = document.Definition;
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)

@@ -14,6 +14,9 @@ internal sealed record StoredSchedule(
     /// <summary>Stands for whoever saved it through a node without TLS.</summary>
     public static readonly Principal Nobody = new("", "");
 
+    /// <summary>The headers and the failure handler of its runs, or null.</summary>
+    public JobTerms? Terms { get; init; }
+
     /// <summary>Null where it is deleted, or has not arrived.</summary>
     public static StoredSchedule? Of(WorkflowCells? cells) =>
         cells?.Submission is not null && cells.Find(CellKind.Schedule, default) is { } cell ? CellPayloads.Read(cell, Read) : null;
@@ -24,12 +27,15 @@ internal sealed record StoredSchedule(
         CellPayloads.Expect(fields >= 8);
         return new StoredSchedule(
             reader.ReadText(), reader.ReadText(), ScheduleTiming.Read(ref reader), reader.ReadCount(), Blob.Read(ref reader),
-            Blob.Read(ref reader), reader.ReadTexts(), Principal.Read(ref reader));
+            Blob.Read(ref reader), reader.ReadTexts(), Principal.Read(ref reader))
+        {
+            Terms = fields > 8 && reader.NextMessagePackType == MessagePackType.Array ? JobTerms.Read(ref reader) : null,
+        };
     }
 
     internal void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(8);
+        writer.WriteArrayHeader(Terms is null ? 8 : 9);
         writer.Write(Name);
         writer.Write(Workflow);
         Timing.Write(ref writer);
@@ -38,5 +44,6 @@ internal sealed record StoredSchedule(
         Input.Write(ref writer);
         writer.WriteTexts(Tools);
         By.Write(ref writer);
+        if (Terms is not null) JobTerms.Write(ref writer, Terms);
     }
 }
