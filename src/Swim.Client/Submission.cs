@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Grpc.Core;
+using Swim.Client.Keys;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -19,19 +20,33 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>True where the key names one run of this name, whatever the document and the input are now.</summary>
     public bool HasBusinessKey { get; init; }
 
+    /// <summary>The headers that the options of its call have set. They reach the request together with those of the program.</summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
     /// <summary>The trace in which it was made, where it is sent later.</summary>
     public TraceHeaders Trace { get; init; }
 
     /// <summary>True where its client has drawn the key: then the workflow is new, whichever try was the first to arrive.</summary>
     public bool HasDrawnKey { get; private init; }
 
+    // Its request is its own already, and keeps a call ID that a node has offered for all later tries.
+    private bool IsSealed { get; init; }
+
     /// <summary>With a key and a request of its own: every try must say the same, whatever the caller does meanwhile.</summary>
     public Submission Sealed(Surroundings surroundings)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
+        if (IsSealed) return this;
         var (request, isDrawn) = (Request.Clone(), Request.IdempotencyKey.Length == 0);
         if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace);
-        return this with { Request = request, HasDrawnKey = HasDrawnKey || isDrawn };
+        if (OlderNodes.HasKeyRule(request) && request.CallId.Length == 0)
+        {
+            request.CallId = CallIds.Draw(surroundings);
+            request.CallIsNew = true;
+        }
+
+        OlderNodes.Guard(request);
+        return this with { Request = request, HasDrawnKey = HasDrawnKey || isDrawn, IsSealed = true };
     }
 
     /// <summary>The handle for a node's answer.</summary>
@@ -48,6 +63,14 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         || (Encoding.UTF8.GetByteCount(key) is > 0 and <= KeyBytesMax && !key.Any(char.IsControl))
             ? null
             : $"Key must have 1 to {KeyBytesMax} bytes and no control characters, or be null.";
+
+    /// <exception cref="ArgumentException">No job can have this key.</exception>
+    public static void CheckKeyOfCancel(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        if (FaultInKey(key) is null) return;
+        throw new ArgumentException($"A key has 1 to {KeyBytesMax} bytes and no control characters. Pass the Key of the job.", nameof(key));
+    }
 
     /// <summary>Stores the workflow, or gives the run that has its business key.</summary>
     public async Task<WorkflowHandle> StartAsync(SwimClient client, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Swim.Client.Enqueueing;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
 
@@ -18,13 +19,20 @@ internal sealed record Surroundings(JsonSerializerOptions? HandlerJson, ILocalNo
     /// <summary>The handlers that the program has registered; null for a client without services.</summary>
     public HandlerLookup? Handlers { get; init; }
 
+    /// <summary>Adds the program's headers and failure handler to its jobs.</summary>
+    public EnqueueHooks Hooks { get; init; } = EnqueueHooks.None;
+
     /// <summary>The clock by which the cluster counts delays.</summary>
     public TimeProvider Time => Nodes?.Time ?? TimeProvider.System;
 
     public SubmitLimits SubmitLimits => Nodes?.SubmitLimits ?? SubmitLimits.Default;
 
     public static Surroundings Of(IServiceProvider services) =>
-        new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>()) { Handlers = HandlerLookup.Of(services) };
+        new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>())
+        {
+            Handlers = HandlerLookup.Of(services),
+            Hooks = services.GetService<EnqueueHooks>() ?? EnqueueHooks.None,
+        };
 
     /// <summary>A key that nothing else has.</summary>
     public string NewKey() => NewGuid().ToString("N");

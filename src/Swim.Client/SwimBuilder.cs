@@ -28,6 +28,7 @@ public sealed class SwimBuilder
         services.TryAddSingleton<AttemptRunner>();
         services.TryAddSingleton<WorkerState>();
         services.TryAddSingleton<DeclaredSchedules>();
+        SwimHookRegistration.AddHooks(services);
         services.AddHostedService<WorkerService>();
     }
 

@@ -6,8 +6,22 @@ namespace Swim.Client;
 public sealed partial class SwimClient
 {
     /// <summary>Saves a schedule. With <c>DryRun</c> it only returns the next ticks.</summary>
-    public Task<Schedule> CreateScheduleAsync(CreateScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel);
+    public async Task<Schedule> CreateScheduleAsync(CreateScheduleRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        request = request.Clone();
+        OlderNodes.Guard(request);
+        try
+        {
+            return await _caller.CallAsync(
+                (to, call) => new Schedules.SchedulesClient(to).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
+                .ConfigureAwait(false);
+        }
+        catch (SwimException refusal) when (OlderNodes.ExplainFormat(refusal, request.Format) is { } tooOld)
+        {
+            throw tooOld;
+        }
+    }
 
     /// <summary>One schedule.</summary>
     public Task<Schedule> GetScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Keys;
 using Swim.Client.Values;
 using Swim.V1;
 
@@ -98,9 +99,7 @@ public sealed partial class SwimClient : IDisposable
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {
-            var submitted = await _caller.CallAsync(
-                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel)
-                .ConfigureAwait(false);
+            var submitted = await CallIds.SendInOrderAsync(SendOnceAsync, AcceptCallId).ConfigureAwait(false);
             span.Succeeded(submitted.WorkflowId);
             submitted.Existing &= !submission.HasDrawnKey;
             return submitted;
@@ -108,7 +107,17 @@ public sealed partial class SwimClient : IDisposable
         catch (SwimException failure)
         {
             span.Failed(failure);
+            if (OlderNodes.ExplainFormat(failure, request.Format) is { } tooOld) throw tooOld;
             throw;
+        }
+
+        Task<SubmitWorkflowResponse> SendOnceAsync() =>
+            _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel);
+
+        void AcceptCallId(string offered)
+        {
+            request.CallId = offered;
+            request.CallIsNew = false;
         }
     }
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
 
 namespace Swim.Client;
 
@@ -12,7 +13,7 @@ public static class SwimClientRegistration
 {
     /// <summary>
     /// Adds one <see cref="SwimClient"/> for the whole program, which logs to the program's log and is disposed with its services.
-    /// Calls add up: each changes what the ones before left.
+    /// Also adds <see cref="ISwimJobs"/>. Calls add up: each changes what the ones before left.
     /// </summary>
     /// <exception cref="OptionsValidationException">
     /// Later, when a host starts or the client is first asked for: the options are faulty; the message names all faults.
@@ -26,7 +27,8 @@ public static class SwimClientRegistration
         services.TryAddSingleton(static provider => new SwimClient(
             provider.GetRequiredService<IOptions<SwimClientOptions>>().Value, provider.GetService<ILoggerFactory>(),
             Surroundings.Of(provider)));
-        return services;
+        services.TryAddScoped<ISwimJobs, SwimJobs>();
+        return SwimHookRegistration.AddHooks(services);
     }
 
     /// <summary>

@@ -24,6 +24,9 @@ public sealed class SwimException : Exception
     /// <summary>With <c>KEY_TAKEN</c>, the ID of the workflow that has the key. Null else, and from a node older than 0.4.</summary>
     public string? Holder { get; init; }
 
+    /// <summary>With <c>CALL_OUT_OF_ORDER</c>, the call ID with which to repeat the request.</summary>
+    internal string? OfferedCallId { get; init; }
+
     /// <summary>True where the connection of some try broke during the call.</summary>
     internal bool MayHaveArrived { get; set; }
 }

@@ -1,6 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Swim.Client.Enqueueing;
 using Swim.Client.Handlers;
 using Swim.Client.Values;
 
@@ -13,6 +15,8 @@ namespace Swim.Client;
 public sealed class TaskContext
 {
     private const int CheckpointBytesMax = 32 * 1024;
+
+    private static readonly TimeSpan SnoozeMax = TimeSpan.FromDays(366);
 
     /// <summary>The services of this attempt's scope.</summary>
     public IServiceProvider Services { get; init; } = new NoServices();
@@ -28,6 +32,12 @@ public sealed class TaskContext
 
     /// <summary>The task's ID within its workflow.</summary>
     public string TaskId { get; init; } = "";
+
+    /// <summary>Gets the name under which the handler was called, such as <c>mail:send</c>.</summary>
+    public string HandlerName { get; init; } = "";
+
+    /// <summary>Gets the headers that the job or flow was enqueued with. Its steps, children and undos all have the same.</summary>
+    public IReadOnlyDictionary<string, string> Headers { get; init; } = HeaderRules.None;
 
     /// <summary>From 1.</summary>
     public int Attempt { get; init; } = 1;
@@ -46,6 +56,8 @@ public sealed class TaskContext
     internal string CheckpointJson { get; set; } = "";
 
     internal AttemptOutbox? Outbox { get; init; }
+
+    internal string TraceParent { get; init; } = "";
 
     /// <summary>
     /// The latest checkpoint of this attempt or an earlier one, wherever that ran; the type's default where there is none.
@@ -76,6 +88,17 @@ public sealed class TaskContext
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         Outbox?.Extend(time);
     }
+
+    /// <summary>
+    /// Returns an exception that ends the attempt without a failure, so that the task runs again after <paramref name="delay"/>. Throw it:
+    /// <c>throw task.Snooze(TimeSpan.FromMinutes(5))</c>.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is negative, or longer than 366 days.</exception>
+    [SuppressMessage("Performance", "CA1822", Justification = "It belongs to an attempt, where handlers look for it.")]
+    public TaskSnoozedException Snooze(TimeSpan delay) => delay >= TimeSpan.Zero && delay <= SnoozeMax
+        ? new TaskSnoozedException(delay)
+        : throw new ArgumentOutOfRangeException(
+            nameof(delay), delay, $"A snooze lasts from zero to {SnoozeMax.Days} days. For a longer wait, enqueue a job with At.");
 
     private sealed class NoServices : IServiceProvider
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Swim.Client.Flows.Compiling;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -78,6 +79,29 @@ public sealed class WorkflowHandle
     /// <exception cref="SwimException">The workflow cannot be read, or no server answered.</exception>
     public async Task<WorkflowState> CancelAsync(CancellationToken cancel = default) =>
         (await _client.CancelAsync(Id, Namespace, cancel).ConfigureAwait(false)).State;
+
+    /// <summary>Ends the delay, backoff or snooze that the workflow waits for. Returns false if it waits for none of these.</summary>
+    /// <exception cref="SwimException">The workflow cannot be read, a node is older than version 0.5, or no server answered.</exception>
+    public Task<bool> RunNowAsync(CancellationToken cancel = default) => RescheduleAsync(DateTimeOffset.UnixEpoch, cancel);
+
+    /// <summary>
+    /// Moves the end of the delay, backoff or snooze that the workflow waits for. Returns false if it waits for none of these. Its ID and
+    /// its count of failures stay. A time that has passed means now.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The time is more than ten years ahead.</exception>
+    /// <exception cref="SwimException">The workflow cannot be read, a node is older than version 0.5, or no server answered.</exception>
+    public async Task<bool> RescheduleAsync(DateTimeOffset at, CancellationToken cancel = default)
+    {
+        if (at - _client.Surroundings.Time.GetUtcNow() > Spelling.WaitMax)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(at), at, $"A job can wait for {Spelling.WaitMax.Days} days. Choose an earlier time.");
+        }
+
+        var atMs = Math.Max(0, at.ToUnixTimeMilliseconds());
+        var request = new RescheduleWorkflowRequest { Namespace = Namespace, WorkflowId = Id, AtUnixMs = atMs };
+        return (await _client.RescheduleAsync(request, cancel).ConfigureAwait(false)).Moved;
+    }
 
     /// <summary>Sends the event that a <c>wait_for</c> names. The payload becomes the output of the waiting task.</summary>
     /// <exception cref="SwimException">The workflow has ended or has no such wait, or no server answered.</exception>

@@ -10,7 +10,7 @@ namespace Swim.EntityFrameworkCore;
 /// <summary>Adds work to a context. It is saved with the context's other changes, and starts after they are committed.</summary>
 public static class OutboxCalls
 {
-    /// <summary>Adds a job, as <see cref="JobCalls"/> would store it. A delay counts from now.</summary>
+    /// <summary>Adds a job, as <see cref="JobCalls"/> would store it. A delay counts from now, or from the end of a parent.</summary>
     /// <exception cref="ArgumentException">The lambda names no handler, an argument has no JSON, or an option is out of range.</exception>
     /// <exception cref="InvalidOperationException">An argument has a value that the database has not generated yet.</exception>
     public static void Enqueue<TTasks>(this DbContext db, Expression<Action<TTasks>> call, JobOptions? options = null) =>
@@ -28,6 +28,13 @@ public static class OutboxCalls
     /// <exception cref="InvalidOperationException">The input has a value that the database has not generated yet.</exception>
     public static void Enqueue<TIn, TOut>(this DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null) =>
         OutboxWriter.Of(db).AddFlow(db, flow, input, options ?? FlowOptions.Default);
+
+    /// <summary>
+    /// Adds a cancel of the jobs and flows that were enqueued with this key before now, including those that are still in the outbox. It
+    /// takes effect after the commit. An unknown key is no error.
+    /// </summary>
+    /// <exception cref="ArgumentException">The text cannot be a key.</exception>
+    public static void Cancel(this DbContext db, string key, string @namespace = "") => OutboxWriter.Of(db).AddCancel(db, key, @namespace);
 
     /// <summary>
     /// Gives the rows of another cluster to this application's, at once and without <c>SaveChanges</c>. In a program without a relay, it

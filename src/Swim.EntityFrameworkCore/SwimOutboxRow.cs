@@ -11,7 +11,7 @@ public class SwimOutboxRow
     /// <summary>Random.</summary>
     public Guid Id { get; set; }
 
-    /// <summary>The name of the job or flow.</summary>
+    /// <summary>The name of the job or flow, or <c>swim:cancel</c> for a cancel.</summary>
     public string Name { get; set; } = "";
 
     /// <summary>The tag of the row's cluster, which begins with @, and further names of the handler, with spaces between them.</summary>

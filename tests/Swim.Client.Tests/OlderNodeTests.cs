@@ -39,5 +39,29 @@ public sealed class OlderNodeTests
         Assert.Equal([2, 2, 2], node.Answers.Submitted.CountBy(static request => request.IdempotencyKey).Select(static key => key.Value));
     }
 
+    [Fact]
+    public async Task What_needs_version_0_5_asks_for_an_upgrade()
+    {
+        await using var node = await FakeNode.StartAsync();
+        node.Answers.Submit = static request => throw FakeNode.Refusal(
+            StatusCode.InvalidArgument, "INVALID_ARGUMENT", $"'{request.Format}' is not a format: use 'yaml' or 'json'.");
+        using var client = node.Client();
+        var ship = Flow.Step<Order, int>("shop:ship");
+        var options = new FlowOptions { Headers = new Dictionary<string, string> { ["tenant"] = "a" } };
+        var batch = client.NewBatch();
+        batch.Enqueue(ship, new Order(7), options);
+
+        SwimException[] refusals =
+        [
+            await Assert.ThrowsAsync<SwimException>(() => client.StartAsync(ship, new Order(7), options)),
+            await Assert.ThrowsAsync<SwimException>(() => client.CancelByKeyAsync("order-7")),
+            await Assert.ThrowsAsync<SwimException>(() => client.Workflow(FakeNode.WorkflowId).RunNowAsync()),
+            Assert.Single(await batch.SubmitAsync()).Error!,
+        ];
+
+        Assert.All(refusals, static refusal => Assert.Equal(SwimErrorCodes.MemberTooOld, refusal.Code));
+        Assert.All(refusals, static refusal => Assert.EndsWith("Upgrade all nodes to 0.5 first.", refusal.Message));
+    }
+
     private sealed record Order(int Id);
 }

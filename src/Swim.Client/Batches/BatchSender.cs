@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
+using Swim.Client.Keys;
 using Swim.V1;
 
 namespace Swim.Client.Batches;
@@ -24,9 +25,16 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     /// <summary>One result for each, in their order. The submissions are sealed.</summary>
     public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
     {
-        var results = new List<BatchResult>(submissions.Count);
-        foreach (var part in PartsOf(submissions)) results.AddRange(await SendPartAsync(part).ConfigureAwait(false));
-        return [.. results];
+        var results = new BatchResult[submissions.Count];
+        foreach (var round in KeyOrder.RoundsOf([.. submissions.Select(static one => one.Request)], OlderNodes.HasKeyRule))
+        {
+            var ofRound = new List<BatchResult>(round.Count);
+            foreach (var part in PartsOf(round.ConvertAll(at => submissions[at])))
+                ofRound.AddRange(await SendPartAsync(part).ConfigureAwait(false));
+            foreach (var (at, result) in round.Zip(ofRound)) results[at] = result;
+        }
+
+        return results;
     }
 
     private static IEnumerable<List<Submission>> PartsOf(IReadOnlyList<Submission> submissions)
@@ -48,8 +56,16 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         if (part.Count > 0) yield return part;
     }
 
-    private static bool IsOpen(Submission submission, BatchResult? result) =>
-        result is null or { Error.Retryable: true } || (submission.HasBusinessKey && result.Error?.Holder is not null);
+    private static bool IsOpen(Submission submission, BatchResult? result) => result switch
+    {
+        null => true,
+        { Error: { } error } =>
+            MayPassSoon(error) || error.Code == CallIds.OutOfOrder || (submission.HasBusinessKey && error.Holder is not null),
+        _ => false,
+    };
+
+    // A call from a clock that is ahead has to wait for its time, and says nothing about the other entries.
+    private static bool MayPassSoon(SwimException failure) => failure is { Retryable: true, Code: not CallIds.Ahead };
 
     private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
         new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
@@ -123,6 +139,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 
         if (answer.Error is not { } error) return null;
         var refusal = CallFailure.Describe((StatusCode)answer.Status, error);
+        refusal = OlderNodes.ExplainFormat(refusal, submission.Request.Format) ?? refusal;
         span.Failed(refusal);
         return new BatchResult(refusal);
     }
@@ -139,7 +156,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         }
         catch (SwimException failure)
         {
-            if (failure.Retryable && Interlocked.Increment(ref _failuresInARow) >= FailuresInARowMax) _givenUp = failure;
+            if (MayPassSoon(failure) && Interlocked.Increment(ref _failuresInARow) >= FailuresInARowMax) _givenUp = failure;
             return new BatchResult(failure);
         }
     }

@@ -39,7 +39,8 @@ public sealed class SwimBatch
         var naming = _client.Json.ForHandlers.Options.PropertyNamingPolicy;
         if (naming != options.Json.PropertyNamingPolicy && naming == _client.Json.Chosen?.PropertyNamingPolicy)
             options = options.For(_client.Json);
-        Add(FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers));
+        var run = FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers);
+        Add(_client.Surroundings.Hooks.Apply(run, _client.Handlers));
     }
 
     /// <summary>Adds a document, as <see cref="SwimClient.SubmitAsync"/> would store it, but without waiting for its end.</summary>
@@ -59,6 +60,5 @@ public sealed class SwimBatch
         _entries.Add(entry);
     }
 
-    private void AddJob(LambdaExpression call, JobOptions? options) =>
-        Add(JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), _client.Json.ForHandlers, _client.Handlers));
+    private void AddJob(LambdaExpression call, JobOptions? options) => Add(JobCalls.Write(_client, call, options));
 }

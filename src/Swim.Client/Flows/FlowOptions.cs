@@ -41,6 +41,9 @@ public sealed record FlowOptions
     /// <summary>Labels to find the workflow by. Default none.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
+    /// <summary>Gets the values that all steps find in <see cref="TaskContext.Headers"/>: at most 64, of 4 KiB together.</summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
     /// <summary>
     /// Must agree with <see cref="SwimWorkerOptions.Json"/> of the handlers. Default: <see cref="SwimClientOptions.Json"/> where that
     /// is set, else the default of the handlers.

@@ -17,7 +17,7 @@ public static class FlowRuns
         ArgumentNullException.ThrowIfNull(flow);
         options = (options ?? FlowOptions.Default).For(client.Json);
         var json = client.Json.With(options.Json);
-        var submission = Write(flow, input, options, json, client.Handlers);
+        var submission = client.Surroundings.Hooks.Apply(Write(flow, input, options, json, client.Handlers), client.Handlers);
         return new FlowHandle<TOut>(await submission.StartAsync(client, cancel).ConfigureAwait(false), json);
     }
 
@@ -67,7 +67,7 @@ public static class FlowRuns
             IdempotencyKey = options.Key ?? options.IdempotencyKey,
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
-        return new Submission(request) { Name = options.Name, HasBusinessKey = options.Key is not null };
+        return new Submission(request) { Name = options.Name, HasBusinessKey = options.Key is not null, Headers = options.Headers };
     }
 
     // Nodes before 0.4 know a rejection only by 'approved' in lower case.

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Enqueueing;
 using Swim.Client.Flows;
 using Swim.Client.Values;
 using Swim.V1;
@@ -13,7 +14,7 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class AttemptRunner(
     HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry,
-    IHostApplicationLifetime? application = null)
+    EnqueueHooks hooks, IHostApplicationLifetime? application = null)
 {
     private const int OutputBytesMax = 2 * 1024 * 1024;
 
@@ -37,6 +38,10 @@ internal sealed class AttemptRunner(
                 if (stop.IsCancellationRequested && IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
                 return end;
             }
+            catch (TaskSnoozedException snooze)
+            {
+                return EndOf(snooze);
+            }
             catch (Exception fault)
             {
                 // Whatever a handler throws is the end of its attempt, never of the worker.
@@ -48,6 +53,18 @@ internal sealed class AttemptRunner(
 
     private static TaskFailedException Permanent(string code, string message, Exception? cause = null) =>
         new(code, message, cause) { Retryable = false };
+
+    // A node before version 0.5 does not know the flag, and takes this for a failure with a retry time.
+    private static WorkerMessage EndOf(TaskSnoozedException snooze) => new()
+    {
+        Failure = new AttemptFailure
+        {
+            Code = "SNOOZED",
+            Message = snooze.Message,
+            RetryAfterMs = (long)Math.Ceiling(snooze.Delay.TotalMilliseconds),
+            Snooze = true,
+        },
+    };
 
     // The services that a handler uses stop before its token is cancelled, so until then only its own verdict is a failure. A handler
     // whose result is refused has returned, and must not run again.
@@ -107,7 +124,9 @@ internal sealed class AttemptRunner(
         var scope = scopes.CreateAsyncScope();
         try
         {
-            return await CallFromAsync(0, task, ContextOf(task, scope.ServiceProvider, outbox, stop)).ConfigureAwait(false);
+            var context = ContextOf(task, scope.ServiceProvider, outbox, stop);
+            using var current = hooks.Enter(context);
+            return await CallFromAsync(0, task, context).ConfigureAwait(false);
         }
         finally
         {
@@ -150,6 +169,9 @@ internal sealed class AttemptRunner(
         Namespace = task.Namespace,
         WorkflowId = task.WorkflowId,
         TaskId = task.TaskId,
+        HandlerName = task.Tool,
+        Headers = task.Headers,
+        TraceParent = task.Traceparent,
         Attempt = task.Attempt,
         IdempotencyKey = task.IdempotencyKey,
         FencingToken = task.FencingToken,

@@ -32,13 +32,21 @@ internal sealed class AttemptTelemetry : IDisposable
         _running.Add(1, tool);
         var end = await run(span).ConfigureAwait(false);
         _running.Add(-1, tool);
-        var outcome = end.HasOutputJson || end.Workflow is not null ? "succeeded" : end.Stopped ? "stopped" : "failed";
-        _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", outcome));
-        if (end.Failure is { } failure) span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
+        _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", OutcomeOf(end)));
+        if (end.Failure is { Snooze: false } failure)
+            span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
         return end;
     }
 
     public void Dispose() => _source.Dispose();
+
+    private static string OutcomeOf(WorkerMessage end) => end switch
+    {
+        { HasOutputJson: true } or { Workflow: not null } => "succeeded",
+        { Stopped: true } => "stopped",
+        { Failure.Snooze: true } => "snoozed",
+        _ => "failed",
+    };
 
     private Activity? StartSpan(Assignment task)
     {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swim.Client.Enqueueing;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Syntax;
@@ -95,6 +96,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
         try
         {
             var request = schedule.Write?.Invoke(json, handlers.Lookup);
+            if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
             if ((VaryingArguments.FindIn(schedule.Call) ?? VaryingArguments.FindIn(request?.InputJson ?? "")) is { } source)
                 ScheduleLog.Varies(_log, schedule.Name, source);
             return Complete(declaration, request);

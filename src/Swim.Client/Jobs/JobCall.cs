@@ -16,7 +16,7 @@ internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values
     public static JobCall Read(LambdaExpression call, Func<Expression, Expression>? rewrite = null)
     {
         ArgumentNullException.ThrowIfNull(call);
-        var handlers = call.Parameters[0];
+        if (call.Parameters is not [var handlers]) throw Unusable(call, "must have one parameter, whose type is the handler's class");
         if (call.Body is not MethodCallExpression body || !IsOn(body.Object, handlers))
             throw Unusable(call, $"must be one call of a method of {handlers.Type.Name}, such as '{handlers} => {handlers}.Send(7)'");
         var target = HandlerCall.Of(body);

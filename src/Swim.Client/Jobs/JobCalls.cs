@@ -43,7 +43,10 @@ public static class JobCalls
         this SwimClient client, Expression<Func<TTasks, ValueTask<TOut>>> call, JobOptions? options = null,
         CancellationToken cancel = default) => StartAsync<TOut>(client, call, options, cancel);
 
-    /// <summary>The job or workflow that has this key; null if there is none, or if it was deleted.</summary>
+    /// <summary>
+    /// The job or workflow that has this key; null if there is none, or if it was deleted. Of the jobs with a <see cref="KeyRule"/> that
+    /// lets the key be used again, only the newest open one is found.
+    /// </summary>
     /// <exception cref="SwimException">Too few owners of the key answered to tell, or no server did.</exception>
     public static async Task<WorkflowHandle?> FindAsync(
         this SwimClient client, string key, string @namespace = "", CancellationToken cancel = default)
@@ -70,11 +73,17 @@ public static class JobCalls
         return found.WorkflowId;
     }
 
+    /// <summary>Returns the finished request of a job. The callbacks of <c>OnEnqueue</c> run now.</summary>
+    internal static Submission Write(SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
+    {
+        var job = JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), client.Json.ForHandlers, client.Handlers);
+        return client.Surroundings.Hooks.Apply(job, client.Handlers, scope);
+    }
+
     private static Task<WorkflowHandle> StartAsync(SwimClient client, LambdaExpression call, JobOptions? options, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return JobDocument.Write(JobCall.Read(call), options ?? new JobOptions(), client.Json.ForHandlers, client.Handlers)
-            .StartAsync(client, cancel);
+        return Write(client, call, options).StartAsync(client, cancel);
     }
 
     private static async Task<FlowHandle<TOut>> StartAsync<TOut>(

@@ -53,7 +53,14 @@ internal static class JobDocument
             IdempotencyKey = options.Key ?? "",
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
-        return new Submission(request) { Name = handler.Task.Name, Aliases = handler.Task.Aliases, HasBusinessKey = options.Key != null };
+        JobRelations.AddTo(request, options, handler.Task.Aliases);
+        return new Submission(request)
+        {
+            Name = handler.Task.Name,
+            Aliases = handler.Task.Aliases,
+            HasBusinessKey = options is { Key: not null, IfKeyExists: KeyRule.Once },
+            Headers = options.Headers,
+        };
     }
 
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
@@ -102,6 +109,6 @@ internal static class JobDocument
         { Backoff: { } first, MaxBackoff: { } last } when last < first =>
             $"MaxBackoff ({last}) is less than Backoff ({first}), the first wait. Raise it, or lower Backoff.",
         { ConcurrencyKey: "" } => "ConcurrencyKey is empty: give a text, or null for none.",
-        _ => Submission.FaultInKey(options.Key),
+        _ => Submission.FaultInKey(options.Key) ?? JobRelations.FaultIn(options),
     };
 }

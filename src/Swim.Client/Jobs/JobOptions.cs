@@ -11,9 +11,23 @@ public sealed record JobOptions
 
     /// <summary>
     /// Names one run, such as <c>remind-7</c>. A second call with this key gives the first job, even if the code or the arguments have
-    /// changed. Keys are shared in a namespace.
+    /// changed, unless <see cref="IfKeyExists"/> says otherwise. Keys are shared in a namespace.
     /// </summary>
     public string? Key { get; init; }
+
+    /// <summary>Gets what the call does if <see cref="Key"/> has been used before. Default <see cref="KeyRule.Once"/>.</summary>
+    public KeyRule IfKeyExists { get; init; }
+
+    /// <summary>
+    /// Gets the ID of a job or flow in the same namespace that has to succeed first. A <see cref="Delay"/> then counts from its end.
+    /// </summary>
+    public string? After { get; init; }
+
+    /// <summary>Gets a value indicating whether the job also starts if the one in <see cref="After"/> has failed.</summary>
+    public bool EvenIfFailed { get; init; }
+
+    /// <summary>Gets the values that the handler finds in <see cref="TaskContext.Headers"/>: at most 64, of 4 KiB together.</summary>
+    public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
     /// <summary>Default <see cref="SwimPriority.Normal"/>.</summary>
     public SwimPriority? Priority { get; init; }

@@ -20,28 +20,32 @@ public static class RunTimeSchedules
     /// <exception cref="SwimException">The name is declared in code, a node refuses the schedule, or no server answered.</exception>
     public static Task<Schedule> SetScheduleAsync<TTasks>(
         this SwimClient client, string name, string cron, Expression<Action<TTasks>> call, ScheduleOptions? options = null,
-        CancellationToken cancel = default) => SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), cancel);
+        CancellationToken cancel = default) =>
+        SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), scope: null, cancel);
 
     /// <summary>Creates or replaces a schedule that runs an asynchronous job. A paused schedule stays paused.</summary>
     /// <exception cref="ArgumentException">The name, the lambda or an option is not valid.</exception>
     /// <exception cref="SwimException">The name is declared in code, a node refuses the schedule, or no server answered.</exception>
     public static Task<Schedule> SetScheduleAsync<TTasks>(
         this SwimClient client, string name, string cron, Expression<Func<TTasks, Task>> call, ScheduleOptions? options = null,
-        CancellationToken cancel = default) => SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), cancel);
+        CancellationToken cancel = default) =>
+        SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), scope: null, cancel);
 
     /// <summary>Creates or replaces a schedule that runs an asynchronous job. A paused schedule stays paused.</summary>
     /// <exception cref="ArgumentException">The name, the lambda or an option is not valid.</exception>
     /// <exception cref="SwimException">The name is declared in code, a node refuses the schedule, or no server answered.</exception>
     public static Task<Schedule> SetScheduleAsync<TTasks>(
         this SwimClient client, string name, string cron, Expression<Func<TTasks, ValueTask>> call, ScheduleOptions? options = null,
-        CancellationToken cancel = default) => SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), cancel);
+        CancellationToken cancel = default) =>
+        SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), scope: null, cancel);
 
     /// <summary>Creates or replaces a schedule that runs a flow with this input. A paused schedule stays paused.</summary>
     /// <exception cref="ArgumentException">The name or an option is not valid.</exception>
     /// <exception cref="SwimException">The name is declared in code, a node refuses the schedule, or no server answered.</exception>
     public static Task<Schedule> SetScheduleAsync<TIn, TOut>(
         this SwimClient client, string name, string cron, Flow<TIn, TOut> flow, TIn input, ScheduleOptions? options = null,
-        CancellationToken cancel = default) => SetAsync(client, ScheduleCalls.OfFlow(name, cron, flow, input, options ?? new()), cancel);
+        CancellationToken cancel = default) =>
+        SetAsync(client, ScheduleCalls.OfFlow(name, cron, flow, input, options ?? new()), scope: null, cancel);
 
     /// <summary>Deletes a schedule, even a paused one, and keeps its runs. Returns false if there was no such schedule.</summary>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
@@ -56,7 +60,8 @@ public static class RunTimeSchedules
         return true;
     }
 
-    private static async Task<Schedule> SetAsync(SwimClient client, ScheduleInCode schedule, CancellationToken cancel)
+    internal static async Task<Schedule> SetAsync(
+        SwimClient client, ScheduleInCode schedule, IServiceProvider? scope, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(client);
         var named = Named(schedule.Name, schedule.Namespace);
@@ -65,6 +70,7 @@ public static class RunTimeSchedules
         request.Name = named.Name;
         if (request.Labels.ContainsKey(DeclaredSchedules.Label))
             throw new ArgumentException($"The label '{DeclaredSchedules.Label}' marks the schedules of AddSchedule. Choose another label.");
+        client.Surroundings.Hooks.Apply(request, client.Handlers, scope);
         if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null)
             await RefuseIfDeclaredAsync(client, named, cancel).ConfigureAwait(false);
         try

@@ -21,6 +21,7 @@ internal sealed class HeldRows(string outbox, ILogger log)
 
     private Dictionary<RowTag, long> _dueMs = [];
     private long? _reportAtMs;
+    private long _cancelsDueMs;
     private string? _answering;
     private bool _isHolding;
 
@@ -37,7 +38,12 @@ internal sealed class HeldRows(string outbox, ILogger log)
     public async Task<bool> TendAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
     {
         var now = table.NowMs;
-        if (_answering != view.Tag.Node) _dueMs.Clear();
+        if (_answering != view.Tag.Node)
+        {
+            _dueMs.Clear();
+            _cancelsDueMs = 0;
+        }
+
         _answering = view.Tag.Node;
         _dueMs = groups.Select(static group => group.Tag!).Where(tag => view.CanReplicate(tag.Node)).ToDictionary(
             static tag => tag, tag => _dueMs.GetValueOrDefault(tag, now + (tag.Node == view.Tag.Node ? RepairMs : DetectionMs)));
@@ -45,7 +51,7 @@ internal sealed class HeldRows(string outbox, ILogger log)
         Problem = _reportAtMs <= now ? Describe(view, groups) : null;
         if (groups.Count > 0 && !_isHolding) OutboxLog.Holding(log, outbox);
         _isHolding = groups.Count > 0;
-        var changed = 0;
+        var changed = await ReleaseCancelsAsync(table, view, groups, cancel).ConfigureAwait(false);
         foreach (var group in groups)
         {
             if (view.IsGone(group.Tag!.Node)) changed += await ReleaseAsync(table, view, group.Tag, cancel).ConfigureAwait(false);
@@ -53,6 +59,18 @@ internal sealed class HeldRows(string outbox, ILogger log)
         }
 
         return changed > 0;
+    }
+
+    // Repeating a cancel does no harm, whereas a node that lacks it would run the job. So a cancel does not wait for the storing node.
+    private async Task<int> ReleaseCancelsAsync(OutboxTable table, ClusterView view, List<RowGroup> groups, CancellationToken cancel)
+    {
+        var elsewhere = groups.FindAll(group => group.Tag!.Node != view.Tag.Node);
+        if (elsewhere.Count == 0 || !view.IsCurrent || table.NowMs < _cancelsDueMs) return 0;
+        // In a partition, the relays of both sides would otherwise pass the rows back and forth without a pause.
+        _cancelsDueMs = table.NowMs + RetryMs;
+        var count = 0;
+        foreach (var group in elsewhere) count += await table.ReleaseCancelsAsync(group.Tag!, view.Tag, cancel).ConfigureAwait(false);
+        return count;
     }
 
     private async Task<int> ReleaseAsync(OutboxTable table, ClusterView view, RowTag tag, CancellationToken cancel)

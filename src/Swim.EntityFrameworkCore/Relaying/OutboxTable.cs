@@ -96,6 +96,18 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             cancel);
     }
 
+    /// <summary>Gives the cancels among held rows another tag, and makes them due now.</summary>
+    public async Task<int> ReleaseCancelsAsync(RowTag held, RowTag to, CancellationToken cancel)
+    {
+        var now = NowMs;
+        var after = $"{to}";
+        var cancels = Unclaimed(held).Where(static row => row.Name == CancelRows.Name);
+        if (!await cancels.AnyAsync(cancel).ConfigureAwait(false)) return 0;
+        return await cancels
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Aliases, after).SetProperty(row => row.DueUnixMs, now), cancel)
+            .ConfigureAwait(false);
+    }
+
     public async Task AnnounceAsync(RowTag tag, long untilMs, CancellationToken cancel)
     {
         if (tag.PutInto("", db) is not { } aliases) return;
@@ -139,6 +151,15 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Error, error)
                 .SetProperty(row => row.Failures, row => row.Failures + 1),
             cancel);
+    }
+
+    /// <summary>Lets a row wait that has come too early. That counts as no failure.</summary>
+    public Task DelayAsync(SwimOutboxRow early, TimeSpan wait, string why, CancellationToken cancel)
+    {
+        var due = NowMs + (long)Math.Max(wait.TotalMilliseconds, FirstWait.TotalMilliseconds);
+        var error = Storable(why);
+        return StillClaimed([early])
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Error, error), cancel);
     }
 
     public Task<OldestRow?> OldestAsync(List<string> tags, CancellationToken cancel) => Own(tags).OrderBy(static row => row.CreatedUnixMs)

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.EntityFrameworkCore.Ownership;
@@ -22,43 +21,26 @@ internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger
         // Once this cluster may have stored a row, no other must take it.
         var unowned = rows.Where(static row => RowTag.Of(row.Aliases) is null or { Node: RowTag.NoNode });
         if (cluster.View is { IsCurrent: true } view) await table.TagAsync(unowned, view.Tag, cancel).ConfigureAwait(false);
-        var results = await SubmitAsync(rows, cancel).ConfigureAwait(false);
-        var stored = rows.FindAll(row => results[row] is { IsStored: true });
-        var durable = stored.FindAll(row => results[row]!.Workflow!.Acked >= AckLevel.K);
+        var results = await new RowCalls(client, cancel).SendAsync(rows).ConfigureAwait(false);
+        var stored = rows.FindAll(row => results[row].Acked is not null);
+        var durable = stored.FindAll(row => results[row].Acked >= AckLevel.K);
         await table.DeleteAsync(durable.ConvertAll(static row => row.Id), cancel).ConfigureAwait(false);
         var held = await HoldAsync(table, [.. stored.Except(durable)], cancel).ConfigureAwait(false);
         foreach (var row in rows.Except(durable).Except(held))
         {
-            var error = WhyKept(results[row]);
+            var error = results[row].WhyKept;
+            if (results[row].Early is { } wait)
+            {
+                await table.DelayAsync(row, wait, error, cancel).ConfigureAwait(false);
+                continue;
+            }
+
             if (int.IsPow2(row.Failures + 1)) OutboxLog.Kept(log, row.Name, row.Id, error);
             await table.PutOffAsync(row, error, cancel).ConfigureAwait(false);
         }
 
         return durable.Count;
     }
-
-    // Null where its request cannot be read.
-    private static Submission? SubmissionOf(SwimOutboxRow row)
-    {
-        try
-        {
-            return new Submission(V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request))
-            {
-                Name = row.Name,
-                Aliases = RowTag.NamesIn(row.Aliases).Split(' ', StringSplitOptions.RemoveEmptyEntries),
-                HasBusinessKey = row.HasBusinessKey,
-                Trace = new TraceHeaders(row.TraceParent, row.TraceState),
-            };
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return null;
-        }
-    }
-
-    private static string WhyKept(BatchResult? result) => result is null ? "Its request is damaged."
-        : result.IsStored ? $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet."
-        : $"{result.Error.Code}: {result.Error.Message}";
 
     // Gives the rows that it could hold. The node is asked anew, since the client may just have changed to another.
     private async Task<List<SwimOutboxRow>> HoldAsync(OutboxTable table, List<SwimOutboxRow> rows, CancellationToken cancel)
@@ -69,15 +51,5 @@ internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger
         var held = rows.FindAll(row => view.HasNode && table.HasRoom(row, tag));
         await table.HoldAsync(held, tag, cancel).ConfigureAwait(false);
         return held;
-    }
-
-    // A row whose request cannot be read has no result.
-    private async Task<Dictionary<SwimOutboxRow, BatchResult?>> SubmitAsync(List<SwimOutboxRow> rows, CancellationToken cancel)
-    {
-        var submissions = rows.ConvertAll(SubmissionOf);
-        var batch = client.NewBatch();
-        foreach (var submission in submissions.OfType<Submission>()) batch.Add(submission);
-        var results = new Queue<BatchResult>(await batch.SubmitAsync(cancel).ConfigureAwait(false));
-        return rows.Zip(submissions).ToDictionary(static one => one.First, one => one.Second is null ? null : results.Dequeue());
     }
 }

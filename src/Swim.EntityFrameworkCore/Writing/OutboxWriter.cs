@@ -13,6 +13,7 @@ using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
+using Swim.Client.Keys;
 using Swim.Client.Values;
 using Swim.EntityFrameworkCore.Ownership;
 using Swim.EntityFrameworkCore.Relaying;
@@ -60,7 +61,7 @@ internal sealed record OutboxWriter
                 $"{db.GetType().Name} has no outbox. Call modelBuilder.AddSwimOutbox() in OnModelCreating, and add a migration.");
         }
 
-        var services = db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+        var services = ServicesOf(db);
         if (services?.GetService<OutboxApplication>() is { } application) return application.Writer;
         return services?.GetService<IOptions<SwimClientOptions>>() is { } key
             ? WithoutRelay.GetValue(key, _ => new OutboxWriter(services, null))
@@ -80,7 +81,7 @@ internal sealed record OutboxWriter
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
         // The relay may be late, and that must not lengthen the delay.
-        if (options is { At: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= Spelling.WaitMax)
+        if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= Spelling.WaitMax)
             options = options with { At = Surroundings.Time.GetUtcNow() + delay, Delay = null };
         Add(db, generated, () => JobDocument.Write(call, options, _json.ForHandlers, Handlers));
     }
@@ -95,12 +96,26 @@ internal sealed record OutboxWriter
         Add(db, generated, () => FlowRuns.Write(flow, input, options, _json.With(options.Json), Handlers));
     }
 
+    public void AddCancel(DbContext db, string key, string @namespace)
+    {
+        Submission.CheckKeyOfCancel(key);
+        ArgumentNullException.ThrowIfNull(@namespace);
+        Add(db, new GeneratedValues(db, Warn), () => CancelRows.Write(key, @namespace));
+    }
+
     /// <summary>Wakes the relay of that database, or has it reported that there is none.</summary>
     public void OnCommitted(string database, Type context)
     {
         if (_relays is not null) _relays.OnCommitted(database, context);
         else if (_told.TryAdd(context.Name, true)) OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedRows.Advice(context));
     }
+
+    private static IServiceProvider? ServicesOf(DbContext db) =>
+        db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+
+    // A plain key needs one too, so that a later cancel knows the row even if it arrives first. No cancel finds a continuation.
+    private static bool NeedsCallId(Submission submission) => OlderNodes.HasKeyRule(submission.Request)
+        || CancelRows.IsCancel(submission.Request) || submission is { HasBusinessKey: true, Request.After.Length: 0 };
 
     private void Warn(string reason)
     {
@@ -109,9 +124,14 @@ internal sealed record OutboxWriter
 
     private void Add(DbContext db, GeneratedValues generated, Func<Submission> write)
     {
-        using var written = WrittenObjects.Collect();
-        var submission = write();
-        foreach (var (value, contract) in written.All) generated.CheckWritten(value, contract);
+        Submission submission;
+        using (var written = WrittenObjects.Collect())
+        {
+            submission = write();
+            foreach (var (value, contract) in written.All) generated.CheckWritten(value, contract);
+        }
+
+        if (!CancelRows.IsCancel(submission.Request)) Surroundings.Hooks.Apply(submission, Handlers, ServicesOf(db));
         var pending = PendingRows.Of(db, this);
         // These look at all that the context tracks. For each call of a long loop, that would take quadratic time.
         if (pending.IsWorthSearching(submission.Name!))
@@ -130,6 +150,7 @@ internal sealed record OutboxWriter
         var (id, request, trace) = (Surroundings.NewGuid(), submission.Request, TraceHeaders.Current);
         var hasOwnKey = request.IdempotencyKey.Length > 0;
         if (!hasOwnKey) request.IdempotencyKey = $"outbox-{id:N}";
+        if (NeedsCallId(submission)) request.CallId = CallIds.Draw(Surroundings);
         return new SwimOutboxRow
         {
             Id = id,

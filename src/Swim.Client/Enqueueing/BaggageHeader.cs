@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using System.Text;
+using Swim.Client.Jobs;
+
+namespace Swim.Client.Enqueueing;
+
+/// <summary>Carries the baggage of the caller's <see cref="Activity"/> to the handler, in the format of W3C Baggage.</summary>
+internal static class BaggageHeader
+{
+    private const string Name = "baggage";
+
+    // Baggage may come from any web request, and must leave room for the application's own headers.
+    private const int LengthMax = 1 << 10;
+
+    public static void Write(EnqueuedJob job)
+    {
+        // Baggage belongs to one trace, which the ticks of a schedule do not continue.
+        if (job.IsSchedule) job.Headers.Remove(Name);
+        else if (TextOf(Activity.Current?.Baggage ?? []) is { Length: > 0 } text) job.SetUnlessGiven(Name, text);
+    }
+
+    public static async Task RestoreAsync(TaskContext task, Func<Task> next)
+    {
+        var text = task.Headers.GetValueOrDefault(Name, "");
+        // An attempt has no span unless somebody listens to the source.
+        using var own = text.Length > 0 && Activity.Current is null ? StartActivity(task) : null;
+        foreach (var entry in text.Split(',', StringSplitOptions.TrimEntries))
+        {
+            if (entry.Split(';')[0].Split('=', 2, StringSplitOptions.TrimEntries) is [{ Length: > 0 } key, var value])
+                Activity.Current?.SetBaggage(Uri.UnescapeDataString(key), Uri.UnescapeDataString(value));
+        }
+
+        await next().ConfigureAwait(false);
+    }
+
+    private static Activity StartActivity(TaskContext task)
+    {
+        var activity = new Activity(task.HandlerName);
+        if (task.TraceParent.Length > 0) activity.SetParentId(task.TraceParent);
+        return activity.Start();
+    }
+
+    private static string TextOf(IEnumerable<KeyValuePair<string, string?>> baggage)
+    {
+        var text = new StringBuilder();
+        foreach (var (key, value) in baggage.DistinctBy(static entry => entry.Key).Where(static entry => entry.Value is not null))
+        {
+            var entry = $"{(text.Length > 0 ? "," : "")}{Uri.EscapeDataString(key)}={Uri.EscapeDataString(value!)}";
+            if (text.Length + entry.Length <= LengthMax) text.Append(entry);
+        }
+
+        return text.ToString();
+    }
+}

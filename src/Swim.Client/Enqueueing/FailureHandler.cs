@@ -1,0 +1,29 @@
+using System.Linq.Expressions;
+using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
+
+namespace Swim.Client.Enqueueing;
+
+/// <summary>The handler that <c>OnFailedForGood</c> names.</summary>
+internal sealed record FailureHandler(HandlerCall Target)
+{
+    /// <exception cref="ArgumentException">The lambda is not one call of a handler that takes only the failure.</exception>
+    public static FailureHandler Read(LambdaExpression call)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        var handlers = call.Parameters[0];
+        var failure = call.Parameters[1];
+        if (call.Body is MethodCallExpression body && (body.Object is null || Lambdas.Unwrap(body.Object) == handlers)
+            && HandlerCall.Of(body) is { Inputs.All: [var only] } target
+            && only.ParameterType == typeof(JobFailure) && body.Arguments[only.Position] == failure)
+        {
+            return new FailureHandler(target);
+        }
+
+        throw new ArgumentException(
+            $"'{call}' must be one call of a handler whose only argument is the JobFailure, such as '({handlers}, {failure}) => "
+            + $"{handlers}.Send({failure})'. The lambda is never run: the cluster calls that handler as a job.", nameof(call));
+    }
+
+    public string NameIn(HandlerLookup handlers) => handlers.Find(Target).Task.Name;
+}

@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+
+namespace Swim.Client.Keys;
+
+/// <summary>Draws the IDs that name and order the calls with one key, and repeats a call whose ID a node finds out of order.</summary>
+internal static class CallIds
+{
+    public const string OutOfOrder = "CALL_OUT_OF_ORDER";
+    public const string Ahead = "CALL_AHEAD";
+
+    private const int RepeatsMax = 3;
+
+    // Nodes accept no call from further ahead. So after a clock was set back, rising times would keep outbox rows waiting.
+    private const long AheadUsMax = 500_000;
+
+    // Each test cluster has a clock of its own.
+    private static readonly ConditionalWeakTable<TimeProvider, StrongBox<long>> LatestUs = [];
+
+    /// <summary>Returns 16 hexadecimal digits of microseconds since 1970, which rise within the process, and 16 random ones.</summary>
+    public static string Draw(Surroundings surroundings)
+    {
+        Span<byte> random = stackalloc byte[16];
+        surroundings.NewGuid().TryWriteBytes(random);
+        // Each half of a GUID has some fixed bits, but in different places.
+        var bits = BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random[8..]);
+        return string.Create(CultureInfo.InvariantCulture, $"{NextUs(surroundings.Time):x16}{bits:x16}");
+    }
+
+    /// <summary>Makes a call. If a node offers another ID for it, <paramref name="accept"/> gets that, and the call is repeated.</summary>
+    public static async Task<T> SendInOrderAsync<T>(Func<Task<T>> send, Action<string> accept)
+    {
+        for (var repeats = 0; ; repeats++)
+        {
+            try
+            {
+                return await send().ConfigureAwait(false);
+            }
+            catch (SwimException refusal) when (repeats < RepeatsMax && refusal is { Code: OutOfOrder, OfferedCallId: { } offered })
+            {
+                accept(offered);
+            }
+        }
+    }
+
+    private static long NextUs(TimeProvider time)
+    {
+        var latest = LatestUs.GetOrCreateValue(time);
+        lock (latest)
+        {
+            var nowUs = Math.Max(1, (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond);
+            latest.Value = latest.Value >= nowUs && latest.Value < nowUs + AheadUsMax ? latest.Value + 1 : nowUs;
+            return latest.Value;
+        }
+    }
+}

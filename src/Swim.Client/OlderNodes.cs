@@ -1,0 +1,59 @@
+using Grpc.Core;
+using Swim.V1;
+
+namespace Swim.Client;
+
+/// <summary>Makes nodes before version 0.5 refuse what they would otherwise ignore, and explains their refusals.</summary>
+internal static class OlderNodes
+{
+    /// <summary>The same as <c>json</c>, except that older nodes do not know it.</summary>
+    public const string NewJson = "json4";
+
+    private const string NewYaml = "yaml4";
+
+    public static bool HasKeyRule(SubmitWorkflowRequest request) => request.IfKeyExists > IfKeyExists.Once;
+
+    /// <summary>Changes the format of a request that has fields which older nodes do not know.</summary>
+    public static void Guard(SubmitWorkflowRequest request)
+    {
+        if (HasKeyRule(request) || request.Headers.Count > 0 || request.After.Length > 0 || request.FailureHandler.Length > 0)
+            request.Format = NewFormatFor(request.Format);
+    }
+
+    /// <inheritdoc cref="Guard(SubmitWorkflowRequest)"/>
+    public static void Guard(CreateScheduleRequest request)
+    {
+        if (request.Headers.Count > 0 || request.FailureHandler.Length > 0) request.Format = NewFormatFor(request.Format);
+    }
+
+    /// <summary>Returns a refusal that asks for an upgrade if a node did not know <paramref name="format"/>, and null otherwise.</summary>
+    public static SwimException? ExplainFormat(SwimException refusal, string format) =>
+        format is NewJson or NewYaml && refusal.Message.Contains($"'{format}' is not a format", StringComparison.Ordinal)
+            ? TooOld("key rules, headers, continuations or failure handlers", refusal)
+            : null;
+
+    /// <summary>Awaits a call that older nodes do not have. <paramref name="feature"/> names it in their refusal.</summary>
+    public static async Task<T> AwaitAsync<T>(Task<T> call, string feature)
+    {
+        try
+        {
+            return await call.ConfigureAwait(false);
+        }
+        catch (SwimException unknown) when (unknown.Status == StatusCode.Unimplemented)
+        {
+            throw TooOld(feature, unknown);
+        }
+    }
+
+    private static string NewFormatFor(string format) => format switch
+    {
+        "json" => NewJson,
+        "yaml" => NewYaml,
+        _ => format,
+    };
+
+    private static SwimException TooOld(string feature, SwimException refusal) => new(
+        StatusCode.FailedPrecondition, SwimErrorCodes.MemberTooOld,
+        $"The node is older than version 0.5, and does not know {feature}. Upgrade all nodes to 0.5 first.", retryable: false,
+        inner: refusal);
+}
