@@ -89,13 +89,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         Assert.Contains("of the 128 MiB of memory", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("retention of 7d", refusal.Message, StringComparison.Ordinal);
         await StartAsync();
-        foreach (var run in stored.Take(stored.Count / 4).Select(id => Client.Workflow(id)))
-        {
-            await run.CancelAsync();
-            await run.EndAsync();
-            await Client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id });
-        }
-
+        await _node.WatchAsync(() => DeleteAsync(stored.Take(stored.Count / 4)));
         Assert.Equal(WorkflowState.Succeeded, (await (await Client.StartAsync(Echo)).EndAsync()).State);
     }
 
@@ -109,6 +103,16 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         Assert.Equal("NOT_ENOUGH_MEMORY", refusal.Code);
         var together = Enumerable.Range(0, 8).Select(async _ => await (await Client.StartAsync(Echo, new int[60_000])).EndAsync());
         Assert.All(await Task.WhenAll(together).WaitAsync(Patience), static end => Assert.Equal(WorkflowState.Succeeded, end.State));
+    }
+
+    private async Task DeleteAsync(IEnumerable<string> ids)
+    {
+        foreach (var run in ids.Select(id => Client.Workflow(id)))
+        {
+            await run.CancelAsync();
+            await run.EndAsync();
+            await Client.DeleteAsync(new DeleteWorkflowRequest { WorkflowId = run.Id });
+        }
     }
 
     // Kills the one before.

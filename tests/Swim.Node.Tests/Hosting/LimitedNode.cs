@@ -58,6 +58,21 @@ internal sealed class LimitedNode : IDisposable
         Assert.True(process.ExitCode == 0, string.Concat(output));
     }
 
+    /// <summary>Runs calls to the node. If one gets no answer, the failure says what the process does and what it has logged.</summary>
+    public async Task WatchAsync(Func<Task> calls)
+    {
+        try
+        {
+            await calls();
+        }
+        catch (Exception silence) when (silence is TimeoutException or SwimException { Code: "TIMEOUT" } && _process is { HasExited: false })
+        {
+            var report = await ProcessReport.OfAsync(_process.Id, Http);
+            Kill();
+            throw new InvalidOperationException($"The node does not answer.\n{report}{Log[^Math.Min(Log.Length, 4_000)..]}", silence);
+        }
+    }
+
     /// <summary>Throws, with the node's log, if it has ended by itself.</summary>
     public void Kill()
     {
