@@ -19,6 +19,9 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>True where the key names one run of this name, whatever the document and the input are now.</summary>
     public bool HasBusinessKey { get; init; }
 
+    /// <summary>What its client has found doubtful in it.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The trace in which it was made, where it is sent later.</summary>
     public TraceHeaders Trace { get; init; }
 
@@ -40,7 +43,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         {
             IsExisting = submitted.Existing && !HasDrawnKey,
             Acked = submitted.Acked,
-            Warnings = [.. submitted.Warnings],
+            Warnings = [.. Warnings, .. submitted.Warnings],
         };
 
     /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>

@@ -56,6 +56,8 @@ internal sealed class WorkflowFollow(string workflowId, string @namespace)
         (workflow.State, workflow.OutputJson, workflow.FinishedUnixMs, workflow.Durable) = (delta.State, delta.OutputJson, delta.FinishedUnixMs, delta.Durable);
         workflow.OutputError = delta.OutputError;
         workflow.Rollback = delta.Rollback;
+        workflow.Activity = delta.Activity;
+        workflow.DueUnixMs = delta.DueUnixMs;
         (workflow.SupersededBy, workflow.Merges, workflow.Paused) = (delta.SupersededBy, delta.Merges, delta.Paused);
     }
 }

@@ -10,6 +10,7 @@ internal sealed class GetCommand
 {
     private readonly Command _command = new("get", "Shows a workflow: its tasks, state and output.");
     private readonly WorkflowIdArgument _id;
+    private readonly WideOption _wide = new();
     private readonly Option<bool> _wait = new("--wait") { Description = "First waits for the end; exit code 1 unless SUCCEEDED." };
     private readonly Option<string> _key = new("--key") { Description = "In place of ID: the key of its submission.", HelpName = "KEY" };
     private readonly Option<bool> _input = new("--input") { Description = "Shows only its input, or the arguments of --task." };
@@ -23,7 +24,7 @@ internal sealed class GetCommand
     private GetCommand(CommandRunner runner)
     {
         _id = new WorkflowIdArgument(_command, isOptional: true);
-        foreach (var option in new Option[] { _key, _wait, _task, _input, _attempt }) _command.Add(option);
+        foreach (var option in new Option[] { _key, _wait, _task, _input, _attempt, _wide.Option }) _command.Add(option);
         _command.SetAction((parsed, cancel) =>
             runner.RunAsync(parsed, parsed.GetValue(_wait), (run, limit) => ShowAsync(run, parsed, limit), cancel));
         _command.Validators.Add(result =>
@@ -51,7 +52,8 @@ internal sealed class GetCommand
         var id = parsed.GetValue(_key) is { } key
             ? await run.AskAsync(JobCalls.FindIdAsync(run.Client, key, space, limit)).ConfigureAwait(false)
             : await _id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-        if (parsed.GetValue(_wait)) return await WorkflowOutcome.WaitAsync(run, id, space, limit).ConfigureAwait(false);
+        var isWide = _wide.IsOn(run, parsed);
+        if (parsed.GetValue(_wait)) return await WorkflowOutcome.WaitAsync(run, id, space, isWide, limit).ConfigureAwait(false);
         if (parsed.GetValue(_input))
         {
             var request = new V1.GetInputRequest { Namespace = space, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
@@ -64,7 +66,7 @@ internal sealed class GetCommand
         else
         {
             var workflow = await run.AskAsync(run.Client.GetAsync(id, space, cancel: limit)).ConfigureAwait(false);
-            await WorkflowOutcome.ShowAsync(run, workflow, limit).ConfigureAwait(false);
+            await WorkflowOutcome.ShowAsync(run, workflow, isWide, limit).ConfigureAwait(false);
         }
 
         return ExitCode.Ok;

@@ -11,12 +11,13 @@ internal sealed class ListCommand(WorkflowFilter filter)
     private readonly Option<int> _limit = new("--limit", "-n") { Description = $"Maximum number of workflows, 1 to {LimitMax}.", HelpName = "N", DefaultValueFactory = _ => LimitDefault, CustomParser = WholeNumber.Read };
     private readonly Option<string> _page = new("--page") { Description = "Continues an earlier list, with the token that it printed.", HelpName = "TOKEN", DefaultValueFactory = _ => "" };
     private readonly Option<bool> _children = new("--children") { Description = "Lists child workflows too." };
+    private readonly WideOption _wide = new();
 
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("list", "Lists the workflows of a namespace, newest first, from all reachable nodes.");
         var self = new ListCommand(new WorkflowFilter(command));
-        foreach (var option in new Option[] { self._children, self._limit, self._page }) command.Add(option);
+        foreach (var option in new Option[] { self._children, self._wide.Option, self._limit, self._page }) command.Add(option);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
         return command;
     }
@@ -27,8 +28,11 @@ internal sealed class ListCommand(WorkflowFilter filter)
         if (limit is < 1 or > LimitMax) throw new BadInputException($"--limit {limit} is out of range: give 1 to {LimitMax}.");
         var request = filter.Request(parsed, TimeProvider.System);
         (request.PageToken, request.Children) = (parsed.GetValue(_page), parsed.GetValue(_children));
+        var isOnScreen = run.Terminal.OutScreen is not null;
+        request.Details = _wide.IsOn(run, parsed);
         var list = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, limit, cancel)).ConfigureAwait(false);
-        run.Print(list, (writer, shown) => ListText.Write(writer, shown.Workflows, hasWholeIds: run.Terminal.OutScreen is null));
+        if (request.Details) run.Print(list, (writer, shown) => ListText.WriteWide(writer, shown.Workflows, hasWholeIds: !isOnScreen));
+        else run.Print(list, (writer, shown) => ListText.Write(writer, shown.Workflows, hasWholeIds: !isOnScreen));
         if (run.IsJson) return ExitCode.Ok;
         if (list.NextPageToken.Length > 0) await run.Terminal.Error.WriteLineAsync($"swim: there are more workflows; continue with --page {Printable.Line(list.NextPageToken)}").ConfigureAwait(false);
         if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.Unreached(list)}").ConfigureAwait(false);

@@ -17,7 +17,7 @@ internal static class RunCommand
             var submitted = await SubmitCommand.SubmitAsync(run, request, limit).ConfigureAwait(false);
             // Programs want one answer, the end.
             return run.IsJson
-                ? await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, limit).ConfigureAwait(false)
+                ? await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, limit).ConfigureAwait(false)
                 : await WorkflowFollowing.FollowAsync(run, submitted.WorkflowId, request.Namespace, PlainOption.ScreenOf(run, parsed.GetValue(plain)), limit).ConfigureAwait(false);
         }, cancel));
         return command;

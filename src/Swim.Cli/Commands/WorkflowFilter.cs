@@ -13,6 +13,15 @@ internal sealed class WorkflowFilter
     private static readonly Dictionary<string, WorkflowState> States =
         Enum.GetValues<WorkflowState>().Where(static state => state != WorkflowState.Unspecified).ToDictionary(StateWord.Of);
 
+    private static readonly Dictionary<string, WorkflowActivity> Activities =
+        Enum.GetValues<WorkflowActivity>().Where(static one => one != WorkflowActivity.Unspecified).ToDictionary(StateWord.Of);
+
+    private readonly Option<string[]> _activities = new("--activity")
+    {
+        Description = "Only open workflows that are scheduled, queued, running, retrying or waiting.",
+        HelpName = "ACTIVITY,...",
+    };
+    private readonly Option<string> _key = new("--key") { Description = "Only workflows with exactly this key.", HelpName = "KEY" };
     private readonly Option<string[]> _states =
         new("--state") { Description = "Only workflows in these states. Repeat the option, or use commas.", HelpName = "STATE,..." };
     private readonly Option<string> _name =
@@ -34,8 +43,9 @@ internal sealed class WorkflowFilter
     public WorkflowFilter(Command command)
     {
         _states.CompletionSources.Add([.. States.Keys]);
-        foreach (var option in new Option[] { _states, _failed, _paused, _name, _id, _labels, _error, _since, _until, _space })
-            command.Add(option);
+        _activities.CompletionSources.Add([.. Activities.Keys]);
+        Option[] options = [_states, _activities, _failed, _paused, _name, _id, _key, _labels, _error, _since, _until, _space];
+        foreach (var option in options) command.Add(option);
     }
 
     public static WorkflowState StateOf(string given) => States.TryGetValue(given.ToUpperInvariant(), out var state)
@@ -46,7 +56,7 @@ internal sealed class WorkflowFilter
     /// <summary>A variable that a script did not set must not choose all workflows.</summary>
     public void RefuseEmpty(ParseResult parsed)
     {
-        foreach (var option in new Option[] { _states, _name, _id, _labels, _error, _since, _until, _space })
+        foreach (var option in new Option[] { _states, _activities, _name, _id, _key, _labels, _error, _since, _until, _space })
         {
             if (parsed.GetResult(option) is { Implicit: false, Tokens: var given }
                 && (given.Count == 0 || given.Any(static token => string.IsNullOrWhiteSpace(token.Value.Replace(',', ' ')))))
@@ -67,6 +77,8 @@ internal sealed class WorkflowFilter
         NamePrefix = parsed.GetValue(_name),
         IdPrefix = parsed.GetValue(_id),
         States = { StatesOf(parsed).Distinct() },
+        Activities = { Listed(parsed, _activities).Select(ActivityOf).Distinct() },
+        Key = parsed.GetValue(_key) ?? "",
         Paused = parsed.GetValue(_paused),
         Labels = { (parsed.GetValue(_labels) ?? []).Select(LabelOption.Checked) },
         Error = parsed.GetValue(_error) ?? "",
@@ -74,11 +86,23 @@ internal sealed class WorkflowFilter
         UntilUnixMs = TimeOf(parsed, _until, clock),
     };
 
-    private IEnumerable<WorkflowState> StatesOf(ParseResult parsed) => (parsed.GetValue(_states) ?? [])
-        .SelectMany(static given => given.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+    private static IEnumerable<string> Listed(ParseResult parsed, Option<string[]> option) => (parsed.GetValue(option) ?? [])
+        .SelectMany(static given => given.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+
+    private static WorkflowActivity ActivityOf(string given) => Activities.TryGetValue(given.ToUpperInvariant(), out var activity)
+        ? activity
+        : throw new BadInputException(
+            $"--activity '{given}' is no activity: use {string.Join(", ", Activities.Keys)}.{NearestName.Suggest(given, Activities.Keys)}");
+
+    private static WorkflowState StateOrAdviceOf(string given) =>
+        !States.ContainsKey(given.ToUpperInvariant()) && Activities.ContainsKey(given.ToUpperInvariant())
+            ? throw new BadInputException($"A {given} workflow has the state RUNNING: use --activity {given}.")
+            : StateOf(given);
+
+    private IEnumerable<WorkflowState> StatesOf(ParseResult parsed) => Listed(parsed, _states)
         .Select(static given => given.Equals("paused", StringComparison.OrdinalIgnoreCase)
             ? throw new BadInputException("A paused workflow has the state RUNNING: use --paused.")
-            : StateOf(given))
+            : StateOrAdviceOf(given))
         .Concat(parsed.GetValue(_failed) ? [WorkflowState.Failed, WorkflowState.Partial] : []);
 
     // The year comes first: 03/04 is another day in each country. Without an offset it is UTC, as lists show it.

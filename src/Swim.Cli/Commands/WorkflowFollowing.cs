@@ -62,7 +62,7 @@ internal static class WorkflowFollowing
             last = workflow;
         }
 
-        if (!run.IsJson) await WorkflowOutcome.ShowAsync(run, last, cancel).ConfigureAwait(false);
+        if (!run.IsJson) await WorkflowOutcome.ShowAsync(run, last, isWide: false, cancel).ConfigureAwait(false);
         return last;
     }
 

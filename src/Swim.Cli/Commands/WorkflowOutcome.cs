@@ -11,12 +11,12 @@ namespace Swim.Cli.Commands;
 internal static class WorkflowOutcome
 {
     /// <summary>Waits for its end and shows that.</summary>
-    public static Task<int> WaitAsync(CommandRun run, string workflowId, string @namespace, CancellationToken cancel) =>
+    public static Task<int> WaitAsync(CommandRun run, string workflowId, string @namespace, bool isWide, CancellationToken cancel) =>
         StayingAsync(run, workflowId, @namespace, async () =>
         {
             var doing = $"Waiting for the end of {ShortId.OfWorkflow(workflowId)}; Ctrl-C leaves it running";
             var workflow = await Activity.ShowAsync(run.Terminal, doing, run.Client.WaitAsync(workflowId, @namespace, cancel)).ConfigureAwait(false);
-            await ShowAsync(run, workflow, cancel).ConfigureAwait(false);
+            await ShowAsync(run, workflow, isWide, cancel).ConfigureAwait(false);
             return CodeOf(workflow);
         });
 
@@ -37,11 +37,11 @@ internal static class WorkflowOutcome
     }
 
     /// <summary>Shows it as it is.</summary>
-    public static async Task ShowAsync(CommandRun run, Workflow workflow, CancellationToken cancel)
+    public static async Task ShowAsync(CommandRun run, Workflow workflow, bool isWide, CancellationToken cancel)
     {
         var names = new NodeNames(run.Client);
         if (!run.IsJson) await names.LearnAsync(cancel).ConfigureAwait(false);
-        run.Print(workflow, (writer, shown) => WorkflowText.Write(writer, shown, names.Of));
+        run.Print(workflow, (writer, shown) => WorkflowText.Write(writer, shown, names.Of, isWide));
     }
 
     /// <summary>0 when it succeeded, else 1.</summary>

@@ -18,6 +18,8 @@ internal static class WorkflowPages
             request.PageToken = all.NextPageToken;
             request.PageSize = Math.Min(limit - all.Workflows.Count, PageSizeMax);
             var page = await client.ListAsync(request, cancel).ConfigureAwait(false);
+            if (!page.Workflows.All(workflow => IsMatch(request, workflow)))
+                throw new BadInputException("--activity and --key need a node of version 0.5 or later. The node that answered is older.");
             all.Workflows.AddRange(page.Workflows.Take(request.PageSize));
             all.NextPageToken = page.NextPageToken;
             all.Incomplete |= page.Incomplete;
@@ -28,4 +30,9 @@ internal static class WorkflowPages
 
         return all;
     }
+
+    // An older node passes over the conditions that it does not know, and 'swim bulk' would then act on all workflows.
+    private static bool IsMatch(ListWorkflowsRequest request, WorkflowSummary workflow) =>
+        (request.Activities.Count == 0 || request.Activities.Contains(workflow.Activity))
+        && (request.Key.Length == 0 || request.Key == workflow.Key);
 }

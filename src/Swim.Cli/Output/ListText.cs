@@ -21,6 +21,26 @@ public static class ListText
         table.WriteTo(writer);
     }
 
+    /// <summary>The same in the words of jobs: the activity in place of RUNNING, the due time, the key and the call.</summary>
+    internal static void WriteWide(TextWriter writer, IEnumerable<WorkflowSummary> workflows, bool hasWholeIds)
+    {
+        var table = new TextTable("ID", "STATE", "DONE", "CREATED", "TIME", "DUE", "KEY", "CALL");
+        foreach (var workflow in workflows)
+        {
+            table.Add(
+                hasWholeIds ? workflow.WorkflowId : ShortId.OfWorkflow(workflow.WorkflowId),
+                StateOrActivity(workflow),
+                workflow.Details is { Steps: > 0 } details ? Done(details.StepsDone, details.Steps, workflow.TasksFailed) : Done(workflow),
+                Moment.Text(workflow.CreatedUnixMs),
+                workflow.FinishedUnixMs == 0 ? "-" : Elapsed.Text(workflow.FinishedUnixMs - workflow.CreatedUnixMs),
+                workflow.DueUnixMs == 0 ? "-" : Moment.Text(workflow.DueUnixMs),
+                workflow.Key.Length == 0 ? "-" : workflow.Key,
+                workflow.Details is { InputSummary: [_, ..] input } ? $"{workflow.Name}({input})" : workflow.Name);
+        }
+
+        table.WriteTo(writer);
+    }
+
     /// <summary>How much of the cluster is missing from an answer, as the beginning of a sentence.</summary>
     public static string Unreached(ListWorkflowsResponse list) => Unreached(list.BucketsUnreachable);
 
@@ -28,9 +48,18 @@ public static class ListText
     public static string Unreached(int buckets) =>
         string.Create(CultureInfo.InvariantCulture, $"incomplete: {buckets} of the ring's buckets could not be reached");
 
-    private static string Done(WorkflowSummary workflow)
+    private static string StateOrActivity(WorkflowSummary workflow) => workflow switch
     {
-        var failed = workflow.TasksFailed == 0 ? "" : $", {workflow.TasksFailed} failed";
-        return string.Create(CultureInfo.InvariantCulture, $"{workflow.TasksDone}/{workflow.Tasks}{failed}");
+        { Paused: true } => "PAUSED",
+        { State: WorkflowState.Running, Activity: not WorkflowActivity.Unspecified } => StateWord.Of(workflow.Activity),
+        _ => StateWord.Of(workflow.State),
+    };
+
+    private static string Done(WorkflowSummary workflow) => Done(workflow.TasksDone, workflow.Tasks, workflow.TasksFailed);
+
+    private static string Done(int done, int all, int failures)
+    {
+        var failed = failures == 0 ? "" : $", {failures} failed";
+        return string.Create(CultureInfo.InvariantCulture, $"{done}/{all}{failed}");
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Swim.Node.Drawing;
 using Swim.V1;
 
 namespace Swim.Cli.Output;
@@ -12,16 +13,23 @@ public static class WorkflowText
         new() { WriteIndented = true, Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes it; <paramref name="nameOf"/> gives the name of an executor's node id.</summary>
-    public static void Write(TextWriter writer, Workflow workflow, Func<string, string> nameOf)
+    public static void Write(TextWriter writer, Workflow workflow, Func<string, string> nameOf) =>
+        Write(writer, workflow, nameOf, isWide: false);
+
+    /// <summary>The same. A wide text also has the call, the key and the activity, and only the steps that somebody has written.</summary>
+    internal static void Write(TextWriter writer, Workflow workflow, Func<string, string> nameOf, bool isWide)
     {
-        writer.WriteLine(Printable.Line($"workflow {workflow.WorkflowId}  {workflow.Name}"));
+        var arguments = isWide && workflow.InputSummary.Length > 0 ? $"({workflow.InputSummary})" : "";
+        writer.WriteLine(Printable.Line($"workflow {workflow.WorkflowId}  {workflow.Name}{arguments}"));
+        if (isWide) WriteKeyAndActivity(writer, workflow);
         if (workflow.SubmittedBy.Length > 0) writer.WriteLine(Printable.Line($"submitted by {workflow.SubmittedBy}"));
         if (workflow.CancelledBy.Length > 0) writer.WriteLine(Printable.Line($"cancelled by {workflow.CancelledBy}"));
         if (workflow.ParentId.Length > 0) writer.WriteLine(Printable.Line($"child of {workflow.ParentId}"));
         var labels = string.Join(", ", workflow.Labels.Select(static label => $"{label.Key}={label.Value}"));
         if (labels.Length > 0) writer.WriteLine(Printable.Line($"labels {labels}"));
         var table = new TextTable("TASK", "STATE", "NODE", "ATTEMPT", "TIME", "");
-        foreach (var task in workflow.Tasks)
+        var tasks = isWide ? WrittenSteps.Of(workflow.Tasks) : workflow.Tasks;
+        foreach (var task in tasks)
         {
             var attempt = task.Attempt == 0 ? "-" : task.Attempt.ToString(CultureInfo.InvariantCulture);
             var node = task.Executor.Length == 0 ? "-" : nameOf(task.Executor);
@@ -30,7 +38,7 @@ public static class WorkflowText
 
         table.WriteTo(writer);
         if (workflow.Merges is { } merges) MergesText.Write(writer, merges, nameOf);
-        WriteOutcome(writer, workflow);
+        WriteOutcome(writer, workflow, tasks);
     }
 
     /// <summary>Writes the output of one task; what there is to say of it where it has none.</summary>
@@ -49,28 +57,37 @@ public static class WorkflowText
         given.ArgumentsJson + given.InputJson is { Length: > 0 } json ? Output(json) : "The workflow has no input.");
 
     /// <summary>Writes what programs of failed tasks said, how it stands as a whole, and its output.</summary>
-    public static void WriteOutcome(TextWriter writer, Workflow workflow)
+    public static void WriteOutcome(TextWriter writer, Workflow workflow) => WriteOutcome(writer, workflow, workflow.Tasks);
+
+    private static void WriteKeyAndActivity(TextWriter writer, Workflow workflow)
+    {
+        if (workflow.Key.Length > 0) writer.WriteLine(Printable.Line($"key {workflow.Key}"));
+        var due = workflow.DueUnixMs == 0 ? "" : $", due {Moment.Text(workflow.DueUnixMs)}";
+        if (workflow.Activity != WorkflowActivity.Unspecified) writer.WriteLine($"activity {StateWord.Of(workflow.Activity)}{due}");
+    }
+
+    private static void WriteOutcome(TextWriter writer, Workflow workflow, IReadOnlyList<V1.Task> counted)
     {
         AttemptsText.WriteEnds(writer, workflow);
         foreach (var task in workflow.Tasks.Where(static task => task.ChildId.Length > 0))
             writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}"));
         RollbackText.Write(writer, workflow);
-        writer.WriteLine(Outcome(workflow));
+        writer.WriteLine(Outcome(workflow, counted));
         var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
         if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {why}");
         if (workflow.OutputJson.Length > 0) writer.WriteLine(Output(workflow.OutputJson));
         if (workflow.OutputError.Length > 0) writer.WriteLine(Printable.Line($"no output: {workflow.OutputError}"));
     }
 
-    private static string Outcome(Workflow workflow)
+    private static string Outcome(Workflow workflow, IReadOnlyList<V1.Task> counted)
     {
         var time = workflow.Paused ? ", paused"
             : workflow.FinishedUnixMs == 0 ? "" : $" in {Time(workflow.CreatedUnixMs, workflow.FinishedUnixMs)}";
         var layers = workflow.Layers == 1 ? "1 layer" : string.Create(CultureInfo.InvariantCulture, $"{workflow.Layers} layers");
-        return $"{StateWord.Of(workflow.State)}{time}: {Counts(workflow)}, {layers}, durable {StateWord.Of(workflow.Durable)}";
+        return $"{StateWord.Of(workflow.State)}{time}: {Counts(counted)}, {layers}, durable {StateWord.Of(workflow.Durable)}";
     }
 
-    private static string Counts(Workflow workflow) => string.Join(", ", workflow.Tasks
+    private static string Counts(IReadOnlyList<V1.Task> tasks) => string.Join(", ", tasks
         .GroupBy(task => task.State)
         .OrderBy(group => group.Key)
         .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Count()} {StateWord.Of(group.Key)}")));

@@ -95,8 +95,11 @@ internal static class TaskSchema
         ("event", Of("string", "number").With("minLength", 1), "The name of an event, as 'swim signal' sends it; or approval."),
         ("delay", Text(WorkflowSchema.TimePattern + @"|\$"), "How long to wait, such as 30s or 7d."),
         ("time", Text(@"^\s*[0-9]{4}-|\$"), "Until when, with an offset: 2027-01-01T08:00:00+01:00."),
-        ("timeout", Text(WorkflowSchema.TimePattern + @"|\$"), "Without the event in this time, the task fails."))
-        .Rules(Has("event", "delay", "time"), AtMostOne("event", "delay", "time"), If(Lacks("event"), Lacks("timeout")));
+        ("timeout", Text(WorkflowSchema.TimePattern + @"|\$"), "Without the event in this time, the task fails."),
+        ("approval", Truth, "Whether a person is to send the event. Default: true if its name has 'approv' in it."))
+        .Rules(
+            Has("event", "delay", "time"), AtMostOne("event", "delay", "time"), If(Lacks("event"), Lacks("timeout")),
+            If(Lacks("event"), Lacks("approval")));
 
     private static JsonObject Matrix => Of("object").With("minProperties", 1).With("additionalProperties", Of("array").Or(Reference))
         .With("patternProperties", new JsonObject { ["^include$"] = false })

@@ -95,6 +95,6 @@ public static partial class Flow
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout ?? Spelling.WaitMax, TimeSpan.FromMilliseconds(1), nameof(timeout));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout ?? Spelling.WaitMax, Spelling.WaitMax, nameof(timeout));
         var subject = Subjects.Read(by);
-        return (input, json) => new AwaitedEvent(@event.Name, subject?.Invoke([input.Value], json), timeout);
+        return (input, json) => new AwaitedEvent(@event.Name, subject?.Invoke([input.Value], json), timeout, @event.IsApproval);
     }
 }

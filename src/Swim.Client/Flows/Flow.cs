@@ -13,7 +13,12 @@ public static partial class Flow
     public static Flow<TIn, TOut> Bind<TIn, TOut>(FlowStep<TIn, TaskResult<TOut>> decide)
     {
         ArgumentNullException.ThrowIfNull(decide);
-        return new(decide.Call.Apply<TIn, TOut>);
+        return new((input, json) =>
+        {
+            var output = decide.Call.Apply<TIn, TOut>(input, json);
+            output.After[0].MayReturnFlow = true;
+            return output;
+        });
     }
 
     /// <summary>Gives its input as the left case.</summary>

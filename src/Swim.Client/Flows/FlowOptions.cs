@@ -58,6 +58,9 @@ public sealed record FlowOptions
     /// <summary>Finds the handlers of the steps.</summary>
     internal HandlerLookup Handlers { get; private init; } = HandlerLookup.None;
 
+    /// <summary>Is told what the flow says and its author probably did not mean, while its document is written.</summary>
+    internal Action<string>? OnWarning { get; init; }
+
     /// <summary>Why the keys cannot be used; null if they can.</summary>
     internal string? FaultInKey => this switch
     {

@@ -58,16 +58,18 @@ public static class FlowRuns
         if (options.FaultInKey is { } fault) throw new ArgumentException(fault, nameof(options));
         // An output type without JSON is refused before anything runs.
         options.Json.GetTypeInfo(typeof(TOut));
+        var warnings = new List<string>();
         var request = new V1.SubmitWorkflowRequest
         {
-            Document = flow.ToDocument(options.For(handlers)),
+            Document = flow.ToDocument(options.For(handlers) with { OnWarning = warnings.Add }),
             Format = "json",
             InputJson = json.Write(input, typeof(TIn)),
             Namespace = options.Namespace,
             IdempotencyKey = options.Key ?? options.IdempotencyKey,
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
-        return new Submission(request) { Name = options.Name, HasBusinessKey = options.Key is not null };
+        warnings.ForEach(json.WarnOfFlow);
+        return new Submission(request) { Name = options.Name, HasBusinessKey = options.Key is not null, Warnings = warnings };
     }
 
     // Nodes before 0.4 know a rejection only by 'approved' in lower case.

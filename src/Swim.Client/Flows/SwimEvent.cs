@@ -18,8 +18,14 @@ public sealed class SwimEvent<T>
     /// <summary>Such as <c>approval</c>, or with a subject <c>approval/7</c>.</summary>
     public string Name { get; }
 
+    /// <summary>
+    /// Whether a person is to send it, so that the web page lists its runs under "Needs approval". By default that holds for a name with
+    /// "approv" in it. Setting it changes the document of a flow, and needs version 0.5 on all members.
+    /// </summary>
+    public bool? IsApproval { get; init; }
+
     /// <summary>The event for the one wait whose <c>by</c> gave this value.</summary>
-    public SwimEvent<T> For(string subject) => new(Name + Subjects.Separator + subject);
+    public SwimEvent<T> For(string subject) => new(Name + Subjects.Separator + subject) { IsApproval = IsApproval };
 
     /// <inheritdoc cref="For(string)"/>
     public SwimEvent<T> For(long subject) => For(subject.ToString(CultureInfo.InvariantCulture));

@@ -90,6 +90,12 @@ internal sealed class ValueJson
         if (!_told.ContainsKey(loss) && _told.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
     }
 
+    /// <summary>Logs what is doubtful in a flow, unless that was done before.</summary>
+    public void WarnOfFlow(string doubt)
+    {
+        if (!_told.ContainsKey(doubt) && _told.TryAdd(doubt, true)) ClientLog.DoubtfulFlow(_log, doubt);
+    }
+
     private static void LetParametersBeMissing(JsonTypeInfo contract)
     {
         foreach (var property in contract.Properties)

@@ -4,6 +4,7 @@ using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
@@ -49,8 +50,12 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
     {
         var concerns = Of(cells, run);
         var waits = _tree.SelectMany(static work => work.Waits)
-            .OrderByDescending(static wait => AwaitedEvent.IsApproval(wait.Name)).Take(RunDetails.WaitsMax);
-        return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos);
+            .OrderByDescending(static wait => wait.NeedsApproval).Take(RunDetails.WaitsMax);
+        return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos)
+        {
+            Added = run.Added,
+            Retry = TreeActivity.Of(cells, call.Now.WallMs).Retry,
+        };
     }
 
     private void Add(WorkflowCells? cells)
@@ -69,6 +74,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
 
     private Concerns OfReady(OpenWork work)
     {
+        if (work.IsAllScheduled(call.Now.WallMs)) return Concerns.None;
         var concerns = work.KeepsFailing ? Concerns.Stuck : Concerns.None;
         if (work.Ready is null) return concerns;
         foreach (var (need, count) in work.Ready)

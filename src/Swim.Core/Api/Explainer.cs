@@ -69,7 +69,10 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
     {
         var (progress, since) = (FlowWords.ProgressOf(cells, task, status).Message, status.Detail.StartedUnixMs);
         return cells.FollowedBy(task.Index, status) is FollowedWait wait
-            ? Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, wait.DeadlineMs)
+            ? Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, wait.DeadlineMs) with
+            {
+                Event = cells.Home!.Budget.IsSpent ? "" : Events.NameOf(cells, task, status) ?? "",
+            }
             : Of(task, TaskState.Running, WaitReason.Child, $"Runs a child: {progress}. More: swim explain {cells.ChildIdOf(task.Index)}",
                 since);
     }

@@ -4,6 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Activities;
 
 namespace Swim.Core.Api;
 
@@ -101,9 +102,16 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
             if (!hasEnded && !IsLate(wait) && !HasNews(wait.Get)) return false;
             // A schedule asks for no tasks. It only needs to know that the run has ended.
             if (wait.Get.Page != (0, 0) && MayLackCause(cells, run)) wait.Asker.Answer(call, WorkflowFinder.Incomplete);
-            else wait.Asker.Answer(call, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get));
+            else wait.Asker.Answer(call, Briefed(cells, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get)));
             return true;
         }
+    }
+
+    private Reply Briefed(WorkflowCells cells, Reply reply)
+    {
+        if (reply is not Shown shown) return reply;
+        var brief = RunBriefs.Of(cells, TreeActivity.Of(cells, call.Now.WallMs).Due, withInput: true);
+        return brief is null ? shown : shown with { View = shown.View with { Brief = brief } };
     }
 
     private bool AreSomeLate(List<Wait> waits)

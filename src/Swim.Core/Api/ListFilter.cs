@@ -18,6 +18,13 @@ internal static class ListFilter
 
     public static bool Admits(this ListCommand list, WorkflowState state) => list.States == 0 || (list.States & (1 << (int)state)) != 0;
 
+    public static bool Admits(this ListCommand list, RunActivity activity) =>
+        list.Activities == 0 || (activity != RunActivity.None && (list.Activities & (1 << (int)activity)) != 0);
+
+    /// <summary>The ID tells where the key is not known, as in the rows of older history files.</summary>
+    public static bool AdmitsKey(this ListCommand list, WorkflowId id, string key) =>
+        list.Key.Length == 0 || key == list.Key || (key.Length == 0 && id.Place == WorkflowId.PlaceOf(list.Namespace, list.Key));
+
     /// <summary>By ID, and by the end of the time range. Whoever goes through workflows stops at its beginning.</summary>
     public static bool Admits(this ListCommand list, ListPlace place) =>
         (list.Search is not { UntilUnixMs: not 0 and var until } || place.Created.PhysicalMs < until)

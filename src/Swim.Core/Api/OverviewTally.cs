@@ -14,13 +14,17 @@ internal sealed class OverviewTally(long nowMs)
 
     private readonly long _lastSlot = nowMs / SlotMs;
     private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _opened = new int[SlotCount];
+    private readonly int[] _scheduled = new int[SlotCount];
+    private readonly int[] _activities = new int[RunBrief.ActivityCount];
     private readonly int[] _concerned = new int[ConcernCount];
     private readonly Dictionary<(string Tool, string Code), (int Count, RunFailure Latest, long EndedMs)> _failures = [];
     private readonly Dictionary<string, (int Waiting, int Unserved)> _tools = [];
     private readonly HashSet<string> _namespaces = [];
 
-    public void Add(long createdMs, RunSummary run, RunFailure? failure, Concerns concerns)
+    public void Add(long createdMs, RunSummary run, RunFailure? failure, Concerns concerns, RunActivity activity = RunActivity.None)
     {
+        if (activity != RunActivity.None) _activities[(int)activity]++;
+        AddScheduled(createdMs, run, activity);
         for (var bit = 0; bit < ConcernCount; bit++) _concerned[bit] += ((int)concerns >> bit) & 1;
         if (failure is not null) AddFailure(failure, run.FinishedMs);
         var (begin, end) = (Math.Max(0, SlotOf(createdMs)), SlotOf(Math.Max(createdMs, run.FinishedMs)));
@@ -34,6 +38,9 @@ internal sealed class OverviewTally(long nowMs)
 
     /// <summary>True where an end at that time shows in the slots.</summary>
     public bool IsRecent(long unixMs) => SlotOf(unixMs) >= 0;
+
+    /// <summary>True where a workflow with these times was open at the end of a slot.</summary>
+    public bool WasOpen(long createdMs, long finishedMs) => SlotOf(finishedMs) > Math.Max(0, SlotOf(createdMs));
 
     public void AddWaiting(TaskNeed need, int count, bool isServed)
     {
@@ -49,12 +56,37 @@ internal sealed class OverviewTally(long nowMs)
     public OverviewPart ToPart(int firstBucket)
     {
         var (slots, open) = (new SlotTally[SlotCount], 0);
-        for (var at = 0; at < SlotCount; at++) slots[at] = new SlotTally(_succeeded[at], _failed[at], open += _opened[at]);
+        var scheduled = 0;
+        for (var at = 0; at < SlotCount; at++)
+        {
+            open += _opened[at];
+            scheduled += _scheduled[at];
+            slots[at] = new SlotTally(_succeeded[at], _failed[at], open) { Scheduled = scheduled };
+        }
+
         var failures = _failures.Values.Select(static one => new FailureTally(one.Count, one.Latest, one.EndedMs))
             .OrderByDescending(static one => one.Count).Take(ListedMax);
         var tools = _tools.Select(static one => new ToolTally(one.Key, one.Value.Waiting, one.Value.Unserved))
             .OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax);
-        return new OverviewPart(firstBucket, _lastSlot, slots, _concerned, [.. failures], [.. tools], [.. _namespaces]);
+        return new OverviewPart(firstBucket, _lastSlot, slots, _concerned, [.. failures], [.. tools], [.. _namespaces])
+        {
+            Activities = _activities,
+        };
+    }
+
+    // Past activities are not stored. What is scheduled now counts so since its submission, and a job until the end of its delay.
+    private void AddScheduled(long createdMs, RunSummary run, RunActivity activity)
+    {
+        var begin = Math.Max(0, SlotOf(createdMs));
+        if (activity == RunActivity.Scheduled)
+        {
+            _scheduled[begin]++;
+        }
+        else if (WasOpen(createdMs, run.DelayEndMs))
+        {
+            _scheduled[begin]++;
+            _scheduled[SlotOf(run.DelayEndMs)]--;
+        }
     }
 
     private void AddFailure(RunFailure failure, long endedMs)

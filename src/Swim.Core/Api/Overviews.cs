@@ -3,6 +3,7 @@ using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Activities;
 
 namespace Swim.Core.Api;
 
@@ -33,7 +34,7 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
         {
             if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) continue;
             if (summary.Namespace != @namespace) tally.AddNamespace(summary.Namespace);
-            else tally.Add(place.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary));
+            else tally.Add(place.Created.PhysicalMs, summary, run.Failure, finder.Of(run.Cells, summary), ActivityOf(run));
         }
 
         return (tally, (runs.Count * LifePerWorkflow) + (finder.TasksSeen * LifePerTask));
@@ -46,4 +47,6 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
         _kept.Add((@namespace, served, call.Now.After(life), part));
         return part;
     }
+
+    private RunActivity ActivityOf(DerivedRun run) => TreeActivity.Of(run.Cells, call.Now.WallMs).Due.Activity;
 }

@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
 
@@ -22,8 +23,14 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
             if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;
             if (!served.Contains(run.Cells.Bucket) || run.Summary is not { } summary || !Matches(list, place, run.Cells, summary)) continue;
             if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) continue;
+            if (list.Key.Length > 0 && !list.AdmitsKey(place.Id, run.Cells.PeekSubmission()!.Key)) continue;
+            var activity = ActivityOf(run.Cells, summary);
+            if (!list.Admits(activity.Activity)) continue;
             if (page.Count == list.Limit) return new Listed(page, true, missing);
-            var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0);
+            var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
+            {
+                Brief = RunBriefs.Of(run.Cells, activity, list.WithDetails),
+            };
             page.Add(list.WithDetails ? shown with { Details = finder.DetailsOf(run.Cells, summary) } : shown);
         }
 
@@ -78,6 +85,13 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
             Facts = run.Facts,
             Merges = withMerges ? cells.Merges?.Cut(MergeReport.ListedMax) : null,
         };
+    }
+
+    // While an end is not shown yet, the last attempt still seems to run.
+    private DueActivity ActivityOf(WorkflowCells cells, RunSummary run)
+    {
+        if (!run.Outcome.IsTerminal()) return TreeActivity.Of(cells, call.Now.WallMs).Due;
+        return StateOf(cells, run).IsTerminal() ? default : DueActivity.Running;
     }
 
     // A new end is shown as Get shows it: once as durable as the submission's ack, or after AckTimeout.

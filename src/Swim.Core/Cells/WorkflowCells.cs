@@ -188,8 +188,11 @@ public sealed partial class WorkflowCells
     internal ReadOnlyMemory<byte>? BytesOf(Blob blob) =>
         blob.ChunkCount == 0 ? blob.Inline : blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
 
+    /// <summary>As <see cref="Submission"/>, but a workflow that rests does not keep it.</summary>
+    internal DefinitionValue? PeekSubmission() => _definition ?? (Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null);
+
     // Enough to tell the level by.
-    private ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
+    internal ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
     // What the document was compiled to; null until it arrived, and where there is none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _founding?.Plan ?? CellPayloads.Plan(cell) : null;
@@ -252,7 +255,7 @@ public sealed partial class WorkflowCells
         return TimeSpan.FromMilliseconds(Math.Max(0, now.WallMs - Math.Max(0, sinceMs)));
     }
 
-    private long ReadySinceMs(TaskDefinition task)
+    internal long ReadySinceMs(TaskDefinition task)
     {
         var latestMs = Created.PhysicalMs;
         for (var at = 0; at < task.DependsOn.Count; at++)

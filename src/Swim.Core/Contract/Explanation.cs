@@ -57,7 +57,7 @@ public sealed record Explained(
 public sealed record TaskExplanation(
     string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0)
 {
-    internal static readonly WireForm<TaskExplanation> Form = new(
+    internal static readonly WireForm<TaskExplanation> Form = new WireForm<TaskExplanation>(
         6,
         static (ref to, task) =>
         {
@@ -69,7 +69,15 @@ public sealed record TaskExplanation(
             to.Write(task.UntilUnixMs);
         },
         static (ref from) => new(
-            from.ReadText(), (TaskState)from.ReadByte(), (WaitReason)from.ReadByte(), from.ReadText(), from.ReadInt64(), from.ReadInt64()));
+            from.ReadText(), (TaskState)from.ReadByte(), (WaitReason)from.ReadByte(), from.ReadText(), from.ReadInt64(), from.ReadInt64()))
+        .Then(
+            RunBrief.Level,
+            static task => task.Event.Length > 0,
+            static (ref to, task) => to.Write(task.Event),
+            static (ref from, task) => task with { Event = from.ReadText() });
+
+    /// <summary>The event that it waits for. It is empty for any other reason.</summary>
+    internal string Event { get; init; } = "";
 }
 
 /// <summary>Kinds of reasons for which a task does not run.</summary>

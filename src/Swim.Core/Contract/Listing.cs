@@ -65,7 +65,19 @@ public sealed record ListCommand(
     /// <summary>Null for no such conditions.</summary>
     public RunFocus? Focus { get; init; }
 
-    internal override int OwnerLevel => Focus is not null ? RunDetails.Level : Search is null ? 0 : TaskFlow.Level;
+    /// <summary>Only open workflows with one of these: bit n stands for the <see cref="RunActivity"/> of number n. Zero admits all.</summary>
+    internal byte Activities { get; init; }
+
+    /// <summary>Only workflows with this idempotency key. An empty text admits all.</summary>
+    internal string Key { get; init; } = "";
+
+    internal override int OwnerLevel => this switch
+    {
+        { Activities: not 0 } or { Key.Length: > 0 } => RunBrief.Level,
+        { Focus: not null } => RunDetails.Level,
+        { Search: not null } => TaskFlow.Level,
+        _ => 0,
+    };
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new Listed([.. entries.OfType<WorkflowSummary>()], hasMore, missing);
@@ -99,4 +111,7 @@ public sealed record WorkflowSummary(
 
     /// <summary>Null unless asked for.</summary>
     public RunDetails? Details { get; init; }
+
+    /// <summary>It has the input only where details were asked for.</summary>
+    internal RunBrief? Brief { get; init; }
 }

@@ -43,10 +43,17 @@ public sealed record OverviewPart(
 
     /// <summary>Of failures, tools and namespaces, each.</summary>
     public const int ListedMax = 100;
+
+    /// <summary>The open workflows by the number of their <see cref="RunActivity"/>. An owner below level 4 gives none.</summary>
+    internal IReadOnlyList<int> Activities { get; init; } = [];
 }
 
 /// <summary>The workflows that ended well in a slot, those that failed in it, and those that were open at its end.</summary>
-public readonly record struct SlotTally(int Succeeded, int Failed, int Open);
+public readonly record struct SlotTally(int Succeeded, int Failed, int Open)
+{
+    /// <summary>How many of the open ones were scheduled for later.</summary>
+    internal int Scheduled { get; init; }
+}
 
 /// <summary>The workflows whose first failure has one tool and code, and the one of them that ended last.</summary>
 public sealed record FailureTally(int Count, RunFailure Latest, long LatestUnixMs);

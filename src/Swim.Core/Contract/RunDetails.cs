@@ -15,7 +15,7 @@ public enum Concerns
     /// <summary>An undo has used up its attempts.</summary>
     RollbackFailed = 2,
 
-    /// <summary>It waits for an event with "approv" in its name.</summary>
+    /// <summary>It waits for an event that is marked as an approval, or has "approv" in its name.</summary>
     Approval = 4,
 
     /// <summary>A task is ready that no worker or node can run.</summary>
@@ -47,17 +47,51 @@ public sealed record RunFailure(string Task, string Tool, string Code, string Me
 /// <summary>A task, by its path, and the event that it waits for.</summary>
 public sealed record AwaitedEvent(string Task, string Name)
 {
-    internal static WireForm<AwaitedEvent> Form { get; } = new(
+    internal static WireForm<AwaitedEvent> Form { get; } = new WireForm<AwaitedEvent>(
         2,
         static (ref to, wait) =>
         {
             to.Write(wait.Task);
             to.Write(wait.Name);
         },
-        static (ref from) => new(from.ReadText(), from.ReadText()));
+        static (ref from) => new(from.ReadText(), from.ReadText()))
+        .Then(
+            RunBrief.Level,
+            static wait => wait.NeedsApproval != IsApproval(wait.Name),
+            static (ref to, wait) => to.Write(wait.NeedsApproval),
+            static (ref from, wait) => wait with { NeedsApproval = from.ReadBoolean() });
 
-    /// <summary>Any event can approve or reject. Its name is the only sign that a person is to send it.</summary>
+    /// <summary>True where a person is to send it.</summary>
+    internal bool NeedsApproval { get; init; } = IsApproval(Name);
+
+    /// <summary>Any event can approve or reject. Unless its wait is marked, its name is the sign that a person is to send it.</summary>
     public static bool IsApproval(string name) => name.Contains("approv", StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>An attempt that has failed, and that another will follow.</summary>
+internal sealed record FailedAttempt(int Attempt, RunFailure Failure)
+{
+    public static WireForm<FailedAttempt> Form { get; } = new(
+        2,
+        static (ref to, failed, level) =>
+        {
+            to.Write(failed.Attempt);
+            RunFailure.Form.Write(ref to, failed.Failure, level);
+        },
+        static (ref from) => new(from.ReadIndex(), RunFailure.Form.Read(ref from)));
+}
+
+/// <summary>How many tasks of a workflow are <see cref="Workflows.AddedTasks"/>, and how many of those have ended.</summary>
+internal readonly record struct AddedCount(int Tasks, int Ended)
+{
+    public static WireForm<AddedCount> Form { get; } = new(
+        2,
+        static (ref to, added) =>
+        {
+            to.Write(added.Tasks);
+            to.Write(added.Ended);
+        },
+        static (ref from) => new(from.ReadIndex(), from.ReadIndex()));
 }
 
 /// <summary>What a list tells of a workflow only where it is asked to.</summary>
@@ -73,7 +107,12 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
 
     internal const int Level = 3;
 
-    internal static WireForm<RunDetails> Form { get; } = new(
+    internal AddedCount Added { get; init; }
+
+    /// <summary>It is null unless the workflow is <see cref="RunActivity.Retrying"/>.</summary>
+    internal FailedAttempt? Retry { get; init; }
+
+    internal static WireForm<RunDetails> Form { get; } = new WireForm<RunDetails>(
         5,
         static (ref to, details, level) =>
         {
@@ -85,7 +124,17 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
         },
         static (ref from) => new(
             (Concerns)from.ReadIndex(), from.ReadOptional(RunFailure.Form.Read), from.ReadList(AwaitedEvent.Form.Read, WaitsMax),
-            from.ReadIndex(), from.ReadBoolean()));
+            from.ReadIndex(), from.ReadBoolean()))
+        .Then(
+            RunBrief.Level,
+            static details => details.Added != default,
+            static (ref to, details, level) => AddedCount.Form.Write(ref to, details.Added, level),
+            static (ref from, details) => details with { Added = AddedCount.Form.Read(ref from) })
+        .Then(
+            RunBrief.Level,
+            static details => details.Retry is not null,
+            static (ref to, details, level) => FailedAttempt.Form.Write(ref to, details.Retry, level),
+            static (ref from, details) => details with { Retry = from.ReadOptional(FailedAttempt.Form.Read) });
 }
 
 /// <summary>Conditions of a list that need language level 3 of all members. One that is empty holds for every workflow.</summary>

@@ -66,6 +66,9 @@ public sealed record WorkflowView(
 
     /// <summary>Null where it has no labels, no parent and no pause.</summary>
     public RunFacts? Facts { get; init; }
+
+    /// <summary>It is no part of the fingerprint, since it changes with the time, and older owners leave it out.</summary>
+    internal RunBrief? Brief { get; init; }
 }
 
 /// <summary>A task as it is shown.</summary>

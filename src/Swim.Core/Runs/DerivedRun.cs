@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Activities;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
@@ -17,6 +18,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     private MergeReport? _merges;
     private RunSummary? _summary;
     private OpenWork? _work;
+    private OwnActivity? _activity;
     private bool _isReviewed;
     private long _effectBytes;
 
@@ -70,6 +72,17 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
             if (_work is not null || !IsOpen) return _work;
             using var holding = cells.TakeInHand();
             return _work = OpenWork.Of(cells, State!);
+        }
+    }
+
+    /// <summary>What its own tasks are doing. Null unless it is open.</summary>
+    public OwnActivity? Activity
+    {
+        get
+        {
+            if (_activity is not null || !IsOpen) return _activity;
+            using var holding = cells.TakeInHand();
+            return _activity = OwnActivity.Of(cells, State!);
         }
     }
 
@@ -143,6 +156,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         _state?.OnCell(key);
         CountEffects();
         (_summary, _work, _isReviewed) = (null, null, false);
+        _activity = null;
         // The parent shows how far its child is.
         if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;

@@ -2,8 +2,10 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs;
 
@@ -19,6 +21,7 @@ internal sealed class OpenWork
     private List<AwaitedEvent>? _waits;
     private Dictionary<TaskNeed, int>? _ready;
     private int _approvals;
+    private bool _hasUnscheduled;
     private long _movedMs;
     private long _dueMs = long.MaxValue;
 
@@ -43,6 +46,9 @@ internal sealed class OpenWork
 
     public bool KeepsFailing { get; private set; }
 
+    /// <summary>True where all of <see cref="Ready"/> are scheduled for later, so that none is a backlog yet.</summary>
+    public bool IsAllScheduled(long nowMs) => _ready is not null && !_hasUnscheduled && _dueMs > nowMs;
+
     public static OpenWork Of(WorkflowCells cells, RunState run)
     {
         var work = new OpenWork { _movedMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
@@ -58,6 +64,7 @@ internal sealed class OpenWork
         KeepsFailing |= status?.Attempt - (state == TaskState.RetryWait ? 0 : 1) >= AttemptsOfStuck;
         if (state == TaskState.Running && cells.FollowedBy(task.Index, status) is { } followed) Follow(cells, task, status!, followed);
         if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReadyByOwnCells(task)) return;
+        _hasUnscheduled = _hasUnscheduled || OwnActivity.OfTask(cells, run, task).Activity != RunActivity.Scheduled;
         _ready ??= [];
         _ready[task.Need] = _ready.GetValueOrDefault(task.Need) + 1;
         _dueMs = Math.Min(_dueMs, state == TaskState.RetryWait ? status!.Detail.RetryAtUnixMs : 0);
@@ -67,13 +74,15 @@ internal sealed class OpenWork
     {
         if (followed is FollowedChild child) (_children ??= []).Add(child.Id);
         if (followed is not FollowedWait || task.Arguments["event"] is not { } written) return;
-        var isApproval = AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
+        var mark = WaitTerms.ApprovalMarkOf(task.Arguments);
+        var isApproval = mark ?? AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
         AwaitsApproval |= isApproval;
         WaitCount++;
         var number = isApproval ? ++_approvals : WaitCount - _approvals;
         // A name may be an expression, and a loop may have 100,000 of them.
         if (number > RunDetails.WaitsMax || Events.NameOf(cells, task, status) is not { } name) return;
-        AwaitsApproval |= AwaitedEvent.IsApproval(name);
-        (_waits ??= []).Add(new AwaitedEvent(cells.PathOf(task.Index), name));
+        var wait = new AwaitedEvent(cells.PathOf(task.Index), name) { NeedsApproval = mark ?? AwaitedEvent.IsApproval(name) };
+        AwaitsApproval |= wait.NeedsApproval;
+        (_waits ??= []).Add(wait);
     }
 }

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
 
@@ -18,7 +19,7 @@ namespace Swim.Core.Runs;
 internal sealed record RunSummary(
     string Namespace, string Name, WorkflowState Outcome, WorkflowState Open, int Tasks, int Ended, int Failed, long FinishedMs)
 {
-    private const int MessageBytesMax = 200;
+    public const int MessageBytesMax = 200;
 
     /// <summary>The summary of a run as it stands now.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
@@ -28,6 +29,8 @@ internal sealed record RunSummary(
         Facts = FactsOf(cells, run),
         Failure = run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? FailureOf(cells, run) : null,
         HasUndos = run.Effects is not null,
+        Added = AddedOf(run),
+        DelayEndMs = Jobs.IsDelayed(run.Definition) && run[Jobs.Wait].IsTerminal() ? cells.StatusOf(Jobs.Wait)?.Timestamp.PhysicalMs ?? 0 : 0,
     };
 
     public RunFacts? Facts { get; private init; }
@@ -37,6 +40,11 @@ internal sealed record RunSummary(
 
     public bool HasUndos { get; private init; }
 
+    public AddedCount Added { get; private init; }
+
+    /// <summary>When the delay of a job has ended. It is 0 until then, and for other workflows.</summary>
+    public long DelayEndMs { get; init; }
+
     public static RunFacts? FactsOf(WorkflowCells cells, RunState run)
     {
         var isPaused = cells is { Lineage: null, IsPaused: true } && !run.Outcome.IsTerminal();
@@ -44,6 +52,13 @@ internal sealed record RunSummary(
         return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null || rollback is not null
             ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
             : null;
+    }
+
+    private static AddedCount AddedOf(RunState run)
+    {
+        var (added, ended) = (run.Definition.Added, 0);
+        for (var at = 0; at < added.Count; at++) ended += run[added[at]].IsTerminal() ? 1 : 0;
+        return new AddedCount(added.Count, ended);
     }
 
     private static OwnFailure? FailureOf(WorkflowCells cells, RunState run)

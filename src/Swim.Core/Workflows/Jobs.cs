@@ -8,7 +8,13 @@ internal static class Jobs
     /// <summary>The index of a delayed job's wait.</summary>
     public const int Wait = 0;
 
-    private const string TaskId = "swim-job";
+    public const string TaskId = "swim-job";
+
+    /// <summary>The member of a job's input that has its delay or its time.</summary>
+    public const string DueMember = "swim-due";
+
+    /// <summary>The member that has a job's only argument, where that cannot be split into members.</summary>
+    public const string ValueMember = "swim-value";
 
     public static bool IsDelayed(WorkflowDefinition definition) => definition.Tasks is [{ Tool: ControlTools.Wait }, { Id: TaskId }];
 }

@@ -9,7 +9,7 @@ public static class LanguageLevel
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
     /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups;
-    /// 4 adds fields to messages, and nothing to documents.
+    /// 4 adds fields to messages, and the mark of an approval to documents.
     /// </summary>
     public const int Spoken = 4;
 

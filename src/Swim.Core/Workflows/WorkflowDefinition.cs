@@ -89,6 +89,9 @@ public sealed record WorkflowDefinition(
     internal TaskDefinition? StageOf(string id) => (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
         .SelectMany(static stage => stage.Flow.Body!.Tasks.Select(task => (task.Id, stage))).ToDictionary()).GetValueOrDefault(id);
 
+    /// <summary>The indexes of the tasks that are no steps of their own. The elements of a loop are not looked into.</summary>
+    internal IReadOnlyList<int> Added => field ??= Template is null ? AddedTasks.Among(Tasks, static task => (task.Id, task.Tool)) : [];
+
     /// <summary>The ID of a task as the document has it.</summary>
     internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
 

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Client.Jobs;
+using Swim.Core.Primitives;
 using Swim.Node.Api;
 using Swim.Node.Calls;
 using Swim.Node.Embedding;
@@ -44,21 +46,47 @@ public static class SwimNodeRegistration
     /// <c>RequireAuthorization</c> or <c>AllowAnonymous</c>, or there is a fallback policy.
     /// </summary>
     /// <exception cref="InvalidOperationException">The application is no node.</exception>
-    public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim")
+    public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim") =>
+        Map(endpoints, prefix, null);
+
+    /// <summary>
+    /// The same, but only those who also pass the authorization policy named <paramref name="changePolicy"/> may change anything. The
+    /// others see no buttons, and their changes are refused with 403. Who may read is still decided on the result.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The application is no node, or has no authorization services.</exception>
+    public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix, string changePolicy)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(changePolicy);
+        if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(IPolicyEvaluator)) == false)
+            throw new InvalidOperationException("MapSwim with a policy for changes needs AddAuthorization.");
+        return Map(endpoints, prefix, new ChangePolicy(changePolicy));
+    }
+
+    private static RouteGroupBuilder Map(IEndpointRouteBuilder endpoints, string prefix, ChangePolicy? changes)
     {
         var node = endpoints.ServiceProvider.GetService<IOwnNode>()
             ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
         var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(node.Api));
-        foreach (var route in routes)
-            group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync)));
-        var site = new WebSite(async context => Visitor.Of(context, await node.Api.ConfigureAwait(false), isInApplication: true));
+        foreach (var route in routes) MapRoute(route, isChange: route.Rule.Role > Role.Read);
+        var site = new WebSite(async context => await VisitorOfAsync(context, node, changes).ConfigureAwait(false));
         // After a route that the application has for the same path.
-        foreach (var route in site.Routes)
-            group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(route.ServeAsync))).WithOrder(1);
+        foreach (var route in site.Routes) MapRoute(route, isChange: route.Methods.Contains(HttpMethods.Post)).WithOrder(1);
         group.MapGet(Description, Hosted(
             context => ProtoJson.WriteAsync(
                 context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
         return group.WithMetadata(new AccessCheck());
+
+        IEndpointConventionBuilder MapRoute(HttpRoute route, bool isChange)
+        {
+            var serve = isChange && changes is not null ? changes.Guard(route.ServeAsync) : route.ServeAsync;
+            return group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(serve)));
+        }
+    }
+
+    private static async Task<Visitor> VisitorOfAsync(HttpContext context, IOwnNode node, ChangePolicy? changes)
+    {
+        var onlyReads = changes is not null && !await changes.AllowsAsync(context).ConfigureAwait(false);
+        return Visitor.Of(context, await node.Api.ConfigureAwait(false), isInApplication: true) with { OnlyReads = onlyReads };
     }
 
     // With TLS, the application's user is kept with the workflow and named in the audit trail.

@@ -27,6 +27,7 @@ internal static class ExplainMapping
             Text = task.Text,
             SinceUnixMs = task.SinceUnixMs,
             UntilUnixMs = task.UntilUnixMs,
+            Event = task.Event,
         }));
         return response;
     }

@@ -4,6 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
+using Swim.Node.Serving;
 using Swim.V1;
 using ProtoState = Swim.V1.WorkflowState;
 
@@ -25,21 +26,26 @@ internal static class ListMapping
         var idPrefix = request.IdPrefix.ToLowerInvariant();
         if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
+        RequestText.Check("key", request.Key);
+        var buckets = request.Key.Length > 0 ? BucketAt(WorkflowId.PlaceOf(@namespace, request.Key)) : BucketsOf(idPrefix);
         return new ListCommand(
-            @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, BucketsOf(idPrefix))
+            @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, buckets)
         {
             Search = SearchOf(request),
             WithDetails = request.Details,
             Focus = OverviewMapping.FocusOf(request),
+            Activities = MaskOf(request.Activities),
+            Key = request.Key,
         };
     }
 
     // For a whole ID, only its owner is asked.
-    private static BucketSet BucketsOf(string idPrefix)
+    private static BucketSet BucketsOf(string idPrefix) => WorkflowId.TryParse(idPrefix, out var id) ? BucketAt(id.Place) : BucketSet.All();
+
+    private static BucketSet BucketAt(ulong place)
     {
-        if (!WorkflowId.TryParse(idPrefix, out var id)) return BucketSet.All();
         var one = new BucketSet();
-        one.Add(Buckets.BucketOf(id.Place));
+        one.Add(Buckets.BucketOf(place));
         return one;
     }
 
@@ -54,7 +60,7 @@ internal static class ListMapping
             [.. request.Labels], request.Error, request.SinceUnixMs, request.UntilUnixMs, request.Children, request.Paused);
     }
 
-    public static ListWorkflowsResponse ToProto(Listed listed, string @namespace)
+    public static ListWorkflowsResponse ToProto(Listed listed, ListCommand list)
     {
         var response = new ListWorkflowsResponse
         {
@@ -62,15 +68,15 @@ internal static class ListMapping
             BucketsUnreachable = listed.Missing.Count,
             NextPageToken = NextOf(listed),
         };
-        response.Workflows.AddRange(listed.Workflows.Select(summary => ToProto(summary, @namespace)));
+        response.Workflows.AddRange(listed.Workflows.Select(summary => ToProto(summary, list)));
         return response;
     }
 
-    private static V1.WorkflowSummary ToProto(Swim.Core.Contract.WorkflowSummary summary, string @namespace) => new()
+    private static V1.WorkflowSummary ToProto(Swim.Core.Contract.WorkflowSummary summary, ListCommand list) => new()
     {
         WorkflowId = summary.Place.Id.ToString(),
         Name = summary.Name,
-        Namespace = @namespace,
+        Namespace = list.Namespace,
         State = (ProtoState)summary.State,
         Tasks = summary.Tasks,
         TasksDone = summary.TasksDone,
@@ -81,7 +87,10 @@ internal static class ListMapping
         Paused = summary.Facts?.IsPaused == true,
         Rollback = RollbackMapping.ToProto(summary.Facts?.Rollback),
         ParentId = summary.Facts?.Parent?.ToString() ?? "",
-        Details = OverviewMapping.ToProto(summary.Details),
+        Details = OverviewMapping.DetailsOf(summary),
+        Activity = ProtoMapping.ToProto(summary.Brief?.Activity),
+        DueUnixMs = summary.Brief?.DueUnixMs ?? 0,
+        Key = list.Key.Length > 0 ? list.Key : summary.Brief?.Key ?? "",
     };
 
     /// <summary>The token of the next page; empty after the last.</summary>
@@ -108,5 +117,18 @@ internal static class ListMapping
         }
 
         return (ushort)mask;
+    }
+
+    private static byte MaskOf(IEnumerable<WorkflowActivity> activities)
+    {
+        var mask = 0;
+        foreach (var activity in activities)
+        {
+            if (activity == WorkflowActivity.Unspecified || !Enum.IsDefined(activity))
+                throw ApiErrors.Invalid($"activities: {(int)activity} is not an activity. Use the values of WorkflowActivity.");
+            mask |= 1 << (int)activity;
+        }
+
+        return (byte)mask;
     }
 }

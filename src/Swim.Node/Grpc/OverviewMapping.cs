@@ -22,13 +22,18 @@ internal static class OverviewMapping
         return new RunFocus(BitOf(request.Concern), request.NamePart, request.FailedTool, request.FailedCode);
     }
 
-    public static WorkflowDetails? ToProto(RunDetails? details) => details is null ? null : new()
+    public static WorkflowDetails? DetailsOf(Core.Contract.WorkflowSummary summary) => summary.Details is not { } details ? null : new()
     {
         Concerns = { All.Where(concern => details.Concerns.HasFlag(BitOf(concern))) },
         Failure = ToProto(details.Failure),
-        Waits = { details.Waits.Select(static wait => new EventWait { Task = wait.Task, Event = wait.Name }) },
+        Waits = { details.Waits.Select(static wait => new EventWait { Task = wait.Task, Event = wait.Name, Approval = wait.NeedsApproval }) },
         WaitCount = details.WaitCount,
         HasUndos = details.HasUndos,
+        InputSummary = summary.Brief?.Input ?? "",
+        Steps = summary.Tasks - details.Added.Tasks,
+        StepsDone = summary.TasksDone - details.Added.Ended,
+        Retry = ToProto(details.Retry?.Failure),
+        RetryAttempt = details.Retry?.Attempt ?? 0,
     };
 
     public static GetOverviewResponse ToProto(Overview overview, long nowMs, Func<string, bool> mayRead)
@@ -43,6 +48,7 @@ internal static class OverviewMapping
             Tools = { ToolsOf(parts).OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax) },
             Namespaces = { namespaces.Take(ListedMax) },
             Incomplete = overview.HasMore || !overview.Missing.IsEmpty,
+            Activities = { parts.All(static part => part.Activities.Count > 0) ? ActivitiesOf(parts) : [] },
         };
     }
 
@@ -53,6 +59,11 @@ internal static class OverviewMapping
 
     private static long CountOf(IReadOnlyList<OverviewPart> parts, int bit) =>
         parts.Sum(part => (long)part.Concerned.ElementAtOrDefault(bit));
+
+    private static IEnumerable<ActivityCount> ActivitiesOf(IReadOnlyList<OverviewPart> parts) =>
+        from activity in Enum.GetValues<WorkflowActivity>().Skip(1)
+        let count = parts.Sum(part => (long)part.Activities.ElementAtOrDefault((int)activity))
+        select new ActivityCount { Activity = activity, Workflows = count };
 
     private static IEnumerable<FailureGroup> FailuresOf(IReadOnlyList<OverviewPart> parts) =>
         from tally in parts.SelectMany(static part => part.Failures)
@@ -76,6 +87,7 @@ internal static class OverviewMapping
             var at = number - part.LastSlot + part.Slots.Count - 1;
             var nearest = part.Slots[(int)Math.Clamp(at, 0, part.Slots.Count - 1)];
             slot.Open += nearest.Open;
+            slot.Scheduled += nearest.Scheduled;
             if (at < 0 || at >= part.Slots.Count) continue;
             slot.Succeeded += nearest.Succeeded;
             slot.Failed += nearest.Failed;

@@ -39,6 +39,10 @@ internal static class ProtoMapping
             Durable = ToProto(view.Durable),
             SupersededBy = view.SupersededBy?.ToString() ?? "",
             Merges = MergeMapping.ToProto(view.Merges),
+            Activity = ToProto(view.Brief?.Activity),
+            DueUnixMs = view.Brief?.DueUnixMs ?? 0,
+            Key = view.Brief?.Key ?? "",
+            InputSummary = view.Brief?.Input ?? "",
         };
         if (view.Facts?.Labels is { Count: > 0 } labels) workflow.Labels.Add(RunLabels.ToMap(labels));
         for (var at = 0; at < view.Tasks.Count; at++)
@@ -46,6 +50,8 @@ internal static class ProtoMapping
                 at < seen?.Tasks.Count && ReferenceEquals(view.Tasks[at], seen.Tasks[at]) ? told!.Tasks[at] : ToProto(view.Tasks[at]));
         return workflow;
     }
+
+    public static WorkflowActivity ToProto(RunActivity? activity) => (WorkflowActivity)(activity ?? RunActivity.None);
 
     public static V1.AckLevel ToProto(Swim.Core.Contract.AckLevel level) => (V1.AckLevel)level;
 

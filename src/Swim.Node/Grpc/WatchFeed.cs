@@ -65,6 +65,8 @@ internal sealed class WatchFeed
             SupersededBy = shown.SupersededBy,
             Merges = shown.Merges,
             Paused = shown.Paused,
+            Activity = shown.Activity,
+            DueUnixMs = shown.DueUnixMs,
         };
         delta.Tasks.AddRange(shown.Tasks.Zip(_told.Tasks).Where(static pair => !pair.First.Equals(pair.Second)).Select(static pair => pair.First));
         return new WatchWorkflowResponse { Delta = delta };

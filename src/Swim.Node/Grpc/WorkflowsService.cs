@@ -179,7 +179,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override async Task<ListWorkflowsResponse> ListWorkflows(ListWorkflowsRequest request, ServerCallContext context)
     {
         var command = ListMapping.FromProto(request, NamespaceOf(request.Namespace, context));
-        return ListMapping.ToProto(await _core.AskAsync<Listed>(command, context).ConfigureAwait(false), command.Namespace);
+        return ListMapping.ToProto(await _core.AskAsync<Listed>(command, context).ConfigureAwait(false), command);
     }
 
     public override async Task<GetOverviewResponse> GetOverview(GetOverviewRequest request, ServerCallContext context)

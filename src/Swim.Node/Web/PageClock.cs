@@ -36,7 +36,18 @@ internal sealed class PageClock(NamedZone zone, long nowMs)
     public string Minute(long unixMs) => Format(unixMs, "HH:mm");
 
     /// <summary>Until now where the end is 0.</summary>
-    public string Took(long fromMs, long toMs) => ElapsedText.Of((toMs == 0 ? nowMs : toMs) - fromMs);
+    public string Took(long fromMs, long toMs)
+    {
+        var ms = (toMs == 0 ? nowMs : toMs) - fromMs;
+        return ms < 2 * TimeSpan.MillisecondsPerDay ? ElapsedText.Of(ms) : DurationWords.Rough(ms);
+    }
+
+    /// <summary>Such as "in 3 days" or "5 seconds ago".</summary>
+    public string Relative(long unixMs)
+    {
+        var aheadMs = Math.Clamp(unixMs, 0, LastMs) - nowMs;
+        return aheadMs >= 0 ? $"in {DurationWords.Rough(aheadMs)}" : $"{DurationWords.Rough(-aheadMs)} ago";
+    }
 
     /// <summary>A time as people type it: so long ago, or a date whose year comes first. 0 for an empty text.</summary>
     public long Read(string field, string text)

@@ -60,6 +60,12 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after,
     /// <summary>The names of the events that it and the tasks before it wait for; known once it is written.</summary>
     private ImmutableHashSet<string> Awaited { get; set; } = [];
 
+    /// <summary>True for the step of a <c>Bind</c>.</summary>
+    public bool MayReturnFlow { get; set; }
+
+    /// <summary>The nearest event with a constant name that it or a task before it waits for; known once it is written.</summary>
+    private AwaitedEvent? LastConstant { get; set; }
+
     public Port Output => field ??= new(new Wire.Computed(() => $"$OUTPUT[{Id}]", IsVariable: true), [this]);
 
     public static JsonObject Echo(Wire value) =>
@@ -69,8 +75,12 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> after,
     {
         Awaited = after.Select(static one => one.Awaited).Distinct().DefaultIfEmpty([]).Aggregate(static (all, more) => all.Union(more));
         if (Event is not null) Awaited = Event.AddTo(Awaited, document.IsInLoop);
+        LastConstant = Event is { IsConstant: true } ? Event : after.Select(static one => one.LastConstant).LastOrDefault(IsSet);
+        if (MayReturnFlow && LastConstant is { } repeated) document.Options.OnWarning?.Invoke(repeated.WarningFor(Id!));
         var task = fields(document);
         task.Insert(0, "id", Id);
         return task.With("depends_on", after.Count == 0 ? null : new JsonArray([.. after.Select(static one => (JsonNode?)one.Id)]));
     }
+
+    private static bool IsSet(AwaitedEvent? awaited) => awaited is not null;
 }

@@ -38,7 +38,12 @@ internal static class ListCodec
             RunDetails.Level,
             static summary => summary.Details is not null,
             static (ref to, summary, level) => RunDetails.Form.Write(ref to, summary.Details, level),
-            static (ref from, summary) => summary with { Details = from.ReadOptional(RunDetails.Form.Read) });
+            static (ref from, summary) => summary with { Details = from.ReadOptional(RunDetails.Form.Read) })
+        .Then(
+            RunBrief.Level,
+            static summary => summary.Brief is not null,
+            static (ref to, summary, level) => RunBrief.Form.Write(ref to, summary.Brief, level),
+            static (ref from, summary) => summary with { Brief = from.ReadOptional(RunBrief.Form.Read) });
 
     public static WireForm<ListCommand> List => CommandForm.Of<ListCommand>(7, Write, Read, static list => (list.Namespace, list.After.Id))
         .Then(
@@ -55,7 +60,17 @@ internal static class ListCodec
             0,
             static list => list.Focus is not null,
             static (ref to, list, level) => RunFocus.Form.Write(ref to, list.Focus, level),
-            static (ref from, list) => list with { Focus = from.ReadOptional(RunFocus.Form.Read) });
+            static (ref from, list) => list with { Focus = from.ReadOptional(RunFocus.Form.Read) })
+        .Then(
+            0,
+            static list => list.Activities != 0,
+            static (ref to, list) => to.Write(list.Activities),
+            static (ref from, list) => list with { Activities = from.ReadByte() })
+        .Then(
+            0,
+            static list => list.Key.Length > 0,
+            static (ref to, list) => to.Write(list.Key),
+            static (ref from, list) => list with { Key = from.ReadText(1_024) });
 
     public static WireForm<Listed> Page => new(
         3,

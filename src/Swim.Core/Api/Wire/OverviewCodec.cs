@@ -6,7 +6,7 @@ namespace Swim.Core.Api.Wire;
 /// <summary>The bytes of an overview.</summary>
 internal static class OverviewCodec
 {
-    private static readonly WireForm<SlotTally> SlotForm = new(
+    private static readonly WireForm<SlotTally> SlotForm = new WireForm<SlotTally>(
         3,
         static (ref to, slot) =>
         {
@@ -14,7 +14,12 @@ internal static class OverviewCodec
             to.Write(slot.Failed);
             to.Write(slot.Open);
         },
-        static (ref from) => new(from.ReadIndex(), from.ReadIndex(), from.ReadIndex()));
+        static (ref from) => new(from.ReadIndex(), from.ReadIndex(), from.ReadIndex()))
+        .Then(
+            RunBrief.Level,
+            static slot => slot.Scheduled > 0,
+            static (ref to, slot) => to.Write(slot.Scheduled),
+            static (ref from, slot) => slot with { Scheduled = from.ReadIndex() });
 
     private static readonly WireForm<FailureTally> FailureForm = new(
         3,
@@ -36,7 +41,7 @@ internal static class OverviewCodec
         },
         static (ref from) => new(from.ReadText(), from.ReadIndex(), from.ReadIndex()));
 
-    private static readonly WireForm<OverviewPart> PartForm = new(
+    private static readonly WireForm<OverviewPart> PartForm = new WireForm<OverviewPart>(
         7,
         static (ref to, part, level) =>
         {
@@ -51,7 +56,12 @@ internal static class OverviewCodec
         static (ref from) => new(
             from.ReadIndex(), from.ReadCount(), from.ReadList(SlotForm.Read, OverviewPart.SlotCount),
             from.ReadList(static (ref inner) => inner.ReadIndex()), from.ReadList(FailureForm.Read, OverviewPart.ListedMax),
-            from.ReadList(ToolForm.Read, OverviewPart.ListedMax), from.ReadTexts()));
+            from.ReadList(ToolForm.Read, OverviewPart.ListedMax), from.ReadTexts()))
+        .Then(
+            RunBrief.Level,
+            static part => part.Activities.Count > 0,
+            static (ref to, part) => to.WriteList(part.Activities, static (ref inner, count) => inner.Write(count)),
+            static (ref from, part) => part with { Activities = from.ReadList(static (ref inner) => inner.ReadIndex()) });
 
     public static WireForm<OverviewCommand> Command => CommandForm.Of<OverviewCommand>(
         1, static (ref to, command) => to.Write(command.Buckets.Bytes), static (ref from, space, _) => new(space, from.ReadBuckets()));

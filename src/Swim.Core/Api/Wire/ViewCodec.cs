@@ -94,7 +94,12 @@ internal static class ViewCodec
             0,
             static shown => shown.Page is not null,
             static (ref to, shown) => to.WritePage(shown.Page),
-            static (ref from, shown) => shown with { Page = from.ReadPage() });
+            static (ref from, shown) => shown with { Page = from.ReadPage() })
+        .Then(
+            RunBrief.Level,
+            static shown => shown.View.Brief is not null,
+            static (ref to, shown, level) => RunBrief.Form.Write(ref to, shown.View.Brief, level),
+            static (ref from, shown) => shown with { View = shown.View with { Brief = from.ReadOptional(RunBrief.Form.Read) } });
 
     private static WorkflowView ReadView(ref MessagePackReader reader) => new(
         reader.ReadIdFields(), reader.ReadText(), reader.ReadText(), (WorkflowState)reader.ReadByte(), reader.ReadList(TaskViewCodec.Read),

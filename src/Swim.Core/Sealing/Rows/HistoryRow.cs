@@ -38,6 +38,9 @@ internal readonly record struct HistoryRow(
         {
             Errors = summary.Outcome == WorkflowState.Succeeded ? [] : [.. WorkflowLister.ErrorsOf(cells).Distinct()],
             Merges = run.Merges?.Cut(MergeReport.ListedMax),
+            Brief = RunBriefs.Of(cells, default, withInput: true),
+            Added = summary.Added.Tasks,
+            DelayMs = Math.Max(0, summary.DelayEndMs - cells.Created.PhysicalMs),
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
@@ -59,35 +62,62 @@ internal readonly record struct HistoryRow(
 /// <summary>The part of a row that is read only where the rest fits a search.</summary>
 internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndos, RunFacts? Facts, RunFailure? Failure)
 {
-    private const int Fields = 8;
+    private static readonly WireForm<RowDetails> Form = new WireForm<RowDetails>(8, WriteFields, ReadFields)
+        .Then(
+            0,
+            static row => row.Brief is not null,
+            static (ref to, row, level) => RunBrief.Form.Write(ref to, row.Brief, level),
+            static (ref from, row) => row with { Brief = from.ReadOptional(RunBrief.Form.Read) })
+        .Then(
+            0,
+            static row => row.Added > 0,
+            static (ref to, row) => to.Write(row.Added),
+            static (ref from, row) => row with { Added = from.ReadIndex() })
+        .Then(
+            0,
+            static row => row.DelayMs > 0,
+            static (ref to, row) => to.Write(row.DelayMs),
+            static (ref from, row) => row with { DelayMs = from.ReadInt64() });
 
     /// <summary>Each error of its tasks and of their children once; none where it has succeeded.</summary>
     public IReadOnlyList<(string Code, string Message)> Errors { get; init; } = [];
 
     public MergeReport? Merges { get; init; }
 
-    public static RowDetails Read(ref MessagePackReader reader) => reader.ReadFields(Fields, static (ref from) => new RowDetails(
+    /// <summary>Rows that release 0.4 has written lack this and the next two.</summary>
+    public RunBrief? Brief { get; init; }
+
+    /// <summary>How many of its tasks are <see cref="AddedTasks"/>.</summary>
+    public int Added { get; init; }
+
+    /// <summary>How long a job was delayed.</summary>
+    public long DelayMs { get; init; }
+
+    public static RowDetails Read(ref MessagePackReader reader) => Form.Read(ref reader);
+
+    public void Write(ref MessagePackWriter writer) => Form.Write(ref writer, this, LanguageLevel.Spoken);
+
+    private static RowDetails ReadFields(ref MessagePackReader from) => new(
         from.ReadIndex(), from.ReadIndex(), from.ReadIndex(), from.ReadBoolean(), from.ReadOptional(FactsCodec.Read),
         from.ReadOptional(RunFailure.Form.Read))
     {
         Errors = from.ReadPairs(static (ref inner) => (inner.ReadText(), inner.ReadText())),
         Merges = MergeReportCodec.Read(ref from),
-    });
+    };
 
-    public void Write(ref MessagePackWriter writer)
+    private static void WriteFields(ref MessagePackWriter writer, RowDetails row)
     {
-        writer.WriteArrayHeader(Fields);
-        writer.Write(Tasks);
-        writer.Write(Ended);
-        writer.Write(Failed);
-        writer.Write(HasUndos);
-        FactsCodec.Write(ref writer, Facts, LanguageLevel.Spoken);
-        RunFailure.Form.Write(ref writer, Failure, LanguageLevel.Spoken);
-        writer.WritePairs(Errors, static (ref to, error) =>
+        writer.Write(row.Tasks);
+        writer.Write(row.Ended);
+        writer.Write(row.Failed);
+        writer.Write(row.HasUndos);
+        FactsCodec.Write(ref writer, row.Facts, LanguageLevel.Spoken);
+        RunFailure.Form.Write(ref writer, row.Failure, LanguageLevel.Spoken);
+        writer.WritePairs(row.Errors, static (ref to, error) =>
         {
             to.Write(error.Code);
             to.Write(error.Message);
         });
-        MergeReportCodec.Write(ref writer, Merges, LanguageLevel.Spoken);
+        MergeReportCodec.Write(ref writer, row.Merges, LanguageLevel.Spoken);
     }
 }

@@ -47,12 +47,22 @@ internal sealed record CountFiles(string Namespace, BucketSet Served, IReadOnlyL
         if (!namespaces.Contains(Namespace) || (!countsOld && !Tally.IsRecent(reader.Section.LastEndMs))) return 0;
         foreach (var row in reader.Rows(Served).Where(row => row.Kind.Namespace == Namespace && !row.Kind.IsChild))
         {
-            var summary = new RunSummary(Namespace, row.Kind.Name, row.Kind.State, row.Kind.State, 0, 0, 0, row.FinishedMs);
+            var summary = new RunSummary(Namespace, row.Kind.Name, row.Kind.State, row.Kind.State, 0, 0, 0, row.FinishedMs)
+            {
+                DelayEndMs = DelayEndOf(row),
+            };
             var failure = countsOld ? row.ReadDetails().Failure : null;
             Tally.Add(row.Place.Created.PhysicalMs, summary, failure, ConcernFinder.OfEnd(row.Kind.State));
         }
 
         return reader.RowsRead;
+    }
+
+    // Most workflows end within the slot of their submission, and their details need not be read.
+    private long DelayEndOf(in HistoryRow row)
+    {
+        var createdMs = row.Place.Created.PhysicalMs;
+        return Tally.WasOpen(createdMs, row.FinishedMs) ? createdMs + row.ReadDetails().DelayMs : 0;
     }
 }
 

@@ -22,7 +22,7 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
     public static SectionKind[] SectionsFor(ListCommand list)
     {
         var concerns = list.Focus?.Concerns ?? Concerns.None;
-        if (list.Search?.OnlyPaused == true || (concerns & ~Concerns.Failed) != 0) return [];
+        if (list.Search?.OnlyPaused == true || list.Activities != 0 || (concerns & ~Concerns.Failed) != 0) return [];
         var needsFailure = concerns != Concerns.None || list.Search?.Error.Length > 0 || list.Focus?.Admits(null) == false;
         var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Admits(state));
         return
@@ -72,13 +72,15 @@ internal sealed record SearchFiles(ListCommand List, BucketSet Served, IReadOnly
     {
         if (row.Place <= List.After || !List.Admits(row.Kind) || !List.Admits(row.Place)) return;
         var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfEnd(row.Kind.State));
-        if (!Admits(details, concerns)) return;
+        if (!Admits(details, concerns) || !List.AdmitsKey(row.Place.Id, details.Brief?.Key ?? "")) return;
+        var added = new AddedCount(details.Added, details.Added);
         found[row.Place] = new WorkflowSummary(
             row.Place, row.Kind.Name, row.Kind.State, details.Tasks, details.Ended, details.Failed, row.FinishedMs)
         {
             Facts = details.Facts,
             Merges = List.MergedSinceUnixMs >= 0 ? details.Merges : null,
-            Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) : null,
+            Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) { Added = added } : null,
+            Brief = List.WithDetails ? details.Brief : RunBrief.Of(RunActivity.None, 0, details.Brief?.Key ?? "", ""),
         };
         if (found.Count > List.Limit + 1) found.RemoveAt(List.Limit + 1);
     }

@@ -12,6 +12,12 @@ public static class WaitTerms
     /// <summary>What may name an event, to end a message with.</summary>
     public const string NameRule = "1 to 256 characters in one line";
 
+    /// <summary>The argument that says whether a person is to send the event.</summary>
+    internal const string Approval = "approval";
+
+    /// <summary>The language level of <see cref="Approval"/>.</summary>
+    internal const int ApprovalLevel = 4;
+
     /// <summary>True for what may name an event.</summary>
     public static bool IsName(string name) => name.Length is > 0 and <= 256 && !name.Any(char.IsControl);
 
@@ -22,6 +28,7 @@ public static class WaitTerms
         var advice = name switch
         {
             "event" => value?.GetValueKind() is JsonValueKind.String or JsonValueKind.Number && IsName(text) ? null : $"use {NameRule}",
+            Approval => value?.GetValueKind() is JsonValueKind.True or JsonValueKind.False ? null : "write true or false",
             "time" => MomentText.Read(text) is null
                 ? "write date, time and offset, such as 2027-01-01T08:00:00+01:00 or 2027-01-01 07:00Z"
                 : null,
@@ -29,6 +36,10 @@ public static class WaitTerms
         };
         return advice is null ? null : $"'{name}' cannot be '{DocumentPath.Shorten(text)}': {advice}.";
     }
+
+    /// <summary>Whether a wait is marked as an approval. It is null where the name of its event has to tell.</summary>
+    internal static bool? ApprovalMarkOf(JsonObject arguments) =>
+        arguments[Approval] is { } mark ? mark.GetValueKind() == JsonValueKind.True : null;
 
     /// <summary>When a wait with sound arguments ends at the latest; 0 for never.</summary>
     internal static long DeadlineMs(JsonObject arguments, long nowMs)

@@ -21,16 +21,20 @@ internal static class WaitReader
             return [];
         }
 
-        var fields = ObjectFields.Of(context, place, "wait_for", Fields)!;
+        var fields = ObjectFields.Of(context, place, "wait_for", [.. Fields, WaitTerms.Approval])!;
         Check(context, fields);
-        return new JsonObject(Fields.Where(fields.Has).Select(name => KeyValuePair.Create(name, Read(context, fields, name, waits))));
+        var terms = new JsonObject(Fields.Where(fields.Has).Select(name => KeyValuePair.Create(name, Read(context, fields, name, waits))));
+        if (fields.Boolean(WaitTerms.Approval) is not { } isApproval) return terms;
+        context.Need(WaitTerms.ApprovalLevel);
+        terms[WaitTerms.Approval] = isApproval;
+        return terms;
     }
 
     private static void Check(ReadingContext context, ObjectFields fields)
     {
         var kind = fields.OneOf(Kinds);
         if (kind is null) context.Invalid(fields.Place, $"'wait_for' does not say for what: {Forms}.");
-        else if (kind != "event") fields.Refuse(["timeout"], "goes with 'event': remove it.");
+        else if (kind != "event") fields.Refuse(["timeout", WaitTerms.Approval], "goes with 'event': remove it.");
         else if (context.Scope.HasFlag(Scope.Error) && !fields.Has("timeout"))
             context.Invalid(fields.Place, "A cancel does not end the tasks of 'finally' and 'on_failure': give this wait a 'timeout'.");
     }

@@ -19,6 +19,9 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// <summary>True where a cancel would start undos.</summary>
     public bool HasUndos { get; init; }
 
+    /// <summary>The input of the run, for whoever approves or rejects it. It is empty in all other dialogs.</summary>
+    public string InputJson { get; init; } = "";
+
     /// <summary>Of the whole page, where it differs from that of the screen.</summary>
     public int? Status { get; init; }
 
@@ -31,4 +34,10 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
 }
 
 /// <summary>A target, its name and state, and what of it is touched or why that has failed.</summary>
-internal sealed record DialogLine(Target Target, string Name, Look? Look, string Detail);
+internal sealed record DialogLine(Target Target, string Name, Look? Look, string Detail)
+{
+    /// <summary>The input of a run in one line.</summary>
+    public string Arguments { get; init; } = "";
+
+    public string Key { get; init; } = "";
+}

@@ -96,6 +96,9 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
     /// <summary>Those for whole runs, in the order of their buttons.</summary>
     public static IReadOnlyList<PageAction> ForRuns { get; } = [Retry, Approve, Reject, Signal, Pause, Resume, Cancel, RollBack, Delete];
 
+    /// <summary>Those of them that also have a button in each row of a list to which they apply.</summary>
+    public static IReadOnlyList<PageAction> ForRows { get; } = [Retry, Approve];
+
     public Func<WorkflowSummary, bool> AppliesTo { get; private init; } = static _ => false;
 
     /// <summary>True where the part of a target is an event.</summary>

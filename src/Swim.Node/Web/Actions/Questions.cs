@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Swim.Node.Web.Screens;
 using Swim.V1;
-using AwaitedEvent = Swim.Core.Contract.AwaitedEvent;
 
 namespace Swim.Node.Web.Actions;
 
@@ -52,7 +51,7 @@ internal static class Questions
     private static async Task<Dialog> ForRunAsync(Visit visit, PageAction action, RunScreen screen, string on)
     {
         var (run, target) = (screen.Summary, new Target(screen.Run.WorkflowId, action.IsForTask ? on : ""));
-        if (action.IsForEvent) return new Dialog(action, [.. EventsOf(run, on)]) { Notes = run.ParentId.Length > 0 ? [OfChild] : [] };
+        if (action.IsForEvent) return await ForEventAsync(visit, action, run, on).ConfigureAwait(false);
         if (action != PageAction.Retry)
         {
             var fits = action.IsForTask || action.AppliesTo(run);
@@ -67,6 +66,17 @@ internal static class Questions
         {
             Effect = on.Length > 0 ? "The task runs again, even if it has succeeded, and keeps its idempotency key." : action.Effect,
             Notes = tried.Warnings,
+        };
+    }
+
+    private static async Task<Dialog> ForEventAsync(Visit visit, PageAction action, WorkflowSummary run, string on)
+    {
+        var request = new GetInputRequest { Namespace = visit.Namespace, WorkflowId = run.WorkflowId };
+        var input = await Answer.OfAsync(visit.Visitor.Workflows.GetInputAsync(request)).ConfigureAwait(false);
+        return new Dialog(action, [.. EventsOf(run, on)])
+        {
+            Notes = run.ParentId.Length > 0 ? [OfChild] : [],
+            InputJson = input.Value?.InputJson ?? "",
         };
     }
 
@@ -108,7 +118,7 @@ internal static class Questions
     // The one that is named, or else all approvals.
     private static IEnumerable<DialogLine> EventsOf(WorkflowSummary run, string name) =>
         from wait in run.Details?.Waits ?? []
-        where name.Length > 0 ? wait.Event == name : AwaitedEvent.IsApproval(wait.Event)
+        where name.Length > 0 ? wait.Event == name : wait.NeedsApproval()
         group wait.Task by wait.Event into tasks
         select LineOf(run, new Target(run.WorkflowId, tasks.Key), $"'{tasks.Key}' for {string.Join(", ", tasks)}{UnnamedIn(run.Details!)}");
 
@@ -116,5 +126,9 @@ internal static class Questions
         ? $". Further tasks that wait: {Texts.Number(more)}. Those for this event get it too, and those for others do not."
         : "";
 
-    private static DialogLine LineOf(WorkflowSummary run, Target target, string detail) => new(target, run.Name, Look.Of(run), detail);
+    private static DialogLine LineOf(WorkflowSummary run, Target target, string detail) => new(target, run.Name, Look.Of(run), detail)
+    {
+        Arguments = run.Details?.InputSummary ?? "",
+        Key = run.Key,
+    };
 }

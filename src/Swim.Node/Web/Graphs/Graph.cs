@@ -14,26 +14,35 @@ internal sealed record GraphBox(string Title, string Detail, Look Look, string? 
     public bool IsChosen { get; init; }
 }
 
-/// <summary>Boxes and arrows with their places, in pixels. Steps go from left to right.</summary>
+/// <summary>Boxes and arrows with their places, in pixels. Steps go from left to right, or downward where that is too wide.</summary>
 internal sealed class Graph
 {
     public const int BoxWidth = 184, BoxHeight = 54;
     private const int StepGap = 40, Gap = 16, Margin = 8, PassageHeight = 2, TipLength = 7;
 
+    // A graph of this width can still be read when it is scaled down to the page.
+    private const int FittingWidthMax = 1_560;
+
     public Graph(IReadOnlyList<TaskGroup> groups, IReadOnlyList<GraphBox> boxes)
     {
         var lanes = new Lanes(groups);
-        var tops = lanes.Offsets(HeightOf, Gap);
-        var places = tops.Select((top, at) =>
-            new Rectangle(Margin + (lanes.StepOf[at] * (BoxWidth + StepGap)), Margin + top, BoxWidth, HeightOf(at))).ToList();
-        Boxes = [.. boxes.Select((box, at) => (box, places[at].Location))];
+        var across = PlacesOf(lanes, groups.Count, BoxWidth, BoxHeight);
+        var down = PlacesOf(lanes, groups.Count, BoxHeight, BoxWidth);
+        IsDownward = SizeOf(across).Width > Math.Max(FittingWidthMax, SizeOf(down).Height);
+        var places = IsDownward ? down : across;
+        Boxes = [.. boxes.Select((box, at) => (box, IsDownward ? new Point(places[at].Y, places[at].X) : places[at].Location))];
         Arrows = [.. lanes.Links.Order().Select(link => PathOf(places[link.From], places[link.To], link.To < groups.Count))];
-        Size = new Size(places.Max(static place => place.Right) + Margin, places.Max(static place => place.Bottom) + Margin);
-
-        int HeightOf(int place) => place < groups.Count ? BoxHeight : PassageHeight;
+        var size = SizeOf(places);
+        Size = IsDownward ? new Size(size.Height, size.Width) : size;
     }
 
     public Size Size { get; }
+
+    /// <summary>True where the steps go downward. The two axes of <see cref="Arrows"/> must then be exchanged.</summary>
+    public bool IsDownward { get; }
+
+    /// <summary>False where it has to be scrolled.</summary>
+    public bool Fits => Size.Width <= FittingWidthMax;
 
     public IReadOnlyList<(GraphBox Box, Point At)> Boxes { get; }
 
@@ -50,6 +59,21 @@ internal sealed class Graph
             : group.Tasks.All(task => task.Tool == first.Tool) ? $"{count} × {first.Tool}"
             : $"{count} tasks";
     }
+
+    // The steps follow each other on the first axis.
+    private static List<Rectangle> PlacesOf(Lanes lanes, int boxes, int length, int breadth)
+    {
+        return
+        [
+            .. lanes.Offsets(BreadthOf, Gap).Select((offset, at) =>
+                new Rectangle(Margin + (lanes.StepOf[at] * (length + StepGap)), Margin + offset, length, BreadthOf(at))),
+        ];
+
+        int BreadthOf(int place) => place < boxes ? breadth : PassageHeight;
+    }
+
+    private static Size SizeOf(List<Rectangle> places) =>
+        new(places.Max(static place => place.Right) + Margin, places.Max(static place => place.Bottom) + Margin);
 
     // It bends only between steps. At a box it ends with a tip, and through a passage it goes straight on.
     private static string PathOf(Rectangle from, Rectangle to, bool endsAtBox)

@@ -20,6 +20,7 @@ public sealed record Look(string Word, string Tone, string Icon)
     internal static Look Of(WorkflowSummary run) => run.Details?.Concerns.Where(static one => one != RunConcern.Failed).ToList() switch
     {
         [var concern, ..] when !run.Paused => Of(concern),
+        _ when run is { State: WorkflowState.Running, Paused: false, Activity: not WorkflowActivity.Unspecified } => Of(run.Activity),
         _ when run is { State: WorkflowState.Running, Paused: false, Details.WaitCount: > 0 } => Waiting,
         _ => run.Paused ? Paused : Of(run.State),
     };
@@ -32,6 +33,15 @@ public sealed record Look(string Word, string Tone, string Icon)
         WorkflowState.Cancelled => Cancelled,
         WorkflowState.Cancelling => new("Cancelling", "warn", "stop"),
         WorkflowState.RollingBack => new("Rolling back", "warn", "undo"),
+        _ => Running,
+    };
+
+    internal static Look Of(WorkflowActivity activity) => activity switch
+    {
+        WorkflowActivity.Scheduled => new("Scheduled", "calm", "calendar"),
+        WorkflowActivity.Queued => new("Queued", "busy", "queue"),
+        WorkflowActivity.Retrying => new("Retrying", "warn", "again"),
+        WorkflowActivity.Waiting => Waiting,
         _ => Running,
     };
 

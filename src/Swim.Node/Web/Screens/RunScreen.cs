@@ -1,3 +1,5 @@
+using Swim.Core.Workflows;
+using Swim.Node.Drawing;
 using Swim.Node.Web.Graphs;
 using Swim.V1;
 
@@ -6,8 +8,10 @@ namespace Swim.Node.Web.Screens;
 /// <summary>One run. Of its parts it has those that the chosen tab shows.</summary>
 /// <param name="Run">With all its tasks.</param>
 /// <param name="Summary">Its line in lists, which decides the buttons.</param>
+/// <param name="Steps">The tasks that somebody has written.</param>
 /// <param name="Sentence">Why it has failed, or what it waits for.</param>
-internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, string Sentence) : Screen(Run.Name, "")
+internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnlyList<V1.Task> Steps, string Sentence)
+    : Screen(Run.Name, "")
 {
     private const int HistoryPageSize = 200;
 
@@ -21,12 +25,16 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, string S
 
     public Answer<GetInputResponse>? Input { get; private init; }
 
+    public bool IsJob => Steps is [{ Id: Jobs.TaskId }];
+
     public static async Task<RunScreen> ReadAsync(Visit visit)
     {
         var (api, space, address) = (visit.Visitor.Workflows, visit.Namespace, visit.Address);
         var run = await api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = address["run"] }).ConfigureAwait(false);
         var summary = SummaryOf(run, await visit.SummaryAsync(run.WorkflowId).ConfigureAwait(false));
-        var screen = new RunScreen(run, summary, await new RunSentence(visit, run, summary).MakeAsync().ConfigureAwait(false));
+        var steps = WrittenSteps.Of(run.Tasks);
+        var sentence = await new RunSentence(visit, run, summary, steps).MakeAsync().ConfigureAwait(false);
+        var screen = new RunScreen(run, summary, steps, sentence);
         if (address["tab"] == "input")
         {
             var input = api.GetInputAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
@@ -46,6 +54,9 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, string S
         Name = run.Name,
         State = run.State,
         Paused = run.Paused,
+        Activity = run.Activity,
+        DueUnixMs = run.DueUnixMs,
+        Key = run.Key,
         ParentId = run.ParentId,
         Rollback = run.Rollback,
         Details = listed?.State == run.State ? listed.Details : null,
@@ -54,12 +65,13 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, string S
     // Without a choice it shows the task that one would look for first.
     private string? ChosenTask(Visit visit) => visit.Address["task"] is [_, ..] asked
         ? asked
-        : Summary.Details?.Failure?.Task ?? (Run.Tasks is [var only] ? only.Id : null);
+        : Summary.Details?.Failure?.Task ?? (Steps is [var only] ? only.Id : null);
 
     private async Task<RunScreen> WithTasksAsync(Visit visit)
     {
-        var groups = TaskGroups.Of(Run.Tasks);
-        var shown = groups.FirstOrDefault(group => group.Id == visit.Address["group"])?.Tasks ?? Run.Tasks;
+        var tasks = visit.Address["tasks"] == "all" ? Run.Tasks : Steps;
+        var groups = TaskGroups.Of(tasks);
+        var shown = groups.FirstOrDefault(group => group.Id == visit.Address["group"])?.Tasks ?? tasks;
         return this with
         {
             Graph = await RunGraph.DrawAsync(visit, groups).ConfigureAwait(false),

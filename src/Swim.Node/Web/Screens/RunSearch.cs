@@ -11,19 +11,28 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private const int IdDigitsMin = 8, IdDigits = 32;
 
     /// <summary>The fields of an address that narrow the list.</summary>
-    public static readonly string[] Fields = ["q", "state", "needs", "label", "error", "tool", "code", "since", "until"];
+    public static readonly string[] Fields = ["q", "state", "needs", "key", "label", "error", "tool", "code", "since", "until"];
+
+    /// <summary>In the order in which a job meets them. The field <c>state</c> takes their names too.</summary>
+    public static readonly WorkflowActivity[] Activities =
+    [
+        WorkflowActivity.Scheduled, WorkflowActivity.Queued, WorkflowActivity.Running, WorkflowActivity.Retrying, WorkflowActivity.Waiting,
+    ];
 
     public static IReadOnlyList<(string Name, string Label, WorkflowState[] States)> States { get; } =
     [
         ("", "Any state", []),
         ("open", "Not ended", [WorkflowState.Running, WorkflowState.Cancelling, WorkflowState.RollingBack]),
         ("paused", "Paused", []),
+        .. Activities.Select(static activity => (NameOf(activity), $"{activity}", Array.Empty<WorkflowState>())),
         ("succeeded", "Succeeded", [WorkflowState.Succeeded]),
         ("failed", "Failed", [WorkflowState.Failed, WorkflowState.Partial]),
         ("cancelled", "Cancelled", [WorkflowState.Cancelled]),
     ];
 
     public static string NameOf(RunConcern concern) => $"{concern}".ToLowerInvariant();
+
+    public static string NameOf(WorkflowActivity activity) => $"{activity}".ToLowerInvariant();
 
     public static async Task<RunSearch> OfAsync(Visit visit)
     {
@@ -40,7 +49,8 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         try
         {
             var page = await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
-            return page.Workflows.All(IsMatch) ? page : throw ApiErrors.Invalid("This filter needs a node of version 0.4 or later.");
+            if (!page.Workflows.All(IsMatch)) throw ApiErrors.Invalid("This filter needs a node of a later version.");
+            return page.Workflows.Count > 0 ? page : await ByKeyAsync(asked).ConfigureAwait(false) ?? page;
         }
         catch (RpcException failure) when (asked.NamePart.Length > 0 && ApiErrors.CodeOf(failure) == "MEMBER_TOO_OLD")
         {
@@ -59,6 +69,8 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
             Details = true,
             States = { state.States ?? throw Unknown("state", address["state"], States.Skip(1).Select(static one => one.Name)) },
             Paused = state.Name == "paused",
+            Activities = { Activities.Where(activity => NameOf(activity) == state.Name) },
+            Key = address["key"],
             Concern = ConcernOf(address["needs"]),
             Labels = { address["label"] is [_, ..] label ? [label] : Array.Empty<string>() },
             Error = address["error"],
@@ -92,7 +104,18 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
         return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;
     }
 
+    // A key that is used again and again names only its open job, so those that have ended are found by a list.
+    private async Task<ListWorkflowsResponse?> ByKeyAsync(ListWorkflowsRequest byName)
+    {
+        if (byName is not { NamePart.Length: > 0, Key: "" }) return null;
+        var asked = new ListWorkflowsRequest(byName) { NamePart = "", Key = byName.NamePart };
+        var found = await Answer.OfAsync(visit.Visitor.Workflows.ListWorkflowsAsync(asked)).ConfigureAwait(false);
+        return found.Value?.Workflows.All(run => run.Key == asked.Key) == true ? found.Value : null;
+    }
+
     // 'swim ui' may ask an older node, which passes over the conditions that it does not know.
     private bool IsMatch(WorkflowSummary run) => run.Name.Contains(request.NamePart, StringComparison.OrdinalIgnoreCase)
+        && (request.Activities.Count == 0 || request.Activities.Contains(run.Activity))
+        && (request.Key.Length == 0 || request.Key == run.Key)
         && (run.Details is not null || request is { Concern: RunConcern.Unspecified, FailedTool: "", FailedCode: "" });
 }

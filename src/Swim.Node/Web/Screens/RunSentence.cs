@@ -1,10 +1,10 @@
+using Swim.Core.Workflows;
 using Swim.V1;
-using AwaitedEvent = Swim.Core.Contract.AwaitedEvent;
 
 namespace Swim.Node.Web.Screens;
 
 /// <summary>The one sentence on top of a run: why it has failed, or what it waits for.</summary>
-internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary summary)
+internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary summary, IReadOnlyList<V1.Task> steps)
 {
     private const int MessageLengthMax = 200;
     private const int DepthMax = 4;
@@ -37,10 +37,10 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
 
     private string OfFailure()
     {
-        if (summary.Details?.Failure is { } first) return $"{first.Task} has failed with {Because(first.Code, first.Message)}";
+        if (summary.Details?.Failure is { } first) return $"{Texts.TaskName(first.Task)} has failed with {Because(first.Code, first.Message)}";
         var failed = run.Tasks.Where(static task => task is { State: TaskState.Failed or TaskState.Cancelled, Error: not null });
         return failed.MinBy(static task => task.FinishedUnixMs) is { } task
-            ? $"{task.Id} has failed with {Because(task.Error.Code, task.Error.Message)}"
+            ? $"{Texts.TaskName(task.Id)} has failed with {Because(task.Error.Code, task.Error.Message)}"
             : $"Failed after {Took}.";
     }
 
@@ -48,18 +48,23 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     {
         if (run is { State: WorkflowState.RollingBack, Rollback: { } rollback })
             return $"Rolls back: {Texts.Count(rollback.Undone, "effect")} undone, {Texts.Number(rollback.Owed)} to go.";
-        var running = run.Tasks.Where(static task => task.State is TaskState.Running or TaskState.Claimed)
+        if (steps is [{ Id: Jobs.TaskId, State: TaskState.Running or TaskState.Claimed } job])
+            return $"Attempt {job.Attempt} runs on {visit.NameOf(job.Executor)}.";
+        var running = steps.Where(static task => task.State is TaskState.Running or TaskState.Claimed)
             .Select(static task => task.Id).ToList();
-        var ended = run.Tasks.Count(static task => task.State >= TaskState.Succeeded);
-        var progress = $"{Texts.Number(ended)} of {Texts.Count(run.Tasks.Count, "task")} ended.";
+        var ended = steps.Count(static task => task.State >= TaskState.Succeeded);
+        var progress = $"{Texts.Number(ended)} of {Texts.Count(steps.Count, "task")} ended.";
         return running.Count == 0 ? progress : $"Runs {Texts.Some(running, running.Count, 3)}; {progress}";
     }
 
     // Null where it gets on by itself.
     private async Task<string?> OfWaitAsync()
     {
-        if (summary.Details?.Waits.FirstOrDefault(static wait => AwaitedEvent.IsApproval(wait.Event)) is { } approval)
-            return $"{approval.Task} waits for somebody to approve or reject it.";
+        if (summary.Details?.Waits.FirstOrDefault(static wait => wait.NeedsApproval()) is { } approval)
+            return $"{approval.Task} waits for somebody to approve or reject it{await DeadlineOfAsync(approval).ConfigureAwait(false)}.";
+        if (run.Activity == WorkflowActivity.Scheduled) return $"Scheduled for {When(run.DueUnixMs)}.";
+        if (run.Activity == WorkflowActivity.Retrying && summary.Details is { Retry: { } failure, RetryAttempt: var attempt })
+            return $"{Texts.Prefix(failure.Task)}Attempt {attempt} failed ({failure.Code}). The next is due at {When(run.DueUnixMs)}.";
         var (api, id, path) = (visit.Visitor.Workflows, run.WorkflowId, "");
         for (var depth = 0; depth < DepthMax; depth++)
         {
@@ -69,7 +74,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
                 .MinBy(static one => Array.IndexOf(Telling, one.Reason));
             if (first is null || (first.Reason == WaitReason.Slot && run.Tasks.Any(static task => task.State == TaskState.Running)))
                 return null;
-            if (first.Reason != WaitReason.Child) return $"{path}{first.Task}: {TextOf(first)}";
+            if (first.Reason != WaitReason.Child) return Texts.Prefix(path + first.Task) + TextOf(first);
             var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, TaskId = first.Task };
             var parent = await Answer.OfAsync(api.GetWorkflowAsync(request)).ConfigureAwait(false);
             if (parent.Value?.Tasks is not [{ ChildId: [_, ..] child }]) return null;
@@ -79,9 +84,20 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         return null;
     }
 
+    private async Task<string> DeadlineOfAsync(EventWait wait)
+    {
+        var request = new ExplainWorkflowRequest { Namespace = visit.Namespace, WorkflowId = run.WorkflowId, TaskId = wait.Task };
+        var told = await Answer.OfAsync(visit.Visitor.Workflows.ExplainWorkflowAsync(request)).ConfigureAwait(false);
+        return told.Value?.Tasks is [{ UntilUnixMs: > 0 and var untilMs }] ? $". Its time is up at {When(untilMs)}" : "";
+    }
+
     // The node's own text has the time in UTC.
-    private string TextOf(TaskExplanation wait) => wait is { Reason: WaitReason.Event, UntilUnixMs: > 0 }
-        && wait.Text.LastIndexOf(" until ", StringComparison.Ordinal) is > 0 and var at
-        ? $"{wait.Text[..at]} until {visit.Clock.Text(wait.UntilUnixMs)}."
-        : wait.Text;
+    private string TextOf(TaskExplanation wait)
+    {
+        if (wait is not { Reason: WaitReason.Event, UntilUnixMs: > 0 }) return wait.Text;
+        var awaited = wait.Event.Length > 0 ? $" for the event '{wait.Event}'" : "";
+        return $"It waits{awaited} until {visit.Clock.Text(wait.UntilUnixMs)}.";
+    }
+
+    private string When(long unixMs) => $"{visit.Clock.Text(unixMs)}, {visit.Clock.Relative(unixMs)}";
 }

@@ -1,11 +1,14 @@
 using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Swim.Core.Workflows;
+using Swim.Node.Drawing;
 
 namespace Swim.Node.Web.Screens;
 
 /// <summary>Numbers, lists and JSON for people. Nothing here is markup: the views escape all of it.</summary>
-internal static class Texts
+internal static partial class Texts
 {
     /// <summary>Of one value on a page.</summary>
     private const int LengthMax = 64 * 1024;
@@ -29,6 +32,18 @@ internal static class Texts
 
     public static string FirstLine(string text, int length) => Cut(text.Split('\n', 2)[0].Trim(), length);
 
+    /// <summary>The subject of a sentence about a task. Nobody has chosen the ID that the task of a job has.</summary>
+    public static string TaskName(string path) => path == Jobs.TaskId ? "The job" : path;
+
+    /// <summary>What stands before a remark on a task. A job has only one, so nothing does.</summary>
+    public static string Prefix(string path) => path == Jobs.TaskId ? "" : $"{path}: ";
+
+    /// <summary>The arguments of a wait with "3 days", where the C# client has written milliseconds.</summary>
+    public static string WithWaitInWords(string json) => TimeOfWait().Replace(json, InWords);
+
+    /// <summary>The same for the input of a delayed job.</summary>
+    public static string WithDueInWords(string json) => DelayOfJob().Replace(json, InWords);
+
     public static string Json(string json)
     {
         if (json.Length > LengthMax) return $"{Cut(json, LengthMax)}\n\nThis is the beginning of {Count(json.Length, "character")}.";
@@ -43,4 +58,12 @@ internal static class Texts
             return json;
         }
     }
+
+    private static string InWords(Match time) => DurationWords.Exact(long.Parse(time.Groups["ms"].ValueSpan, CultureInfo.InvariantCulture));
+
+    [GeneratedRegex("""(?<="(?:delay|timeout)":")(?<ms>[0-9]{1,15})ms(?=")""", RegexOptions.CultureInvariant)]
+    private static partial Regex TimeOfWait();
+
+    [GeneratedRegex($$"""(?<="{{Jobs.DueMember}}":")(?<ms>[0-9]{1,15})ms(?=")""", RegexOptions.CultureInvariant)]
+    private static partial Regex DelayOfJob();
 }

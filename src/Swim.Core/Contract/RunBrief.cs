@@ -1,0 +1,53 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract;
+
+/// <summary>What an open workflow is doing. Where its tasks differ, the lowest number counts.</summary>
+internal enum RunActivity : byte
+{
+    /// <summary>It has ended, or its owner is too old to tell.</summary>
+    None = 0,
+
+    /// <summary>An attempt is claimed or runs.</summary>
+    Running = 1,
+
+    /// <summary>A task is due, and needs a slot or a permit.</summary>
+    Queued = 2,
+
+    /// <summary>A task awaits the end of its backoff.</summary>
+    Retrying = 3,
+
+    /// <summary>A task awaits the end of a delay.</summary>
+    Scheduled = 4,
+
+    /// <summary>It awaits an event, or the end of its pause.</summary>
+    Waiting = 5,
+}
+
+/// <summary>What views and lists tell of a workflow from language level 4 on.</summary>
+/// <param name="Activity">What it is doing.</param>
+/// <param name="DueUnixMs">When a scheduled or retrying workflow goes on, or since when a queued one could. Otherwise it is 0.</param>
+/// <param name="Key">Its idempotency key, unless a client has drawn that.</param>
+/// <param name="Input">Its input in one short line.</param>
+internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key, string Input)
+{
+    public const int Level = 4;
+
+    /// <summary>The number of activities, with <see cref="RunActivity.None"/>.</summary>
+    public const int ActivityCount = (int)RunActivity.Waiting + 1;
+
+    public static WireForm<RunBrief> Form { get; } = new(
+        4,
+        static (ref to, brief) =>
+        {
+            to.Write((byte)brief.Activity);
+            to.Write(brief.DueUnixMs);
+            to.Write(brief.Key);
+            to.Write(brief.Input);
+        },
+        static (ref from) => new((RunActivity)from.ReadByte(), from.ReadInt64(), from.ReadText(), from.ReadText()));
+
+    /// <summary>Gives null where there is nothing to tell, so that such a workflow takes no further bytes.</summary>
+    public static RunBrief? Of(RunActivity activity, long dueUnixMs, string key, string input) =>
+        activity == RunActivity.None && key.Length == 0 && input.Length == 0 ? null : new(activity, dueUnixMs, key, input);
+}

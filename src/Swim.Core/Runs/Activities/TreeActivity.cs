@@ -1,0 +1,50 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
+
+namespace Swim.Core.Runs.Activities;
+
+/// <summary>What a workflow is doing together with its children and undos.</summary>
+/// <param name="Due">It is the default for a workflow that has ended.</param>
+/// <param name="Source">The workflow whose own tasks have decided that.</param>
+internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Source)
+{
+    public static TreeActivity Of(WorkflowCells cells, long nowMs)
+    {
+        if (!DerivedRun.Of(cells).IsOpen) return new(default, cells);
+        var (found, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
+        found = found.With(cells, nowMs, isPaused);
+        if (cells.Run!.Effects is not { } book) return found;
+        foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started))
+        {
+            if (found.Due == DueActivity.Running) break;
+            found = found.With(cells.Undo(undo), nowMs, isPaused);
+        }
+
+        return found;
+    }
+
+    /// <summary>The attempt whose backoff it awaits. It is null for any other activity.</summary>
+    public FailedAttempt? Retry
+    {
+        get
+        {
+            if (Due.Activity != RunActivity.Retrying || DerivedRun.Of(Source).Activity?.RetryingTask is not { } task) return null;
+            var status = Source.StatusOf(task)!;
+            var message = CellPayloads.Clip(status.Detail.Failure.Message, RunSummary.MessageBytesMax);
+            var failure = new RunFailure(Source.PathOf(task), Source.Definition!.Tasks[task].Tool, status.Detail.Failure.Code, message);
+            return new FailedAttempt(status.Attempt, failure);
+        }
+    }
+
+    private TreeActivity With(WorkflowCells? cells, long nowMs, bool isPaused)
+    {
+        if (cells is null || DerivedRun.Of(cells).Activity is not { } own) return this;
+        var due = own.At(nowMs, isPaused);
+        var found = due.Outranks(Due) ? new TreeActivity(due, cells) : this;
+        for (var at = 0; at < own.Children.Count && found.Due != DueActivity.Running; at++)
+            found = found.With(cells.Child(own.Children[at]), nowMs, isPaused);
+        return found;
+    }
+}

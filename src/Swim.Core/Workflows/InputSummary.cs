@@ -1,0 +1,59 @@
+using System.Text;
+using System.Text.Json;
+
+namespace Swim.Core.Workflows;
+
+/// <summary>Writes an input as the arguments of a call, such as <c>orderId: 7, locale: "de"</c>. The work does not grow with it.</summary>
+internal static class InputSummary
+{
+    /// <summary>No summary has more characters.</summary>
+    public const int LengthMax = 160;
+
+    // A GUID in quotes fits.
+    private const int ValueLengthMax = 48;
+    private const int ReadBytesMax = 4_096;
+    private const string More = "…";
+
+    /// <summary>The canonical JSON may lack its end. What is no JSON gives an empty text.</summary>
+    public static string Of(ReadOnlySpan<byte> json)
+    {
+        if (json is not [(byte)'{', ..]) return json.SequenceEqual("null"u8) ? "" : Cut(json, LengthMax);
+        try
+        {
+            return Cut(MembersOf(json[..Math.Min(json.Length, ReadBytesMax)]), LengthMax);
+        }
+        catch (JsonException)
+        {
+            return "";
+        }
+    }
+
+    private static string MembersOf(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, isFinalBlock: false, new JsonReaderState(new JsonReaderOptions { MaxDepth = ReadBytesMax }));
+        var text = new StringBuilder();
+        reader.Read();
+        while (text.Length <= LengthMax && reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.EndObject) return text.ToString();
+            var name = Cut(reader.ValueSpan, ValueLengthMax);
+            var start = (int)reader.BytesConsumed;
+            var isWhole = reader.Read() && reader.TrySkip();
+            var value = isWhole ? json[start..(int)reader.BytesConsumed] : json[start..];
+            if (name == Jobs.ValueMember) Add(text, Cut(value, LengthMax));
+            else if (name != Jobs.DueMember) Add(text, $"{name}: {Cut(value, ValueLengthMax)}");
+            if (!isWhole) break;
+        }
+
+        return Add(text, More).ToString();
+    }
+
+    private static StringBuilder Add(StringBuilder text, string member) => text.Append(text.Length > 0 ? ", " : "").Append(member);
+
+    // No character takes more than four bytes, so a text that is cut here is cut again below.
+    private static string Cut(ReadOnlySpan<byte> text, int length) =>
+        Cut(Encoding.UTF8.GetString(text[..Math.Min(text.Length, 4 * (length + 1))]), length);
+
+    private static string Cut(string text, int length) =>
+        text.Length <= length ? text : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), More);
+}

@@ -1,0 +1,33 @@
+using Swim.Core.Workflows;
+
+namespace Swim.Node.Drawing;
+
+/// <summary>The tasks of a run as its author wrote them, without the <see cref="AddedTasks"/>.</summary>
+internal static class WrittenSteps
+{
+    /// <summary>A step that waited for an added task waits for the steps before that. An added task that has failed stays.</summary>
+    public static IReadOnlyList<V1.Task> Of(IReadOnlyList<V1.Task> tasks)
+    {
+        var hidden = AddedTasks.Among(tasks, static task => (task.Id, task.Tool)).Select(at => tasks[at])
+            .Where(static task => task.State != V1.TaskState.Failed).Select(static task => task.Id).ToHashSet(StringComparer.Ordinal);
+        if (hidden.Count == 0) return tasks;
+        var (steps, before) = (new List<V1.Task>(), new Dictionary<string, string[]>(StringComparer.Ordinal));
+        // A flow has each task behind those that it waits for, so one pass is enough.
+        foreach (var task in tasks)
+        {
+            string[] awaited = [.. task.DependsOn.SelectMany(id => before.GetValueOrDefault(id) ?? [id]).Distinct()];
+            if (hidden.Contains(task.Id)) before[task.Id] = awaited;
+            else steps.Add(After(task, awaited));
+        }
+
+        return steps;
+    }
+
+    private static V1.Task After(V1.Task task, string[] awaited)
+    {
+        var step = task.Clone();
+        step.DependsOn.Clear();
+        step.DependsOn.Add(awaited);
+        return step;
+    }
+}

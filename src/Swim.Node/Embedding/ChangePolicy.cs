@@ -1,0 +1,36 @@
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Policy;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Swim.Node.Http;
+
+namespace Swim.Node.Embedding;
+
+/// <summary>
+/// The application's policy for changes. It is evaluated here and not by the endpoints' metadata, where <c>AllowAnonymous</c> would
+/// switch it off.
+/// </summary>
+internal sealed class ChangePolicy(string name)
+{
+    /// <exception cref="InvalidOperationException">The application has no policy of that name.</exception>
+    public async Task<bool> AllowsAsync(HttpContext http)
+    {
+        var services = http.RequestServices;
+        var policy = await services.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(name).ConfigureAwait(false)
+            ?? throw new InvalidOperationException($"MapSwim names the policy '{name}' for changes, and there is no such policy.");
+        var (evaluator, user) = (services.GetRequiredService<IPolicyEvaluator>(), http.User);
+        var login = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
+        var verdict = await evaluator.AuthorizeAsync(policy, login, http, http).ConfigureAwait(false);
+        // A policy with schemes of its own replaces the user, even where none of them knows the visitor.
+        if (!verdict.Succeeded) http.User = user;
+        return verdict.Succeeded;
+    }
+
+    /// <summary>Gives a handler that refuses whoever does not pass.</summary>
+    public RequestDelegate Guard(RequestDelegate handle) => async http =>
+    {
+        if (!await AllowsAsync(http).ConfigureAwait(false))
+            throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED", $"You may only read: changes need the policy '{name}'.");
+        await handle(http).ConfigureAwait(false);
+    };
+}
