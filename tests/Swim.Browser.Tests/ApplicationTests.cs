@@ -55,7 +55,7 @@ public sealed class ApplicationTests(Chromium chromium)
 
         await tab.GoAsync($"?run={run.Id}");
         await tab.SeesAsync("#sentence", "Attempt 1 failed (InvalidDataException)");
-        await tab.SeesAsync("#title", "Running");
+        await tab.SeesAsync("#title", "Retrying");
         await tab.Link("Workers").ClickAsync();
         await tab.SeesAsync("#pool-shop", "1 × shop:import");
         await tab.SeesAsync("#pool-shop", "Served");

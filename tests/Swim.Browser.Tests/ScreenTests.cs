@@ -34,12 +34,17 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     [BrowserFact]
     public async Task The_first_screen_counts_what_needs_a_person_and_a_click_filters()
     {
-        await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 811 } });
-        await Expect(tab[".tile"]).ToHaveTextAsync(["2 Failed", "1 Rollback failed", "1 Needs approval", "1 Nobody serves it", "0 Stuck"]);
-        await tab.SeesAsync("#trends", "3 not ended");
+        await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 1000 } });
+        await Expect(tab["#tiles a"]).ToHaveTextAsync(["2 Failed", "1 Rollback failed", "1 Needs approval", "1 Nobody serves it", "0 Stuck"]);
+        await Expect(tab["#activities a"]).ToHaveTextAsync(["1 Scheduled", "1 Queued", "1 Running", "1 Retrying", "1 Waiting"]);
+        await tab.SeesAsync("#trends", "4 under way");
         if (Environment.GetEnvironmentVariable("SWIM_SCREENSHOT") == "1")
             await tab.Page.ScreenshotAsync(new() { Path = Path.Combine(Repository.Root, "docs/guide/web-page.png") });
 
+        await tab.Link("1 Scheduled").ClickAsync();
+        await Expect(tab[".runs strong"]).ToHaveTextAsync(["mail:remind"]);
+        await tab.SeesAsync(".runs .due", "in 7 days");
+        await tab.Link("Clear the filter").ClickAsync();
         await tab.Link("builtin:fail CARRIER_DOWN").ClickAsync();
         await Expect(tab[".runs strong"]).ToHaveTextAsync(["checkout"]);
         await tab.Link("1 Nobody serves it").ClickAsync();
@@ -61,7 +66,8 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
             ("label=order%3D4711", ["checkout"]),
             ("error=has+answered+503", ["checkout"]),
             ("state=FAILED&since=1h", ["checkout", "thumbnails"]),
-            ("state=open&until=2999-01-31+08:00", ["refund", "invoice", "crawl"]),
+            ("state=open&until=2999-01-31+08:00", ["mail:remind", "crm:sync", "refund", "invoice", "crawl"]),
+            ("key=receipt-7", ["send-receipt"]),
             ("until=2020-01-31T08:00%2B01:00", []),
         ];
         await using var tab = await chromium.OpenAsync(room.Address);

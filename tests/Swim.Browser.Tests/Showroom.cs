@@ -42,6 +42,22 @@ public sealed class Showroom : IAsyncLifetime
             concurrency: { key: site, max: 2 }
         """;
 
+    private const string Sync = """
+        name: crm:sync
+        tasks:
+          - id: swim-job
+            tool: builtin:fail
+            arguments: { code: CRM_DOWN, message: The CRM has answered 502, retryable: true }
+            retry: { max_attempts: 5, backoff_ms: 1h, max_backoff_ms: 1h }
+        """;
+
+    private const string Reminder = """
+        name: mail:remind
+        tasks:
+          - { id: delay, wait_for: { delay: 7d } }
+          - { id: swim-job, depends_on: [delay], tool: "builtin:echo", arguments: { value: $INPUT.orderId } }
+        """;
+
     private const string Receipt = "{ name: send-receipt, tasks: [{ id: send, tool: 'builtin:delay', arguments: { ms: 40 } }] }";
 
     private TestCluster? _cluster;
@@ -66,6 +82,9 @@ public sealed class Showroom : IAsyncLifetime
         await RunAsync(new() { Document = Checkout, Labels = { ["order"] = "4711" } });
         Runs["refund"] = (await Client.StartAsync("{ name: refund, tasks: [{ id: manager, wait_for: { event: approval } }] }")).Id;
         await RunAsync(new() { Document = Receipt, Labels = { ["customer"] = "ada" } });
+        await Client.StartAsync(new SubmitWorkflowRequest { Document = Sync, InputJson = """{"customer": "ada"}""" });
+        await Client.StartAsync(
+            new SubmitWorkflowRequest { Document = Reminder, InputJson = """{"orderId": 4711}""", IdempotencyKey = "remind-4711" });
     }
 
     public async Task DisposeAsync()

@@ -35,6 +35,9 @@ public sealed class GetCommandTests : IAsyncLifetime
         Assert.Equal("groß", (string?)JsonNode.Parse((await SwimAsync("get", "--key", "Größe 7", "--input")).Out)!["size"]);
         Assert.Equal("groß", (string?)JsonNode.Parse((await SwimAsync("get", id, "--input", "--task", "a")).Out)!["value"]);
 
+        Assert.Matches("""\(size: "groß"\)\s+key Größe 7""", (await SwimAsync("get", id, "--wide")).Out);
+        Assert.DoesNotContain("Größe 7", (await SwimAsync("get", id)).Out, StringComparison.Ordinal);
+
         await AssertRefusedAsync("KEY_NOT_FOUND", "get", "--key", "größe 7");
         await AssertRefusedAsync("attempt", "get", id, "--input", "--task", "a", "--attempt", "2");
         await AssertRefusedAsync("but not both", "get", id, "--key", "k");

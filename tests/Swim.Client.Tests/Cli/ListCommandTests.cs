@@ -36,6 +36,33 @@ public sealed class ListCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_wide_list_has_activity_due_time_key_and_call_and_the_plain_one_stays_as_it_was()
+    {
+        var job = FakeNode.Summary(FakeNode.WorkflowId);
+        job.Activity = WorkflowActivity.Scheduled;
+        job.DueUnixMs = 1_800_000_000_000;
+        job.Key = "remind-7";
+        job.Details = new() { InputSummary = "orderId: 7", Steps = 4, StepsDone = 2 };
+        _node.Answers.List = _ => new ListWorkflowsResponse { Workflows = { job } };
+        string[] list = ["list", "-s", Server, "--activity", "Scheduled,queued", "--key", "remind-7"];
+
+        Assert.Matches(@"SCHEDULED  2/4, .* 2027-01-15T08:00:00Z  remind-7  hello\(orderId: 7\)", (await CliRun.OfAsync([.. list, "--wide"])).Out);
+        Assert.Matches(@"RUNNING  3/5, .*Z  -     hello\s+$", (await CliRun.OfAsync(list)).Out);
+    }
+
+    [Theory]
+    [InlineData("list --key remind-7", "version 0.5")]
+    [InlineData("bulk cancel --activity scheduled --yes", "version 0.5")]
+    [InlineData("list --activity sheduled", "SCHEDULED")]
+    [InlineData("list --state queued", "use --activity queued")]
+    public async Task A_filter_that_is_wrong_or_that_an_older_node_has_passed_over_is_refused(string line, string says)
+    {
+        var run = await CliRun.OfAsync([.. line.Split(' '), "-s", Server]);
+        Assert.Equal((true, ""), (run.ExitCode != 0, run.Out));
+        Assert.Contains(says, run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Every_filter_is_sent()
     {
         ListWorkflowsRequest? asked = null;

@@ -165,6 +165,15 @@ internal static class PeerSamples
         var late = new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 10, 20)) { IsLate = true };
         var withGap = new DotContext();
         withGap.AddRange(5, 3, 9);
+        var brief = new RunBrief(RunActivity.Retrying, 1_700_000_000_000, "order-7", "orderId: 7");
+        var details = new RunDetails(Concerns.Approval, null, [new("a", "sign-off") { NeedsApproval = true }], 1, false)
+        {
+            Added = new(5, 2),
+            Retry = new(2, Failure),
+        };
+        var row = new WorkflowSummary(new(new(77), Workflow), "name", WorkflowState.Running, 9, 2, 0, 0) { Details = details, Brief = brief };
+        var waits = new TaskExplanation("a", TaskState.Running, WaitReason.Event, "why", 5, 6) { Event = "go" };
+        var part = new OverviewPart(7, 99, [new(1, 2, 3) { Scheduled = 2 }], [1, 2], [], [], []) { Activities = [0, 1, 2] };
         return
         [
             new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
@@ -178,6 +187,12 @@ internal static class PeerSamples
             late,
             late with { IsFromWorker = true },
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },
+            new Forward(1, new ListCommand("default", ListPlace.Start, 10, 6, "", "", SomeBuckets()) { Activities = 6, Key = "order-7" }),
+            new ForwardAnswer(1, new Listed([row], false, SomeBuckets())),
+            new ForwardAnswer(1, new Shown(View() with { Brief = brief })),
+            new ForwardAnswer(1, new Shown(View() with { Brief = brief }) { IsChanges = true }),
+            new ForwardAnswer(1, new Explained(Workflow, WorkflowState.Running, new NodeId(7), new NodeId(8), [waits], 0)),
+            new ForwardAnswer(1, new Overview([part], false, SomeBuckets())),
         ];
     }
 

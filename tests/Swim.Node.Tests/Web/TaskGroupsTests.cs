@@ -1,4 +1,6 @@
+using Swim.Node.Drawing;
 using Swim.Node.Web.Graphs;
+using Swim.Node.Web.Screens;
 using Xunit;
 
 namespace Swim.Node.Tests.Web;
@@ -26,6 +28,31 @@ public sealed class TaskGroupsTests
         var groups = TaskGroups.Of([Of("t0"), .. Enumerable.Range(1, 9_999).Select(static at => Of($"t{at}", $"t{at - 1}"))]);
         Assert.Equal((8, 10_000), (groups.Count, groups.Sum(static group => group.Tasks.Count)));
         Assert.Equal(groups.SkipLast(1).Select(static group => group.Id), groups.SelectMany(static group => group.After));
+    }
+
+    [Fact]
+    public void The_steps_of_a_flow_keep_their_order_without_the_tasks_between_them()
+    {
+        V1.Task[] tasks =
+        [
+            Of("charge-1"), Echo("then-1", "charge-1"), Of("check-1", "then-1"), Echo("value-1", "check-1"), Echo("else-1", "charge-1"),
+            Echo("value-2", "else-1"), Echo("chosen-1", "value-1", "value-2"), Of("ship-1", "chosen-1"),
+        ];
+        Assert.Equal(
+            ["charge-1 after ", "check-1 after charge-1", "ship-1 after check-1 charge-1"], TaskGroups.Of(WrittenSteps.Of(tasks)).Select(Words));
+
+        tasks[1].State = V1.TaskState.Failed;
+        Assert.Contains(WrittenSteps.Of(tasks), static task => task.Id == "then-1");
+
+        static V1.Task Echo(string id, params string[] after) => new(Of(id, after)) { Tool = "builtin:echo" };
+    }
+
+    [Theory, InlineData(7, false), InlineData(8, true), InlineData(30, true)]
+    public void A_chain_goes_downward_where_it_would_not_fit(int steps, bool isDownward)
+    {
+        var groups = TaskGroups.Of([Of("t0"), .. Enumerable.Range(1, steps - 1).Select(static at => Of($"t{at}", $"t{at - 1}"))]);
+        var graph = new Graph(groups, [.. groups.Select(static group => new GraphBox(group.Id, "", Look.Pending, null))]);
+        Assert.Equal((true, isDownward), (graph.Fits, graph.Boxes[^1].At.Y > graph.Boxes[0].At.Y));
     }
 
     private static V1.Task Of(string id, params string[] after) => new() { Id = id, Tool = "a:b", DependsOn = { after } };

@@ -233,6 +233,7 @@ public sealed class HistoryTests
         {
             yield return Get(cells.Id);
             yield return new FindCommand("default", cells.Submission!.Key);
+            yield return all with { Key = cells.Submission.Key, Limit = 7 };
             yield return new InputCommand("default", cells.Id, "", 0);
             yield return new HistoryCommand("default", cells.Id, default, 100);
             yield return new LogsCommand("default", cells.Id, cells.Definition!.Tasks[0].Id, 0, 0);
