@@ -35,7 +35,8 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     public async Task The_first_screen_counts_what_needs_a_person_and_a_click_filters()
     {
         await using var tab = await chromium.OpenAsync(room.Address, new() { ViewportSize = new() { Width = 1200, Height = 1000 } });
-        await Expect(tab["#tiles a"]).ToHaveTextAsync(["2 Failed", "1 Rollback failed", "1 Needs approval", "1 Nobody serves it", "0 Stuck"]);
+        await Expect(tab["#tiles a"])
+            .ToHaveTextAsync(["2 Failed", "1 Rollback failed", "1 Needs approval", "1 Nobody serves it", "0 Stuck"]);
         await Expect(tab["#activities a"]).ToHaveTextAsync(["1 Scheduled", "1 Queued", "1 Running", "1 Retrying", "1 Waiting"]);
         await tab.SeesAsync("#trends", "4 under way");
         if (Environment.GetEnvironmentVariable("SWIM_SCREENSHOT") == "1")

@@ -18,7 +18,11 @@ internal static class SubmitCommand
             var request = await document.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false);
             var submitted = await SubmitAsync(run, request, limit).ConfigureAwait(false);
             if (parsed.GetValue(wait))
-                return await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, limit).ConfigureAwait(false);
+            {
+                return await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, limit)
+                    .ConfigureAwait(false);
+            }
+
             // Nothing but the id, so that ID=$(swim submit ...) is one.
             try
             {

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Swim.Cli.Commands;
 
-/// <summary>The option <c>--wide</c>. Scripts may read a text by its lines and columns, so they get further ones only if they ask.</summary>
+/// <summary>Scripts may read a text by its lines and columns, so they get further ones only with <c>--wide</c>.</summary>
 internal sealed class WideOption
 {
     public Option<bool> Option { get; } =

@@ -95,6 +95,8 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
 
         WorkflowView Whole() => view ??= isFollowed ? WorkflowViews.OfFollowed(cells, run, level) : WorkflowViews.Of(cells, run, level);
 
+        Reply ReplyTo(GetCommand get) => WorkflowViews.PartOf(cells, run, level, get) ?? _looks.Show(Whole(), get);
+
         bool HasNews(GetCommand get) => get.Known != 0 && get.Known != (fingerprint ??= _looks.FingerprintOf(Whole()));
 
         bool TryAnswer(Wait wait)
@@ -102,7 +104,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
             if (!hasEnded && !IsLate(wait) && !HasNews(wait.Get)) return false;
             // A schedule asks for no tasks. It only needs to know that the run has ended.
             if (wait.Get.Page != (0, 0) && MayLackCause(cells, run)) wait.Asker.Answer(call, WorkflowFinder.Incomplete);
-            else wait.Asker.Answer(call, Briefed(cells, WorkflowViews.PartOf(cells, run, level, wait.Get) ?? _looks.Show(Whole(), wait.Get)));
+            else wait.Asker.Answer(call, Briefed(cells, ReplyTo(wait.Get)));
             return true;
         }
     }

@@ -189,7 +189,8 @@ public sealed partial class WorkflowCells
         blob.ChunkCount == 0 ? blob.Inline : blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
 
     /// <summary>As <see cref="Submission"/>, but a workflow that rests does not keep it.</summary>
-    internal DefinitionValue? PeekSubmission() => _definition ?? (Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null);
+    internal DefinitionValue? PeekSubmission() =>
+        _definition ?? (Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null);
 
     // Enough to tell the level by.
     internal ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;

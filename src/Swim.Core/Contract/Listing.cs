@@ -65,7 +65,7 @@ public sealed record ListCommand(
     /// <summary>Null for no such conditions.</summary>
     public RunFocus? Focus { get; init; }
 
-    /// <summary>Only open workflows with one of these: bit n stands for the <see cref="RunActivity"/> of number n. Zero admits all.</summary>
+    /// <summary>Only open workflows with one of these: bit n stands for <see cref="RunActivity"/> n. Zero admits all.</summary>
     internal byte Activities { get; init; }
 
     /// <summary>Only workflows with this idempotency key. An empty text admits all.</summary>

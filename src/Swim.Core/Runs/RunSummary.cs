@@ -30,7 +30,7 @@ internal sealed record RunSummary(
         Failure = run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? FailureOf(cells, run) : null,
         HasUndos = run.Effects is not null,
         Added = AddedOf(run),
-        DelayEndMs = Jobs.IsDelayed(run.Definition) && run[Jobs.Wait].IsTerminal() ? cells.StatusOf(Jobs.Wait)?.Timestamp.PhysicalMs ?? 0 : 0,
+        DelayEndMs = DelayEndOf(cells, run),
     };
 
     public RunFacts? Facts { get; private init; }
@@ -53,6 +53,9 @@ internal sealed record RunSummary(
             ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
             : null;
     }
+
+    private static long DelayEndOf(WorkflowCells cells, RunState run) =>
+        Jobs.IsDelayed(run.Definition) && run[Jobs.Wait].IsTerminal() ? cells.StatusOf(Jobs.Wait)?.Timestamp.PhysicalMs ?? 0 : 0;
 
     private static AddedCount AddedOf(RunState run)
     {

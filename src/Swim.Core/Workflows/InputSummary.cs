@@ -54,6 +54,7 @@ internal static class InputSummary
     private static string Cut(ReadOnlySpan<byte> text, int length) =>
         Cut(Encoding.UTF8.GetString(text[..Math.Min(text.Length, 4 * (length + 1))]), length);
 
-    private static string Cut(string text, int length) =>
-        text.Length <= length ? text : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), More);
+    private static string Cut(string text, int length) => text.Length <= length
+        ? text
+        : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), More);
 }

@@ -12,16 +12,22 @@ internal static class WrittenSteps
             .Where(static task => task.State != V1.TaskState.Failed).Select(static task => task.Id).ToHashSet(StringComparer.Ordinal);
         if (hidden.Count == 0) return tasks;
         var (steps, before) = (new List<V1.Task>(), new Dictionary<string, string[]>(StringComparer.Ordinal));
+        var byId = tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal);
         // A flow has each task behind those that it waits for, so one pass is enough.
         foreach (var task in tasks)
         {
-            string[] awaited = [.. task.DependsOn.SelectMany(id => before.GetValueOrDefault(id) ?? [id]).Distinct()];
+            string[] awaited = [.. NearestOf(task, byId).SelectMany(id => before.GetValueOrDefault(id) ?? [id]).Distinct()];
             if (hidden.Contains(task.Id)) before[task.Id] = awaited;
             else steps.Add(After(task, awaited));
         }
 
         return steps;
     }
+
+    // A value that is carried past a step adds a dependency, whose arrow would look like a way around that step.
+    private static IEnumerable<string> NearestOf(V1.Task task, Dictionary<string, V1.Task> byId) => task.DependsOn.Count < 2
+        ? task.DependsOn
+        : task.DependsOn.Except(task.DependsOn.SelectMany(id => byId.GetValueOrDefault(id)?.DependsOn ?? []));
 
     private static V1.Task After(V1.Task task, string[] awaited)
     {

@@ -30,7 +30,7 @@ internal sealed class ChangePolicy(string name)
     public RequestDelegate Guard(RequestDelegate handle) => async http =>
     {
         if (!await AllowsAsync(http).ConfigureAwait(false))
-            throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED", $"You may only read: changes need the policy '{name}'.");
+            throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED", $"Changes need the policy '{name}'.");
         await handle(http).ConfigureAwait(false);
     };
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -46,6 +47,7 @@ public static class SwimNodeRegistration
     /// <c>RequireAuthorization</c> or <c>AllowAnonymous</c>, or there is a fallback policy.
     /// </summary>
     /// <exception cref="InvalidOperationException">The application is no node.</exception>
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "The longer overload has no optional parameter, so no call is ambiguous.")]
     public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim") =>
         Map(endpoints, prefix, null);
 

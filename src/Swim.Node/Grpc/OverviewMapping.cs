@@ -26,7 +26,7 @@ internal static class OverviewMapping
     {
         Concerns = { All.Where(concern => details.Concerns.HasFlag(BitOf(concern))) },
         Failure = ToProto(details.Failure),
-        Waits = { details.Waits.Select(static wait => new EventWait { Task = wait.Task, Event = wait.Name, Approval = wait.NeedsApproval }) },
+        Waits = { details.Waits.Select(ToProto) },
         WaitCount = details.WaitCount,
         HasUndos = details.HasUndos,
         InputSummary = summary.Brief?.Input ?? "",
@@ -53,6 +53,8 @@ internal static class OverviewMapping
     }
 
     private static Concerns BitOf(RunConcern concern) => (Concerns)((1 << (int)concern) >> 1);
+
+    private static EventWait ToProto(AwaitedEvent wait) => new() { Task = wait.Task, Event = wait.Name, Approval = wait.NeedsApproval };
 
     private static FirstFailure? ToProto(RunFailure? failure) =>
         failure is null ? null : new() { Task = failure.Task, Tool = failure.Tool, Code = failure.Code, Message = failure.Message };

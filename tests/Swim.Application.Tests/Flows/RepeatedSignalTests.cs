@@ -9,7 +9,8 @@ public sealed class RepeatedSignalTests
     [Fact]
     public async Task A_wait_before_a_step_that_may_return_it_again_is_warned_of_unless_each_round_has_its_own_event()
     {
-        await using var cluster = new SwimTestCluster(static swim => swim.AddTask("points:add", static (Total total) => TaskResult.Of(total)));
+        await using var cluster =
+            new SwimTestCluster(static swim => swim.AddTask("points:add", static (Total total) => TaskResult.Of(total)));
         var waits = Same.WaitFor(Bought, null, (total, _) => total);
 
         var warning = Assert.Single(await WarningsOfAsync(waits.Delay(TimeSpan.FromDays(1)).Bind(Add)));

@@ -11,7 +11,7 @@ namespace Swim.Application.Tests.Jobs;
 
 /// <summary>What the API and the web page of an application say of its jobs and flows.</summary>
 [Trait("Speed", "Slow")]
-public sealed partial class JobPageTests : IAsyncLifetime
+public sealed partial class JobPageTests : IAsyncLifetime, IDisposable
 {
     private static readonly SwimEvent<Verdict> SignOff = new("sign-off") { IsApproval = true };
     private static readonly JobOptions NextWeek = new() { Delay = TimeSpan.FromDays(7), Key = "remind-7" };
@@ -42,10 +42,11 @@ public sealed partial class JobPageTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        _http.Dispose();
         await _app.StopAsync();
         await _app.DisposeAsync();
     }
+
+    public void Dispose() => _http?.Dispose();
 
     [Fact]
     public async Task Jobs_are_counted_and_listed_by_activity_with_call_key_and_due_time()
@@ -56,8 +57,9 @@ public sealed partial class JobPageTests : IAsyncLifetime
 
         Assert.Contains("1 Scheduled 0 Queued 0 Running 1 Retrying 0 Waiting", await TextAsync(""));
         Assert.Contains("1 under way", await TextAsync(""));
-        Assert.Matches("""Scheduled mail:send ?\(locale: "<de>", orderId: 7\) \w{8} key remind-7 in 7 days""", await TextAsync("?state=scheduled"));
-        Assert.Matches(@"Retrying mail:bounce \w{8} Attempt 1 failed with IOException", await TextAsync("?state=retrying"));
+        Assert.Matches(
+            """Scheduled mail:send ?\(locale: "<de>", orderId: 7\) \w{8} key remind-7 in 7 days""", await TextAsync("?state=scheduled"));
+        Assert.Matches(@"Retrying mail:bounce \w{8} Attempt 1 failed: IOException", await TextAsync("?state=retrying"));
         Assert.DoesNotContain("mail:bounce", await TextAsync("?key=remind-7"));
         Assert.DoesNotContain("<de>", await _http.GetStringAsync($"/swim?run={later.Id}"));
         Assert.Matches(@"Scheduled for [\d :-]+, in 7 days\.", await TextAsync($"?run={later.Id}"));
@@ -121,10 +123,11 @@ public sealed partial class JobPageTests : IAsyncLifetime
     public void Whoever_gets_the_summary_of_an_input_may_read_all_of_it(string method) =>
         Assert.True(ApiMethods.RoleOf(method) >= ApiMethods.RoleOf("GetInput"));
 
-    [GeneratedRegex(@"(?:<[^>]*>|\s)+")]
+    [GeneratedRegex(@"(?:<[^>]*>|&#x[AD];|\s)+")]
     private static partial Regex Markup();
 
-    private async Task<string> TextAsync(string query) => WebUtility.HtmlDecode(Markup().Replace(await _http.GetStringAsync($"/swim{query}"), " "));
+    private async Task<string> TextAsync(string query) =>
+        WebUtility.HtmlDecode(Markup().Replace(await _http.GetStringAsync($"/swim{query}"), " "));
 
     private sealed record Sale(int Id, bool IsLarge);
 

@@ -46,7 +46,9 @@ public sealed class ListCommandTests : IAsyncLifetime
         _node.Answers.List = _ => new ListWorkflowsResponse { Workflows = { job } };
         string[] list = ["list", "-s", Server, "--activity", "Scheduled,queued", "--key", "remind-7"];
 
-        Assert.Matches(@"SCHEDULED  2/4, .* 2027-01-15T08:00:00Z  remind-7  hello\(orderId: 7\)", (await CliRun.OfAsync([.. list, "--wide"])).Out);
+        var wide = await CliRun.OfAsync([.. list, "--wide"]);
+
+        Assert.Matches(@"SCHEDULED  2/4, .* 2027-01-15T08:00:00Z  remind-7  hello\(orderId: 7\)", wide.Out);
         Assert.Matches(@"RUNNING  3/5, .*Z  -     hello\s+$", (await CliRun.OfAsync(list)).Out);
     }
 

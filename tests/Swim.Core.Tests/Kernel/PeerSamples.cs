@@ -171,7 +171,7 @@ internal static class PeerSamples
             Added = new(5, 2),
             Retry = new(2, Failure),
         };
-        var row = new WorkflowSummary(new(new(77), Workflow), "name", WorkflowState.Running, 9, 2, 0, 0) { Details = details, Brief = brief };
+        var row = new WorkflowSummary(new(new(77), Workflow), "name", WorkflowState.Running, 9, 2, 0, 0);
         var waits = new TaskExplanation("a", TaskState.Running, WaitReason.Event, "why", 5, 6) { Event = "go" };
         var part = new OverviewPart(7, 99, [new(1, 2, 3) { Scheduled = 2 }], [1, 2], [], [], []) { Activities = [0, 1, 2] };
         return
@@ -188,7 +188,7 @@ internal static class PeerSamples
             late with { IsFromWorker = true },
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },
             new Forward(1, new ListCommand("default", ListPlace.Start, 10, 6, "", "", SomeBuckets()) { Activities = 6, Key = "order-7" }),
-            new ForwardAnswer(1, new Listed([row], false, SomeBuckets())),
+            new ForwardAnswer(1, new Listed([row with { Details = details, Brief = brief }], false, SomeBuckets())),
             new ForwardAnswer(1, new Shown(View() with { Brief = brief })),
             new ForwardAnswer(1, new Shown(View() with { Brief = brief }) { IsChanges = true }),
             new ForwardAnswer(1, new Explained(Workflow, WorkflowState.Running, new NodeId(7), new NodeId(8), [waits], 0)),

@@ -82,7 +82,9 @@ public sealed class ActivityTests
         var cluster = new FlowCluster().Submit("{tasks:[{id:a, echo($INPUT.n)}]}", "{n:7}");
         cluster.Nodes.Ask(1, KernelCluster.Submission(Loose.Json("{tasks:[{id:a, echo(1)}]}"), "k2"));
 
-        Assert.Equal(new RunBrief(RunActivity.None, 0, "k", "n: 7"), Assert.Single(List(cluster.Pass(2_000), All with { Key = "k" })).Brief);
+        var row = Assert.Single(List(cluster.Pass(2_000), All with { Key = "k" }));
+
+        Assert.Equal(new RunBrief(RunActivity.None, 0, "k", "n: 7"), row.Brief);
         Assert.Empty(List(cluster, All with { Key = "K" }));
     }
 

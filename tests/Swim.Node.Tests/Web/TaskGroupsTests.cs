@@ -35,11 +35,13 @@ public sealed class TaskGroupsTests
     {
         V1.Task[] tasks =
         [
-            Of("charge-1"), Echo("then-1", "charge-1"), Of("check-1", "then-1"), Echo("value-1", "check-1"), Echo("else-1", "charge-1"),
-            Echo("value-2", "else-1"), Echo("chosen-1", "value-1", "value-2"), Of("ship-1", "chosen-1"),
+            Of("charge-1"), Echo("then-1", "charge-1"), Of("ask-1", "then-1"), Of("check-1", "then-1", "ask-1"),
+            Echo("value-1", "check-1"), Echo("else-1", "charge-1"), Echo("value-2", "else-1"), Echo("chosen-1", "value-1", "value-2"),
+            Of("ship-1", "chosen-1"),
         ];
         Assert.Equal(
-            ["charge-1 after ", "check-1 after charge-1", "ship-1 after check-1 charge-1"], TaskGroups.Of(WrittenSteps.Of(tasks)).Select(Words));
+            ["charge-1 after ", "ask-1 after charge-1", "check-1 after ask-1", "ship-1 after check-1 charge-1"],
+            TaskGroups.Of(WrittenSteps.Of(tasks)).Select(Words));
 
         tasks[1].State = V1.TaskState.Failed;
         Assert.Contains(WrittenSteps.Of(tasks), static task => task.Id == "then-1");

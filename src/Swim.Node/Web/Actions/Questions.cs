@@ -118,7 +118,7 @@ internal static class Questions
     // The one that is named, or else all approvals.
     private static IEnumerable<DialogLine> EventsOf(WorkflowSummary run, string name) =>
         from wait in run.Details?.Waits ?? []
-        where name.Length > 0 ? wait.Event == name : wait.NeedsApproval()
+        where name.Length > 0 ? wait.Event == name : Approvals.Has(wait)
         group wait.Task by wait.Event into tasks
         select LineOf(run, new Target(run.WorkflowId, tasks.Key), $"'{tasks.Key}' for {string.Join(", ", tasks)}{UnnamedIn(run.Details!)}");
 

@@ -7,5 +7,5 @@ namespace Swim.Node.Web.Screens;
 internal static class Approvals
 {
     /// <summary>A node before version 0.5 does not say, and then the name of the event tells.</summary>
-    public static bool NeedsApproval(this EventWait wait) => wait.HasApproval ? wait.Approval : AwaitedEvent.IsApproval(wait.Event);
+    public static bool Has(EventWait wait) => wait.HasApproval ? wait.Approval : AwaitedEvent.IsApproval(wait.Event);
 }

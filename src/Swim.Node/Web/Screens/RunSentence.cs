@@ -18,10 +18,16 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
 
     private string Took => visit.Clock.Took(run.CreatedUnixMs, run.FinishedUnixMs);
 
+    // The week for which a job was delayed is not what it took.
+    private string SuccessTook => steps is [{ Id: Jobs.TaskId, StartedUnixMs: > 0 } job]
+        ? visit.Clock.Took(job.StartedUnixMs, job.FinishedUnixMs)
+        : Took;
+
     public async Task<string> MakeAsync() => run switch
     {
         { Rollback.Failed: > 0 } => OfFailedUndo(),
-        { State: WorkflowState.Succeeded } => $"Succeeded in {Took}.{(run.OutputError.Length > 0 ? $" No output: {run.OutputError}" : "")}",
+        { State: WorkflowState.Succeeded } =>
+            $"Succeeded in {SuccessTook}.{(run.OutputError.Length > 0 ? $" No output: {run.OutputError}" : "")}",
         { State: WorkflowState.Failed or WorkflowState.Partial } => OfFailure(),
         { State: WorkflowState.Cancelled } => $"Cancelled{(run.CancelledBy.Length > 0 ? $" by {run.CancelledBy}" : "")} after {Took}.",
         { State: WorkflowState.Cancelling } => "Being cancelled: its running tasks are stopped, and clean-up tasks run.",
@@ -37,7 +43,8 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
 
     private string OfFailure()
     {
-        if (summary.Details?.Failure is { } first) return $"{Texts.TaskName(first.Task)} has failed with {Because(first.Code, first.Message)}";
+        if (summary.Details?.Failure is { } first)
+            return $"{Texts.TaskName(first.Task)} has failed with {Because(first.Code, first.Message)}";
         var failed = run.Tasks.Where(static task => task is { State: TaskState.Failed or TaskState.Cancelled, Error: not null });
         return failed.MinBy(static task => task.FinishedUnixMs) is { } task
             ? $"{Texts.TaskName(task.Id)} has failed with {Because(task.Error.Code, task.Error.Message)}"
@@ -60,7 +67,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     // Null where it gets on by itself.
     private async Task<string?> OfWaitAsync()
     {
-        if (summary.Details?.Waits.FirstOrDefault(static wait => wait.NeedsApproval()) is { } approval)
+        if (summary.Details?.Waits.FirstOrDefault(Approvals.Has) is { } approval)
             return $"{approval.Task} waits for somebody to approve or reject it{await DeadlineOfAsync(approval).ConfigureAwait(false)}.";
         if (run.Activity == WorkflowActivity.Scheduled) return $"Scheduled for {When(run.DueUnixMs)}.";
         if (run.Activity == WorkflowActivity.Retrying && summary.Details is { Retry: { } failure, RetryAttempt: var attempt })
