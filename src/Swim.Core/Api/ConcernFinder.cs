@@ -6,6 +6,7 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -36,10 +37,12 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
         if (run.Outcome.IsTerminal()) return concerns;
         Add(cells);
         if (run.Facts?.Rollback is not null) AddUndos(cells);
+        if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
+        var isHeld = cells.IsPaused || cells.Predecessor is not null;
         foreach (var work in _tree)
         {
             if (work.AwaitsApproval) concerns |= Concerns.Approval;
-            if (!cells.IsPaused) concerns |= OfReady(work);
+            if (!isHeld) concerns |= OfReady(work);
         }
 
         // The more exact reason is enough.

@@ -113,10 +113,10 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
             return Refuse("TOO_MANY_TASKS", $"{tasks.Count} tasks of this workflow wait, and at most {Operated.NamedMax} can be moved.");
         if ((WhyNotStart(command) ?? writes.Memory.WhyNotAdd(cells, OperateCommand.ReasonBytesMax)) is { } refusal) return refusal;
         var dueMs = Math.Clamp(command.AtUnixMs, call.Now.WallMs, call.Now.WallMs + (long)WorkflowLimits.WaitMax.TotalMilliseconds);
-        foreach (var task in tasks) mover.Move(cells, task, dueMs);
+        foreach (var (holder, task) in tasks) mover.Move(holder, task, dueMs);
         var reason = $"to {MomentText.Of(dueMs)}{(command.Reason.Length > 0 ? $": {command.Reason}" : "")}";
         Note(command with { Reason = reason }, HistoryKind.Rescheduled, tasks.Count);
-        return new Operated(default, tasks.ConvertAll(task => cells.PathOf(task.Index)), tasks.Count);
+        return new Operated(default, tasks.ConvertAll(static one => one.Cells.PathOf(one.Task.Index)), tasks.Count);
     }
 
     private Reply Delete()

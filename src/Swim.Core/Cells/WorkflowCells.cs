@@ -242,6 +242,9 @@ public sealed partial class WorkflowCells
     public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
         EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
+    /// <summary>Counts the attempts of a task that have ended with a snooze within a generation.</summary>
+    internal int SnoozesOf(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
+
     /// <summary>True if the attempt that the status names has ended with a snooze.</summary>
     internal bool IsSnoozed(int task, TaskStatus status) =>
         Find(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, status.Detail.Executor)) is { } end

@@ -17,10 +17,10 @@ internal enum RunActivity : byte
     /// <summary>A task awaits the end of its backoff.</summary>
     Retrying = 3,
 
-    /// <summary>A task awaits the end of a delay.</summary>
+    /// <summary>A task awaits the end of a delay or a snooze.</summary>
     Scheduled = 4,
 
-    /// <summary>It awaits an event, or the end of its pause.</summary>
+    /// <summary>It awaits an event, its parent, an earlier workflow with its key, or the end of its pause.</summary>
     Waiting = 5,
 }
 

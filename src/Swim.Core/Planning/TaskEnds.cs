@@ -82,7 +82,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
 
     // An older planner would count the snooze as a failure, so it is one for all while such a node is a member.
     private bool MaySnooze(WorkflowCells cells, AttemptId attempt) => call.Placement.Lowest?.Meta.Level >= JobTerms.Level
-        && cells.EndsOf(attempt.Task, attempt.Generation).Count(static ended => ended.End.IsSnooze) < WorkflowLimits.SnoozesMax;
+        && cells.SnoozesOf(attempt.Task, attempt.Generation) < WorkflowLimits.SnoozesMax;
 
     private static TimeSpan? RetryWaitOf(WorkflowCells cells, TaskDefinition task, AttemptEnded report)
     {

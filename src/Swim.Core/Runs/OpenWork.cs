@@ -61,7 +61,8 @@ internal sealed class OpenWork
         var (state, status) = (run[task.Index], cells.StatusOf(task.Index));
         _movedMs = Math.Max(_movedMs, status?.Timestamp.PhysicalMs ?? 0);
         if (state.IsTerminal()) return;
-        KeepsFailing |= status?.Attempt - (state == TaskState.RetryWait ? 0 : 1) >= AttemptsOfStuck;
+        KeepsFailing |= status?.Attempt - (state == TaskState.RetryWait ? 0 : 1) is { } ended and >= AttemptsOfStuck
+            && ended - cells.SnoozesOf(task.Index, status!.Generation) >= AttemptsOfStuck;
         if (state == TaskState.Running && cells.FollowedBy(task.Index, status) is { } followed) Follow(cells, task, status!, followed);
         if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReadyByOwnCells(task)) return;
         _hasUnscheduled = _hasUnscheduled || OwnActivity.OfTask(cells, run, task).Activity != RunActivity.Scheduled;

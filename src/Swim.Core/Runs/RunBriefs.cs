@@ -13,8 +13,11 @@ internal static class RunBriefs
         // A child has no key, and its input is made by its parent.
         if (cells.Lineage is not null) return RunBrief.Of(due.Activity, due.DueMs, "", "");
         var submission = cells.PeekSubmission()!;
-        var key = DrawnKeys.Has(submission.Key) ? "" : submission.Key;
         var input = withInput && cells.HeadOf(submission.Input) is { } head ? InputSummary.Of(head.Span) : "";
-        return RunBrief.Of(due.Activity, due.DueMs, key, input);
+        return RunBrief.Of(due.Activity, due.DueMs, ShownKeyOf(submission), input);
     }
+
+    /// <summary>Returns the key that a user has chosen, or an empty text. No client draws a reusable key.</summary>
+    public static string ShownKeyOf(DefinitionValue submission) =>
+        submission.Terms?.IsReusable != true && DrawnKeys.Has(submission.Key) ? "" : submission.Key;
 }

@@ -27,7 +27,8 @@ internal static class ListMapping
         if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
         RequestText.Check("key", request.Key);
-        var buckets = request.Key.Length > 0 ? BucketAt(WorkflowId.PlaceOf(@namespace, request.Key)) : BucketsOf(idPrefix);
+        // A key does not narrow the buckets, since a continuation lies in that of its parent.
+        var buckets = BucketsOf(idPrefix);
         return new ListCommand(
             @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, buckets)
         {
@@ -40,12 +41,11 @@ internal static class ListMapping
     }
 
     // For a whole ID, only its owner is asked.
-    private static BucketSet BucketsOf(string idPrefix) => WorkflowId.TryParse(idPrefix, out var id) ? BucketAt(id.Place) : BucketSet.All();
-
-    private static BucketSet BucketAt(ulong place)
+    private static BucketSet BucketsOf(string idPrefix)
     {
+        if (!WorkflowId.TryParse(idPrefix, out var id)) return BucketSet.All();
         var one = new BucketSet();
-        one.Add(Buckets.BucketOf(place));
+        one.Add(Buckets.BucketOf(id.Place));
         return one;
     }
 

@@ -62,8 +62,14 @@ internal sealed class ReusableKeyClient(Simulator cluster, Transcript transcript
         {
             if (triesLeft < 0 || reply is Refused { Code: not KeyCalls.OutOfOrder }) return;
             triesLeft = -1;
-            if (reply is Refused { Call: { } redrawn }) Send(redrawn, policy, delay, isNew: false);
-            else (call.Answer, call.AnsweredAt) = ((reply as Submitted)?.Id, cluster.Elapsed);
+            if (reply is Refused { Call: { } redrawn })
+            {
+                _caller.After(TimeSpan.Zero, () => Send(redrawn, policy, delay, isNew: false));
+                return;
+            }
+
+            call.Answer = (reply as Submitted)?.Id;
+            call.AnsweredAt = cluster.Elapsed;
         }
     }
 

@@ -75,6 +75,22 @@ public sealed partial class JobPageTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Run_now_is_offered_for_a_scheduled_job_and_starts_it()
+    {
+        var job = await Client.EnqueueAsync<Mailer>(m => m.Send(7), NextWeek);
+        using var runNow = new FormUrlEncodedContent([new("action", "run-now"), new("target", job.Id)]);
+        _http.DefaultRequestHeaders.Add("Role", "admin");
+
+        Assert.Contains("do=run-now", await _http.GetStringAsync("/swim?state=scheduled"));
+        Assert.Equal(HttpStatusCode.SeeOther, (await _http.PostAsync("/swim", runNow)).StatusCode);
+        await Cluster.SettleAsync();
+
+        Assert.Equal(WorkflowState.Succeeded, (await job.StatusAsync()).State);
+        Assert.DoesNotContain("do=run-now", await _http.GetStringAsync($"/swim?run={job.Id}"));
+        Assert.Contains("Rescheduled", await TextAsync($"?run={job.Id}&tab=history"));
+    }
+
+    [Fact]
     public async Task A_flow_shows_its_written_steps_and_whoever_approves_sees_its_input()
     {
         var (same, send) = (Flow.Identity<Sale>(), Flow.Step((Mailer m, Sale sale) => m.Send(sale.Id)));

@@ -18,6 +18,7 @@ public sealed class ContinuationTests
         var last = Continue(cluster, next);
         cluster.Nodes.Restart();
         Assert.Equal($"Waits for the end of workflow {parent}.", cluster.Explain(next));
+        Assert.Equal(RunActivity.Waiting, cluster.View(next).Brief!.Activity);
 
         cluster.Move(parent);
         cluster.Run(1);

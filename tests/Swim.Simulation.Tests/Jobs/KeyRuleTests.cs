@@ -48,6 +48,7 @@ public sealed class KeyRuleTests
         var second = cluster.Enqueue(KeyPolicy.SkipUntilStarted).Id;
         Assert.Equal(second, cluster.Enqueue(KeyPolicy.SkipUntilStarted).Id);
         Assert.Contains($"{first}, which has the same key", cluster.Explain(second), StringComparison.Ordinal);
+        Assert.Equal(RunActivity.Waiting, cluster.View(second).Brief!.Activity);
 
         cluster.Run(6);
 

@@ -14,9 +14,17 @@ namespace Swim.Core.Planning.Control;
 /// </summary>
 internal sealed class Rescheduler(ReplicaCall call, RunWriter writes)
 {
-    /// <summary>Returns the tasks that wait for a delay or for a retry that is not due yet. A wait for an event is none of them.</summary>
-    public List<TaskDefinition> MovableOf(WorkflowCells cells) =>
-        [.. cells.Definition!.Tasks.Where(task => !cells.Run!.Stops(task) && DueMsOf(cells, task) > call.Now.WallMs)];
+    /// <summary>
+    /// Returns the tasks of a workflow and its children that wait for a delay, or for a retry that is not due yet. A wait for an event is
+    /// none of them.
+    /// </summary>
+    public List<(WorkflowCells Cells, TaskDefinition Task)> MovableOf(WorkflowCells top) =>
+    [
+        .. from cells in top.Tree()
+           from task in cells.Definition!.Tasks
+           where DueMsOf(cells, task) > call.Now.WallMs && !cells.Run!.Stops(task)
+           select (cells, task),
+    ];
 
     public void Move(WorkflowCells cells, TaskDefinition task, long dueMs)
     {

@@ -60,7 +60,7 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
             ["attempts"] = status?.Attempt ?? 0,
             ["code"] = failure.Code,
             ["id"] = cells.Id.ToString(),
-            ["key"] = cells.Submission!.Key,
+            ["key"] = RunBriefs.ShownKeyOf(cells.Submission!),
             ["message"] = failure.Message,
             ["name"] = run.Definition.Name,
         };

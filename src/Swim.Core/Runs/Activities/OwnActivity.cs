@@ -49,8 +49,9 @@ internal sealed class OwnActivity
                 _ => DueActivity.Waiting,
             },
             _ when !run.IsReadyByOwnCells(task) => DueActivity.Waiting,
-            // Between two rounds of 'until', no attempt has failed.
-            TaskState.RetryWait when status!.Attempt == 0 => new(RunActivity.Scheduled, status.Detail.RetryAtUnixMs),
+            // Between two rounds of 'until', and after a snooze, no attempt has failed.
+            TaskState.RetryWait when status!.Attempt == 0 || cells.IsSnoozed(task.Index, status) =>
+                new(RunActivity.Scheduled, status.Detail.RetryAtUnixMs),
             TaskState.RetryWait => new(RunActivity.Retrying, status.Detail.RetryAtUnixMs),
             _ => new(RunActivity.Queued, status?.Timestamp.PhysicalMs ?? cells.ReadySinceMs(task)),
         };

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Grpc.Core;
+using Swim.Node.Calls;
 using Swim.Node.Grpc;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -18,6 +20,11 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         "Tasks that did not succeed run again, and keep their idempotency keys. Where an undo has failed, only the undos start again.",
         static (visit, target, form) => visit.Visitor.Workflows.RetryWorkflowAsync(RetryOf(visit, target, form)).ResponseAsync)
     { AppliesTo = static run => run.State > WorkflowState.Succeeded && !IsRolledBack(run), IsForTask = true, TakesReason = true };
+
+    public static readonly PageAction RunNow = new(
+        "run-now", "Run now", nameof(WorkflowsService.RescheduleWorkflow),
+        "Its delay or backoff ends now. It keeps its ID, and its count of failures.", RunNowAsync)
+    { AppliesTo = AwaitsTime, TakesReason = true };
 
     public static readonly PageAction Approve = new(
         "approve", "Approve", nameof(WorkflowsService.SignalWorkflow),
@@ -94,10 +101,11 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
     { IsDrastic = true };
 
     /// <summary>Those for whole runs, in the order of their buttons.</summary>
-    public static IReadOnlyList<PageAction> ForRuns { get; } = [Retry, Approve, Reject, Signal, Pause, Resume, Cancel, RollBack, Delete];
+    public static IReadOnlyList<PageAction> ForRuns { get; } =
+        [Retry, RunNow, Approve, Reject, Signal, Pause, Resume, Cancel, RollBack, Delete];
 
     /// <summary>Those of them that also have a button in each row of a list to which they apply.</summary>
-    public static IReadOnlyList<PageAction> ForRows { get; } = [Retry, Approve];
+    public static IReadOnlyList<PageAction> ForRows { get; } = [Retry, RunNow, Approve];
 
     public Func<WorkflowSummary, bool> AppliesTo { get; private init; } = static _ => false;
 
@@ -133,6 +141,9 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     private static bool AwaitsApproval(WorkflowSummary run) => run.Details?.Concerns.Contains(RunConcern.Approval) == true;
 
+    private static bool AwaitsTime(WorkflowSummary run) =>
+        run is { State: WorkflowState.Running, Paused: false, Activity: WorkflowActivity.Scheduled or WorkflowActivity.Retrying };
+
     private static bool HasEffectsLeft(WorkflowSummary run) =>
         run.Details?.HasUndos == true
         && (run.Rollback is null || run.State is WorkflowState.Running or WorkflowState.Partial or WorkflowState.Succeeded);
@@ -163,6 +174,19 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
             PayloadJson = payload,
             EventId = form.RequestId,
         }).ResponseAsync;
+
+    private static async Task RunNowAsync(Visit visit, Target target, PostedForm form)
+    {
+        var request = new RescheduleWorkflowRequest
+        {
+            Namespace = visit.Namespace,
+            WorkflowId = target.Id,
+            Reason = form["reason"],
+            RequestId = form.RequestId,
+        };
+        if ((await visit.Visitor.Workflows.RescheduleWorkflowAsync(request).ConfigureAwait(false)).Moved) return;
+        throw ApiErrors.Of(StatusCode.FailedPrecondition, "NOT_WAITING", "It no longer waits for a delay or a retry.");
+    }
 
     private static Task CancelAsync(Visit visit, Target target, PostedForm form)
     {

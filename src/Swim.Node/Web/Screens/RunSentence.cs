@@ -29,6 +29,8 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         { State: WorkflowState.Succeeded } =>
             $"Succeeded in {SuccessTook}.{(run.OutputError.Length > 0 ? $" No output: {run.OutputError}" : "")}",
         { State: WorkflowState.Failed or WorkflowState.Partial } => OfFailure(),
+        { State: WorkflowState.Cancelled, SupersededBy: [_, ..] successor, ParentId: "" } =>
+            $"Superseded after {Took} by {Visit.Short(successor)}, which has the same key.",
         { State: WorkflowState.Cancelled } => $"Cancelled{(run.CancelledBy.Length > 0 ? $" by {run.CancelledBy}" : "")} after {Took}.",
         { State: WorkflowState.Cancelling } => "Being cancelled: its running tasks are stopped, and clean-up tasks run.",
         { Paused: true } => "Paused: no further task starts until it is resumed.",
