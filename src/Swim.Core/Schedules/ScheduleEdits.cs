@@ -2,6 +2,7 @@ using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
+using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows;
 
