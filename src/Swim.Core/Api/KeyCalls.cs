@@ -53,13 +53,13 @@ internal sealed class KeyCalls(
 
     /// <summary>
     /// Returns the terms to store. A plain key is never refused for its call. So it loses that where a member would drop it, and where a
-    /// wrong clock would let it be cancelled unjustly.
+    /// wrong clock would let it be cancelled unjustly. A new call needs none, because its timestamp tells its order.
     /// </summary>
     public JobTerms? TermsToStore(SubmitCommand submit)
     {
         if (submit.Terms is not { IsReusable: false } terms || terms.Call == default) return submit.Terms;
         var latestUs = Math.Max(terms.Call.UnixUs, MarkOf(submit.Id.Place)?.Call.UnixUs ?? 0);
-        if (latestUs <= NowUs + ImplausibleUs && NeededLevel.WhyNot(call, JobTerms.Level) is null) return terms;
+        if (!submit.IsNewCall && latestUs <= NowUs + ImplausibleUs && NeededLevel.WhyNot(call, JobTerms.Level) is null) return terms;
         return terms.NeedsLevel ? terms with { Call = default } : null;
     }
 
@@ -69,8 +69,8 @@ internal sealed class KeyCalls(
         var mark = MarkOf(cancel.Place);
         if ((WhyNotServe(cancel) ?? WhyNotInOrder(cancel.Call, cancel.IsNewCall, jobs, mark)) is { } refusal) return refusal;
         // A cancel that ends work also frees memory, so only one that finds nothing can be too much.
-        if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotGrow(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
-        if (mark is null || mark.Call < cancel.Call || mark.Namespace != cancel.Namespace) WriteMark(cancel);
+        if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotTake(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
+        if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
         var cancelled = keeper.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
         var done = new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
         // Whoever has the mark derives the cancels from it, so the answer waits for the mark alone.

@@ -39,7 +39,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
 
     private Reply Retry(RetryCommand command)
     {
-        if (_root is { HasReusableKey: true, IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
+        if (_root is { IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
             return Refuse("KEY_TAKEN", $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
         var choice = new RetryChoice(cells, command);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
@@ -67,7 +67,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     private Refused? WhyNotStart(OperateCommand command) => WhyNotAllowed(
         command.By,
         _root.Tree().Select(static one => one.Definition!.Template ?? one.Definition)
-            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition))));
+            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition)))
+            .Concat(_root.HasFailureHandler ? [_root.Submission!.Terms!.FailureHandler] : []));
 
     private Reply Noted(OperateCommand command, HistoryKind kind, Reply reply)
     {

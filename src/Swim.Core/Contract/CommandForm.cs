@@ -6,6 +6,9 @@ namespace Swim.Core.Contract;
 /// <summary>Makes the bytes of a command: <c>[type, namespace, place, content, fields…]</c>.</summary>
 internal static class CommandForm
 {
+    // This is far more than a name may have, and small enough for any cell that stores it.
+    private const int NamespaceBytesMax = 1_024;
+
     public delegate T Reading<out T>(ref MessagePackReader reader, string @namespace, WorkflowId id);
 
     /// <summary>Namespace and ID are those of its subject, unless <paramref name="head"/> gives others.</summary>
@@ -19,5 +22,5 @@ internal static class CommandForm
             to.WriteIdFields(id);
             write(ref to, command);
         },
-        (ref from) => read(ref from, from.ReadText(), from.ReadIdFields()));
+        (ref from) => read(ref from, from.ReadText(NamespaceBytesMax), from.ReadIdFields()));
 }

@@ -30,7 +30,7 @@ internal sealed record JobTerms
     public const int HeaderBytesMax = 4 << 10;
 
     /// <summary>The limit for <see cref="Headers"/>, in which JSON may have escaped every character.</summary>
-    public const int HeaderJsonBytesMax = 8 * HeaderBytesMax;
+    public const int HeaderJsonBytesMax = (6 * HeaderBytesMax) + 512;
 
     private const int Fields = 6;
     private const int ToolBytesMax = 1_024;
@@ -91,8 +91,10 @@ internal sealed record JobTerms
     /// </summary>
     public WorkflowId Place(WorkflowId plain) => this switch
     {
-        { After: { } parent } => plain with { Place = Buckets.Beside(parent.Place, StableHash.Of(parent.Place, parent.Content, plain.Place)) },
-        { IsReusable: true } => plain with { Place = Buckets.Beside(plain.Place, StableHash.Of((ulong)Call.UnixUs, Call.Random, plain.Place)) },
+        { After: { } parent } =>
+            plain with { Place = Buckets.Beside(parent.Place, StableHash.Of(parent.Place, parent.Content, plain.Place)) },
+        { IsReusable: true } =>
+            plain with { Place = Buckets.Beside(plain.Place, StableHash.Of((ulong)Call.UnixUs, Call.Random, plain.Place)) },
         _ => plain,
     };
 }

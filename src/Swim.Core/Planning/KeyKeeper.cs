@@ -33,7 +33,7 @@ internal sealed class KeyKeeper(CellStore store, RunWriter writes, Agenda agenda
     /// <summary>The workflow has ended, so those that wait behind it are looked at.</summary>
     public void OnEnded(WorkflowCells cells)
     {
-        foreach (var other in cells.OthersOfKey())
+        foreach (var other in cells.OthersOfKey().Where(IsActive))
         {
             other.Run!.TouchAll();
             agenda.Soon(other.Id);

@@ -365,6 +365,9 @@ internal sealed class Planner
             var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
             var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _call.Self, Detail = detail };
             if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, stamp, waits);
+            // A job that waits to retry gives way to one that has replaced it meanwhile.
+            Keys.OnChanged(cells.Id);
+            if (cells.HasReusableKey && cells.Run!.Stops(task)) return null;
         }
 
         return After(pause, cells, task, status);

@@ -719,9 +719,6 @@ internal enum Mutant : byte
     /// <summary>The end of a workflow does not wake its continuations.</summary>
     ParentWakesNobody,
 
-    /// <summary>A new planner does not look at a failed workflow whose failure has not been reported.</summary>
-    OwedReportIsForgotten,
-
     /// <summary>A snooze uses up an attempt.</summary>
     SnoozeCountsAsFailure,
 }

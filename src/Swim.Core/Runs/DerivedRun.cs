@@ -94,7 +94,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// </summary>
     public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasVerdicts
         || (State is { } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run)
-            || (FailureReports.IsOwed(cells, run) && !InjectedBugs.Is(Mutant.OwedReportIsForgotten)))));
+            || FailureReports.IsOwed(cells, run))));
 
     /// <summary>A planner has seen it as it is.</summary>
     public void NoteReviewed()

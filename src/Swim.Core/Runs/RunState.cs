@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
@@ -27,6 +28,7 @@ public sealed class RunState
     private SortedSet<int> _touched = [];
     private bool _isAllTouched = true;
     private RunMemory? _memory;
+    private StartWatch? _start;
 
     // Each handler asks for it. Null until one does, and after a change of another task.
     private int? _firstFailed;
@@ -64,6 +66,9 @@ public sealed class RunState
     internal RunMemory Memory => _memory ??= new RunMemory();
 
     internal bool HasMemory => _memory is not null;
+
+    /// <summary>Whether it has started. Only workflows that share their key with another are asked.</summary>
+    internal StartWatch Start => _start ??= new StartWatch(_cells, Definition);
 
     /// <summary>True where the planner has tasks to look at.</summary>
     internal bool IsTouched => _isAllTouched || _touched.Count > 0;
@@ -266,6 +271,7 @@ public sealed class RunState
     // Whoever depends on a task that moved follows, and so on down the graph. Not by recursion: chains are long.
     private void Follow(int changed)
     {
+        _start?.OnChanged(Definition.Tasks[changed]);
         if (_states[changed].IsTerminal()) ReviewConditionsOn(changed);
         Review(changed);
         DeriveAll(changed);

@@ -50,6 +50,8 @@ internal static class SimPool
         if (FailedIdIn(arguments) is not null) return ToolOutcome.Succeeded(null);
         if (dispatch.Attempt.Attempt <= (int?)(arguments["value"] as JsonObject)?[Snoozes])
             return ToolOutcome.Snoozed("Not yet.", TimeSpan.FromSeconds(1));
+        // It has a value only to say how often it snoozes.
+        if (dispatch.Tool == "sim:fail") arguments.Remove("value");
         return BuiltinTools.Run(dispatch.Tool.Replace("sim:", "builtin:", StringComparison.Ordinal), arguments);
     }
 

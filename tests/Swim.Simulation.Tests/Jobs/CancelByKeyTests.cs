@@ -111,6 +111,41 @@ public sealed class CancelByKeyTests
     }
 
     [Fact]
+    public void The_latest_cancel_counts_after_a_merge_although_an_earlier_one_was_stored_after_it()
+    {
+        var cluster = new JobCluster(2);
+        cluster.Cancel();
+        var heal = cluster.Split();
+        var (early, between, latest) = (cluster.Draw(), cluster.Draw(), cluster.Draw());
+        var reminder = cluster.Enqueue(KeyPolicy.Replace, Delayed, between, node: 1).Id;
+        cluster.Cancel(latest, node: 0);
+        cluster.Run(1);
+        cluster.Cancel(early, node: 1);
+
+        heal();
+
+        Assert.Equal(WorkflowState.Cancelled, cluster.StateOf(reminder));
+    }
+
+    [Fact]
+    public void The_latest_skipped_call_counts_after_a_merge_although_an_earlier_one_was_noted_after_it()
+    {
+        var cluster = new JobCluster(2);
+        var holder = cluster.Enqueue(KeyPolicy.SkipWhileOpen, Delayed).Id;
+        cluster.Run(2);
+        var heal = cluster.Split();
+        var (early, cancel, latest) = (cluster.Draw(), cluster.Draw(), cluster.Draw());
+        Assert.True(cluster.Enqueue(KeyPolicy.SkipWhileOpen, Delayed, latest, node: 0).Existing);
+        cluster.Run(1);
+        Assert.True(cluster.Enqueue(KeyPolicy.SkipWhileOpen, Delayed, early, node: 1).Existing);
+        heal();
+
+        cluster.Cancel(cancel);
+
+        Assert.Equal(WorkflowState.Running, cluster.StateOf(holder));
+    }
+
+    [Fact]
     public void A_key_has_one_mark_and_that_expires()
     {
         var cluster = new JobCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(10));

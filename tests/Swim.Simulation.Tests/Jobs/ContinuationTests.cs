@@ -99,6 +99,21 @@ public sealed class ContinuationTests
     }
 
     [Fact]
+    public void Its_timeout_counts_from_the_end_of_its_parent()
+    {
+        const string Hurried = """{"name":"job","timeout":"8s","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":5000}}]}""";
+        var cluster = new JobCluster();
+        var parent = cluster.Submit("parent", Delayed);
+        var next = cluster.Submit("next", Hurried, new JobTerms { After = parent });
+        cluster.Run(20);
+
+        cluster.Move(parent);
+        cluster.Run(7);
+
+        Assert.Equal(WorkflowState.Succeeded, cluster.StateOf(next));
+    }
+
+    [Fact]
     public void A_parent_that_does_not_exist_is_refused_at_the_call()
     {
         var cluster = new JobCluster(3);

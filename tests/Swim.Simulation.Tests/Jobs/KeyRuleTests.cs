@@ -161,6 +161,55 @@ public sealed class KeyRuleTests
     }
 
     [Fact]
+    public void A_workflow_between_two_rounds_has_started_and_is_not_superseded()
+    {
+        const string Polling = """
+            {"name":"job","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":false},"until":"$RESULT.a","every":"10m"}]}
+            """;
+        var cluster = new JobCluster();
+        var polling = cluster.Enqueue(KeyPolicy.SkipUntilStarted, Polling).Id;
+        cluster.Run(2);
+
+        var skipping = cluster.Enqueue(KeyPolicy.SkipUntilStarted);
+        var replacing = cluster.Enqueue(KeyPolicy.Replace);
+        cluster.Run(2);
+
+        Assert.False(skipping.Existing);
+        Assert.Equal((WorkflowState.Running, WorkflowState.Running), (cluster.StateOf(polling), cluster.StateOf(replacing.Id)));
+    }
+
+    [Fact]
+    public void Superseded_workflows_clean_up_at_once_behind_one_that_runs()
+    {
+        const string CleansUp = """
+            {"name":"job","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":60000},"timeout_ms":90000}],
+             "finally":[{"id":"f","tool":"builtin:echo","arguments":{"value":1}}]}
+            """;
+        var cluster = new JobCluster();
+        cluster.Enqueue(KeyPolicy.Replace, CleansUp);
+        cluster.Run(1);
+
+        var waiting = Enumerable.Range(0, 5).Select(_ => cluster.Enqueue(KeyPolicy.Replace, CleansUp).Id).ToList();
+        cluster.Run(3);
+
+        Assert.All(waiting[..^1], id => Assert.Equal(WorkflowState.Cancelled, cluster.StateOf(id)));
+        Assert.Equal(TaskState.Pending, cluster.View(waiting[^1]).Tasks[0].State);
+    }
+
+    [Fact]
+    public void A_plain_job_is_not_retried_while_a_later_job_has_its_key()
+    {
+        var cluster = new JobCluster();
+        var failed = cluster.Submit(Key, SealingCluster.Fails);
+        cluster.Run(2);
+        cluster.Enqueue(KeyPolicy.Replace, Delayed);
+
+        var reply = cluster.Nodes.Ask(new RetryCommand("default", failed) { RequestId = "1" });
+
+        Assert.Equal("KEY_TAKEN", Assert.IsType<Refused>(reply).Code);
+    }
+
+    [Fact]
     public void Of_the_jobs_of_two_sides_the_later_stays_after_the_merge()
     {
         var cluster = new JobCluster(2);

@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
@@ -23,10 +24,19 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     public static int Compare(Cell one, Cell other)
     {
         // A status ranks by its state first: by time alone, a late RUNNING would undo a result.
-        var order = one.Key.Kind == CellKind.Status ? one.Status.CompareTo(other.Status) : CompareTimes(one, other);
+        var order = one.Key.Kind == CellKind.Status ? one.Status.CompareTo(other.Status) : CallOf(one).CompareTo(CallOf(other));
+        if (order == 0 && one.Key.Kind != CellKind.Status) order = CompareTimes(one, other);
         if (order == 0) order = one.Dot.CompareTo(other.Dot);
         return order != 0 ? order : one.Payload.Span.SequenceCompareTo(other.Payload.Span);
     }
+
+    // The latest call stays, although another planner may have stored an earlier one after it.
+    private static CallId CallOf(Cell cell) => cell.Key.Kind switch
+    {
+        CellKind.SkippedCall => CellPayloads.Read(cell, CallId.Read),
+        CellKind.Tombstone when CancelMark.IsIn(cell) => CellPayloads.Tombstone(cell).Mark?.Call ?? default,
+        _ => default,
+    };
 
     private static int CompareTimes(Cell one, Cell other)
     {

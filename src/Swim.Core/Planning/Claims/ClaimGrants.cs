@@ -72,7 +72,7 @@ internal sealed class ClaimGrants(
             return true;
         }
 
-        if (cells.HasReusableKey && task.Tool != ControlTools.Wait && cells.Predecessor is not null)
+        if (cells.HasReusableKey && StartWatch.DoesWork(task) && cells.Predecessor is not null)
         {
             majority.Forget(cells.Id, task.Index);
             Pause(cells, task, PredecessorPause);

@@ -63,7 +63,7 @@ internal sealed class ControlFlow
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEnd(cells).IsMet)
             _writes.WriteStop(cells, StopCause.NotNeeded);
         else if (Rollbacks.IsDoomed(cells, run)) _writes.WriteStop(cells, StopCause.Failed);
-        else if (run.Definition.Timeout is { } timeout && !_store.System.Pause.IsOn) WatchTime(cells, timeout);
+        else if (run.Definition.Timeout is { } timeout && !_store.System.Pause.IsOn && !cells.AwaitsParent) WatchTime(cells, timeout);
         return true;
     }
 
@@ -146,6 +146,7 @@ internal sealed class ControlFlow
     private long AgeMs(WorkflowCells cells)
     {
         var (begun, run) = (cells.Entered?.Timestamp ?? cells.Created, cells.Run!);
+        if (cells.Find(CellKind.Released, default) is { } released && released.Timestamp > begun) begun = released.Timestamp;
         var ageMs = _call.Now.WallMs - begun.PhysicalMs;
         if (_writes.TimeOf(begun) < begun.PhysicalMs && run.Memory.SeenAhead.Stamp != begun.Value)
             run.Memory.SeenAhead = (begun.Value, _call.Now.Ticks);

@@ -73,6 +73,7 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
     // The parent was here at the submission, so its cells are usually on their way from another owner.
     private void FollowUnknown(WorkflowCells cells, WorkflowId parent)
     {
+        Note(cells, parent, ParentState.Unknown);
         var sinceMs = (cells.Find(CellKind.AwaitedParent, default)?.Timestamp ?? cells.Created).PhysicalMs;
         if (store.Find(parent) is null && call.Now.WallMs - sinceMs > call.Settings.Forgetting.Grace.TotalMilliseconds)
         {

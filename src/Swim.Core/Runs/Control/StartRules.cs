@@ -83,7 +83,8 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         var section when !HasEnded(section - 1) && !InjectedBugs.Is(Mutant.FinallyAtOnce) => Ending.Open,
         _ when Effects?.IsBusy == true && !InjectedBugs.Is(Mutant.HandlersBeforeUndos) => Ending.Open,
         Section.OnFailure when Main.Failed == 0 && cells.Phase != WorkflowPhase.RollingBack => Ending.Passed,
-        Section.OnFailure when cells.Cause is not (StopCause.None or StopCause.Timeout or StopCause.Failed) => Ending.Passed,
+        Section.OnFailure when cells.Cause is not (StopCause.None or StopCause.Timeout or StopCause.Failed or StopCause.ParentGone) =>
+            Ending.Passed,
         _ => Ending.Succeeded,
     };
 

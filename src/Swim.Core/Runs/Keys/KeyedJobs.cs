@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Keys;
 
@@ -13,7 +12,8 @@ internal static class KeyedJobs
     public static List<WorkflowCells> OpenOf(Bucket? bucket, string @namespace, ulong keyPlace)
     {
         if (bucket is null) return [];
-        var jobs = bucket.WorkflowsAt(keyPlace).FindAll(static cells => cells is { Lineage: null, Submission.Key.Length: > 0, IsOpen: true });
+        var jobs = bucket.WorkflowsAt(keyPlace)
+            .FindAll(static cells => cells is { Lineage: null, HasReusableKey: false, Submission.Key.Length: > 0, IsOpen: true });
         var plainCount = jobs.Count;
         foreach (var id in bucket.Keys?.Of(keyPlace) ?? [])
         {
@@ -45,13 +45,13 @@ internal static class KeyedJobs
         public HlcTimestamp AskedWithoutCall =>
             cells.Generation > 0 ? cells.Entered!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
-        /// <summary>True once a task other than a wait has been claimed. A retry by hand takes that back.</summary>
-        public bool HasStarted => cells.Definition!.Tasks
-            .Any(task => task.Tool != ControlTools.Wait && cells.StatusOf(task.Index) is { Attempt: > 0 });
+        /// <inheritdoc cref="StartWatch.HasStarted"/>
+        public bool HasStarted => cells.Run?.Start.HasStarted == true;
 
         /// <summary>True between two attempts, while nothing else of it runs. A saga is left out, since its end would start a rollback.</summary>
         public bool AwaitsRetry => cells.Run is { Effects: null } run && run.CountOf(TaskState.RetryWait) > 0
-            && run.CountOf(TaskState.Claimed) + run.CountOf(TaskState.Running) == 0;
+            && run.CountOf(TaskState.Claimed) + run.CountOf(TaskState.Running) == 0
+            && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
 
         /// <summary>The workflow with its key that has to end before it starts, or null.</summary>
         public WorkflowCells? Predecessor => cells.HasReusableKey && !cells.HasStarted && !InjectedBugs.Is(Mutant.JobsOfOneKeyOverlap)
