@@ -64,6 +64,7 @@ public static class CommandLine
         root.Add(ExplainCommand.Create(runner));
         root.Add(LogsCommand.Create(runner));
         root.Add(CancelCommand.Create(runner));
+        root.Add(RescheduleCommand.Create(runner));
         root.Add(SignalCommand.Create(runner));
         root.Add(SignalCommand.CreateApprove(runner));
         root.Add(RetryCommand.Create(runner));

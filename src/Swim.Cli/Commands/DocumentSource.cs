@@ -10,6 +10,8 @@ internal sealed class DocumentSource
 
     private readonly DocumentFile _document;
     private readonly InputOption _input;
+    private readonly OrderOptions _order;
+    private readonly HandlerOptions _handlers;
     private readonly Option<string[]> _labels = LabelOption.Create();
     private readonly Option<string> _key = new("--key") { Description = "Idempotency key: the same key returns the same workflow, on any node.", HelpName = "KEY", DefaultValueFactory = _ => "" };
     private readonly Option<string?> _ack = new("--ack") { Description = "How many disks must store the workflow before the command returns. Default: k.", HelpName = string.Join('|', AckWords) };
@@ -21,7 +23,9 @@ internal sealed class DocumentSource
         _document = new DocumentFile(command);
         _input = new InputOption(command);
         command.Add(_key);
+        _order = new OrderOptions(command);
         command.Add(_labels);
+        _handlers = new HandlerOptions(command);
         _ack.CompletionSources.Add(AckWords);
         command.Add(_ack);
         _consistency.CompletionSources.Add("any", "majority");
@@ -33,8 +37,9 @@ internal sealed class DocumentSource
 
     /// <summary>The request that the command line asks for.</summary>
     /// <exception cref="BadInputException">A file cannot be read, or an option is wrong.</exception>
-    public async Task<SubmitWorkflowRequest> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel)
+    public async Task<SubmitWorkflowRequest> ReadAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
+        var terminal = run.Terminal;
         if (_document.Name(parsed) == "-" && _input.IsStandardInput(parsed)) throw new BadInputException("Standard input cannot be both the document and its input. Use a file for one of them.");
         var request = new SubmitWorkflowRequest
         {
@@ -44,10 +49,13 @@ internal sealed class DocumentSource
             IdempotencyKey = parsed.GetValue(_key),
             Consistency = parsed.GetRequiredValue(_consistency).ToLowerInvariant(),
             Labels = { LabelOption.Read(parsed.GetValue(_labels)) },
+            Headers = { _handlers.Headers(parsed) },
+            FailureHandler = _handlers.FailureHandler(parsed),
             Ack = AckOf(parsed.GetValue(_ack)),
             Document = await _document.ReadAsync(parsed, terminal, cancel).ConfigureAwait(false),
         };
         request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
+        await _order.ApplyAsync(run, parsed, request, cancel).ConfigureAwait(false);
         return request;
     }
 

@@ -57,7 +57,10 @@ internal sealed class GetCommand
         if (parsed.GetValue(_input))
         {
             var request = new V1.GetInputRequest { Namespace = space, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
-            run.Print(await run.AskAsync(run.Client.GetInputAsync(request, limit)).ConfigureAwait(false), WorkflowText.WriteInput);
+            var input = await run.AskAsync(run.Client.GetInputAsync(request, limit)).ConfigureAwait(false);
+            run.Print(input, WorkflowText.WriteInput);
+            // Standard output stays one JSON value.
+            if (!run.IsJson) WorkflowText.WriteHeaders(run.Terminal.Error, input);
         }
         else if (task.Length > 0)
         {

@@ -13,7 +13,7 @@ internal static class RunCommand
         command.Add(plain);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
         {
-            var request = await document.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false);
+            var request = await document.ReadAsync(run, parsed, limit).ConfigureAwait(false);
             var submitted = await SubmitCommand.SubmitAsync(run, request, limit).ConfigureAwait(false);
             // Programs want one answer, the end.
             return run.IsJson

@@ -15,7 +15,7 @@ internal static class SubmitCommand
         command.Add(wait);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(wait), async (run, limit) =>
         {
-            var request = await document.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false);
+            var request = await document.ReadAsync(run, parsed, limit).ConfigureAwait(false);
             var submitted = await SubmitAsync(run, request, limit).ConfigureAwait(false);
             if (parsed.GetValue(wait))
             {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Swim.Cli.Output;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -105,15 +104,12 @@ internal sealed class WorkflowFilter
             : StateOrAdviceOf(given))
         .Concat(parsed.GetValue(_failed) ? [WorkflowState.Failed, WorkflowState.Partial] : []);
 
-    // The year comes first: 03/04 is another day in each country. Without an offset it is UTC, as lists show it.
     private static long TimeOf(ParseResult parsed, Option<string> option, TimeProvider clock)
     {
         if (parsed.GetValue(option) is not { } given) return 0;
         if (DurationText.TryParse(given, out var ago))
             return Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds() - (long)ago.TotalMilliseconds);
-        return given.Take(4).All(char.IsAsciiDigit)
-            && DateTimeOffset.TryParse(given, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? Math.Max(1, time.ToUnixTimeMilliseconds())
-            : throw new BadInputException($"{option.Name} '{given}' is not a time: write 90m, 1d, 2027-01-31 or 2027-01-31T08:00+01:00.");
+        return DateText.UnixMsOf(given)
+            ?? throw new BadInputException($"{option.Name} '{given}' is not a time: write 90m, 1d, 2027-01-31 or 2027-01-31T08:00+01:00.");
     }
 }

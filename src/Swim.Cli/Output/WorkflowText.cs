@@ -56,6 +56,13 @@ public static class WorkflowText
     public static void WriteInput(TextWriter writer, GetInputResponse given) => writer.WriteLine(
         given.ArgumentsJson + given.InputJson is { Length: > 0 } json ? Output(json) : "The workflow has no input.");
 
+    /// <summary>Writes a line for each header.</summary>
+    public static void WriteHeaders(TextWriter writer, GetInputResponse given)
+    {
+        foreach (var (name, value) in given.Headers.OrderBy(static header => header.Key, StringComparer.Ordinal))
+            writer.WriteLine(Printable.Line($"header {name}={value}"));
+    }
+
     /// <summary>Writes what programs of failed tasks said, how it stands as a whole, and its output.</summary>
     public static void WriteOutcome(TextWriter writer, Workflow workflow) => WriteOutcome(writer, workflow, workflow.Tasks);
 

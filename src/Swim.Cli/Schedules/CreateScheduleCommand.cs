@@ -18,6 +18,7 @@ internal sealed class CreateScheduleCommand(Command command)
     private readonly Option<string> _catchUp =
         Text(command, "--catch-up", "TICKS", "Which missed ticks run: latest (default), all or none.");
     private readonly Option<string> _window = Text(command, "--catch-up-window", "TIME", "How old a missed tick may be.");
+    private readonly HandlerOptions _handlers = new(command);
     private readonly Option<string[]> _labels = LabelOption.Create();
     private readonly Option<bool> _replace = new("--replace") { Description = "Takes the place of a schedule with this name." };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only checks it and shows the next ticks." };
@@ -66,6 +67,8 @@ internal sealed class CreateScheduleCommand(Command command)
         CatchUpWindow = parsed.GetValue(_window),
         Format = _document.Format(parsed),
         Labels = { LabelOption.Read(parsed.GetValue(_labels)) },
+        Headers = { _handlers.Headers(parsed) },
+        FailureHandler = _handlers.FailureHandler(parsed),
         Replace = parsed.GetValue(_replace),
         DryRun = parsed.GetValue(_dryRun),
     };

@@ -39,6 +39,24 @@ public sealed class OperatingRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_job_is_replaced_continued_moved_and_cancelled_by_its_key()
+    {
+        const string Later = "{ name: job, tasks: [{ id: a, wait_for: { delay: 1d } }] }";
+        const string Replace = "/v1/workflows?idempotency_key=k&if_key_exists=IF_KEY_EXISTS_REPLACE&headers=tenant=a";
+        var replaced = (string?)(await PostAsync(Replace, Later, HttpStatusCode.Created))["workflow_id"];
+        var job = (string?)(await PostAsync(Replace, Later, HttpStatusCode.Created))["workflow_id"];
+        var next = (await PostAsync($"/v1/workflows?after={job}", LiveNode.Document("next", 1), HttpStatusCode.Created))["workflow_id"];
+        Assert.Equal("WORKFLOW_STATE_CANCELLED", (string?)(await _node.GetAsync($"/v1/workflows/{replaced}?wait_ms=30000"))["state"]);
+        Assert.Equal("a", (string?)(await _node.GetAsync($"/v1/workflows/{job}/input"))["headers"]!["tenant"]);
+
+        Assert.True((bool)(await PostAsync($"/v1/workflows/{job}/reschedule"))["moved"]!);
+
+        Assert.Equal("WORKFLOW_STATE_SUCCEEDED", (string?)(await _node.GetAsync($"/v1/workflows/{next}?wait_ms=30000"))["state"]);
+        var last = (string?)(await PostAsync(Replace, Later, HttpStatusCode.Created))["workflow_id"];
+        Assert.Equal(last, (string?)Assert.Single((await PostAsync("/v1/cancel-by-key?key=k"))["workflow_ids"]!.AsArray()));
+    }
+
+    [Fact]
     public async Task A_schedule_is_said_in_words_with_its_warnings_and_a_triggered_run_knows_its_zone()
     {
         const string Document =

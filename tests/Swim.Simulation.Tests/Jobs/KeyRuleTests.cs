@@ -164,7 +164,7 @@ public sealed class KeyRuleTests
     public void A_workflow_between_two_rounds_has_started_and_is_not_superseded()
     {
         const string Polling = """
-            {"name":"job","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":false},"until":"$RESULT.a","every":"10m"}]}
+            {"name":"job","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":false},"until":"$OUTPUT[a]","every":"10m"}]}
             """;
         var cluster = new JobCluster();
         var polling = cluster.Enqueue(KeyPolicy.SkipUntilStarted, Polling).Id;

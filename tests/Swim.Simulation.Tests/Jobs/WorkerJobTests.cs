@@ -14,7 +14,7 @@ public sealed class WorkerJobTests
     public void Snoozes_leave_a_job_all_its_attempts()
     {
         const string SnoozesThenFails = """
-            {"name":"job","tasks":[{"id":"a","tool":"sim:fail","arguments":{"value":{"snoozes":3}},
+            {"name":"job","tasks":[{"id":"a","tool":"sim:fail","arguments":{"message":"no","value":{"snoozes":3}},
              "retry":{"max_attempts":2,"backoff_ms":100}}]}
             """;
         var cluster = WithWorker();

@@ -1,0 +1,36 @@
+using System.CommandLine;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>The options for headers and a failure handler, which submissions and schedules share.</summary>
+internal sealed class HandlerOptions
+{
+    private readonly Option<string[]> _headers =
+        new("--header") { Description = "A header that every handler of the workflow is given. Repeatable.", HelpName = "NAME=VALUE" };
+
+    private readonly Option<string> _failureHandler =
+        new("--failure-handler") { Description = "The tool that is told if the workflow fails for good.", HelpName = "POOL:TASK" };
+
+    public HandlerOptions(Command command)
+    {
+        command.Add(_headers);
+        command.Add(_failureHandler);
+    }
+
+    public string FailureHandler(ParseResult parsed) => parsed.GetValue(_failureHandler)?.Trim() ?? "";
+
+    /// <exception cref="BadInputException">A header has no name or no equals sign.</exception>
+    public Dictionary<string, string> Headers(ParseResult parsed)
+    {
+        var headers = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var given in parsed.GetValue(_headers) ?? [])
+        {
+            // A value may have equals signs of its own, so 'name: a=b' must not pass as the name 'name: a'.
+            if (given.Split('=', 2) is not [var name, var value] || name.Trim().Length == 0 || name.Contains(": ", StringComparison.Ordinal))
+                throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme.");
+            headers[name.Trim()] = value;
+        }
+
+        return headers;
+    }
+}

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using Swim.Cli.Output;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>The options that place a submission among other workflows: those with its key, or a parent.</summary>
+internal sealed class OrderOptions
+{
+    private static readonly Dictionary<string, IfKeyExists> Rules = Enum.GetValues<IfKeyExists>()
+        .Where(static rule => rule != IfKeyExists.Unspecified)
+        .ToDictionary(static rule => StateWord.Of(rule).ToLowerInvariant());
+
+    private readonly Option<string> _rule =
+        new("--if-key-exists") { Description = $"With --key: {string.Join(", ", Rules.Keys)}. Default: once.", HelpName = "RULE" };
+
+    private readonly Option<string> _after = new("--after") { Description = "Starts once that workflow has succeeded.", HelpName = "ID" };
+    private readonly Option<bool> _evenIfFailed = new("--even-if-failed") { Description = "With --after: also starts after a failure." };
+
+    public OrderOptions(Command command)
+    {
+        _rule.CompletionSources.Add([.. Rules.Keys]);
+        command.Add(_rule);
+        command.Add(_after);
+        command.Add(_evenIfFailed);
+    }
+
+    /// <summary>Adds them to a request that has its key and namespace.</summary>
+    /// <exception cref="BadInputException">An option is wrong, or lacks another.</exception>
+    public async System.Threading.Tasks.Task ApplyAsync(
+        CommandRun run, ParseResult parsed, SubmitWorkflowRequest request, CancellationToken cancel)
+    {
+        request.IfKeyExists = RuleOf(parsed.GetValue(_rule));
+        request.EvenIfFailed = parsed.GetValue(_evenIfFailed);
+        var parent = parsed.GetValue(_after)?.Trim();
+        if (FaultIn(request, parent) is { } fault) throw new BadInputException(fault);
+        if (parent is null) return;
+        request.After = await WorkflowIdArgument.ResolveAsync(run, parent, request.Namespace, mustBeSure: true, cancel)
+            .ConfigureAwait(false);
+    }
+
+    private static string? FaultIn(SubmitWorkflowRequest request, string? parent) => request switch
+    {
+        { IfKeyExists: not IfKeyExists.Unspecified, IdempotencyKey: "" } => "--if-key-exists needs --key.",
+        { IfKeyExists: > IfKeyExists.Once } when parent is not null => "--after cannot be combined with --if-key-exists.",
+        { EvenIfFailed: true } when parent is null => "--even-if-failed needs --after.",
+        _ when parent is "" => "--after is empty, so nothing was submitted. Give it an ID, or leave it out.",
+        _ => null,
+    };
+
+    private static IfKeyExists RuleOf(string? given) =>
+        given is null ? IfKeyExists.Unspecified
+        : Rules.FirstOrDefault(rule => Letters(rule.Key) == Letters(given)) is { Key: not null } found ? found.Value
+        : throw new BadInputException($"--if-key-exists '{given}' is no rule: use {string.Join(", ", Rules.Keys)}.");
+
+    private static string Letters(string word) => string.Concat(word.Where(char.IsLetter)).ToUpperInvariant();
+}
