@@ -45,8 +45,14 @@ internal sealed class MoneyChecker(Transcript transcript) : IChecker
         if (shown is not null) return shown == EffectStanding.Undone ? "is shown as undone, but was not refunded" : null;
         // An element of a loop may be a saga of its own.
         var mayStay = job.View.State == WorkflowState.Succeeded || charge.Value.ContainsKey("index") || HasOnlyCleanUpFailed(job);
-        return mayStay || transcript.WasAsked<KeepEffectsCommand>(job) ? null : "is neither refunded nor shown";
+        return mayStay || IsOfEarlierOrder(job, charge) || transcript.WasAsked<KeepEffectsCommand>(job)
+            ? null
+            : "is neither refunded nor shown";
     }
+
+    // An order that is submitted again after its deletion has the same ID, but owes nothing for the one that has succeeded.
+    private bool IsOfEarlierOrder(Job job, HandlerCall charge) => charge.At < job.Submitted
+        && transcript.Replaced.Exists(earlier => earlier.Id == job.Id && earlier.View!.State == WorkflowState.Succeeded);
 
     private bool HasOnlyCleanUpFailed(Job job) => transcript.DocumentOf(job).Read.Tasks
         .All(task => task.Flow.Section != Section.Tasks || job.View!.Tasks[task.Index].State is TaskState.Succeeded or TaskState.Skipped);

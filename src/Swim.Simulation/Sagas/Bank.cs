@@ -31,6 +31,11 @@ internal sealed class Bank(Workload work) : IObserver
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
+        if (cell.Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cell).Outcome == WorkflowState.Succeeded)
+        {
+            foreach (var payment in Payments.Values.Where(payment => payment.Run == cell.Key.Workflow)) payment.IsOfDeletedSuccess = true;
+        }
+
         if (cell.Key.Kind != CellKind.Lineage) return;
         _lineages[cell.Key.Workflow] = CellPayloads.Read(cell, Lineage.Read);
         if (work.Find(_lineages[cell.Key.Workflow].Root)?.Flow is null) work.Adopt(cell.Key.Workflow, _lineages[cell.Key.Workflow].Root);
@@ -49,6 +54,7 @@ internal sealed class Bank(Workload work) : IObserver
             task.IdempotencyKey, lineage?.Root ?? task.Attempt.Workflow, lineage?.Saga ?? 0, task.Attempt.Workflow, $"{value["task"]}",
             $"{value["after"]}", (bool)value["undone_if_unknown"]!));
         Payments[task.IdempotencyKey].Answers.Add($"{JsonNode.Parse(outcome.OutputJson.Span)!["n"]}");
+        Payments[task.IdempotencyKey].IsOfDeletedSuccess = false;
         Payments[task.IdempotencyKey].ChargeTicks[node] = work.Cluster.Timeline.Ticks;
     }
 
@@ -87,6 +93,9 @@ internal sealed record Payment(
 
     /// <summary>True once an executor has seen one of them succeed.</summary>
     public bool HasSucceeded { get; set; }
+
+    /// <summary>True if its order has succeeded and was deleted. One that is submitted again with the same ID owes nothing for it.</summary>
+    public bool IsOfDeletedSuccess { get; set; }
 
     /// <summary>The idempotency keys under which it was paid back.</summary>
     public HashSet<ulong> Refunds { get; } = [];

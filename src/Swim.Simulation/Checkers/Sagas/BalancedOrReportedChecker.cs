@@ -62,7 +62,7 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
             // Where the undo also runs for an unknown effect, it must have run.
             EffectStanding.Unknown => isUnknown && (!payment.IsUndoneIfUnknown || bank.WasAskedFor(payment.Key))
                 && Use(Excuse.EffectUnknown, payment),
-            null => IsChargeLost(payment),
+            null => payment.IsOfDeletedSuccess || IsChargeLost(payment),
             _ => false,
         };
         return isExcused
