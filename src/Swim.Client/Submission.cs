@@ -20,6 +20,9 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>True where the key names one run of this name, whatever the document and the input are now.</summary>
     public bool HasBusinessKey { get; init; }
 
+    /// <summary>What its client has found doubtful in it.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The headers that the options of its call have set. They reach the request together with those of the program.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
@@ -55,7 +58,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         {
             IsExisting = submitted.Existing && !HasDrawnKey,
             Acked = submitted.Acked,
-            Warnings = [.. submitted.Warnings],
+            Warnings = [.. Warnings, .. submitted.Warnings],
         };
 
     /// <summary>Why a text cannot be a business key; null if it can, and for no key.</summary>

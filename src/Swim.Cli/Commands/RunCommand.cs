@@ -13,11 +13,11 @@ internal static class RunCommand
         command.Add(plain);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
         {
-            var request = await document.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false);
+            var request = await document.ReadAsync(run, parsed, limit).ConfigureAwait(false);
             var submitted = await SubmitCommand.SubmitAsync(run, request, limit).ConfigureAwait(false);
             // Programs want one answer, the end.
             return run.IsJson
-                ? await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, limit).ConfigureAwait(false)
+                ? await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, limit).ConfigureAwait(false)
                 : await WorkflowFollowing.FollowAsync(run, submitted.WorkflowId, request.Namespace, PlainOption.ScreenOf(run, parsed.GetValue(plain)), limit).ConfigureAwait(false);
         }, cancel));
         return command;

@@ -109,7 +109,7 @@ internal sealed class AttemptRunner(
     {
         try
         {
-            return result.DocumentFor(new FlowOptions { Json = handlers.Json }.For(handlers.Lookup));
+            return result.DocumentFor(new FlowOptions { Json = handlers.Json }.For(handlers.Lookup) with { OnWarning = _json.WarnOfFlow });
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {

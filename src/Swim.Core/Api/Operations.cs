@@ -39,7 +39,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
 
     private Reply Retry(RetryCommand command)
     {
-        if (_root is { HasReusableKey: true, IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
+        if (_root is { IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
             return Refuse("KEY_TAKEN", $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
         var choice = new RetryChoice(cells, command);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
@@ -67,7 +67,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     private Refused? WhyNotStart(OperateCommand command) => WhyNotAllowed(
         command.By,
         _root.Tree().Select(static one => one.Definition!.Template ?? one.Definition)
-            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition))));
+            .SelectMany(definition => GuardedTools.Of(definition).Concat(PrivateHttpOf(_root.Submitter, definition)))
+            .Concat(_root.HasFailureHandler ? [_root.Submission!.Terms!.FailureHandler] : []));
 
     private Reply Noted(OperateCommand command, HistoryKind kind, Reply reply)
     {
@@ -113,10 +114,10 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
             return Refuse("TOO_MANY_TASKS", $"{tasks.Count} tasks of this workflow wait, and at most {Operated.NamedMax} can be moved.");
         if ((WhyNotStart(command) ?? writes.Memory.WhyNotAdd(cells, OperateCommand.ReasonBytesMax)) is { } refusal) return refusal;
         var dueMs = Math.Clamp(command.AtUnixMs, call.Now.WallMs, call.Now.WallMs + (long)WorkflowLimits.WaitMax.TotalMilliseconds);
-        foreach (var task in tasks) mover.Move(cells, task, dueMs);
+        foreach (var (holder, task) in tasks) mover.Move(holder, task, dueMs);
         var reason = $"to {MomentText.Of(dueMs)}{(command.Reason.Length > 0 ? $": {command.Reason}" : "")}";
         Note(command with { Reason = reason }, HistoryKind.Rescheduled, tasks.Count);
-        return new Operated(default, tasks.ConvertAll(task => cells.PathOf(task.Index)), tasks.Count);
+        return new Operated(default, tasks.ConvertAll(static one => one.Cells.PathOf(one.Task.Index)), tasks.Count);
     }
 
     private Reply Delete()

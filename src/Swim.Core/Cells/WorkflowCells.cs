@@ -192,8 +192,12 @@ public sealed partial class WorkflowCells
     internal ReadOnlyMemory<byte>? BytesOf(Blob blob) =>
         blob.ChunkCount == 0 ? blob.Inline : blob.Assemble(part => Find(CellKind.Chunk, part)?.Payload);
 
+    /// <summary>As <see cref="Submission"/>, but a workflow that rests does not keep it.</summary>
+    internal DefinitionValue? PeekSubmission() =>
+        _definition ?? (Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null);
+
     // Enough to tell the level by.
-    private ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
+    internal ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
     // What the document was compiled to; null until it arrived, and where there is none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _founding?.Plan ?? CellPayloads.Plan(cell) : null;
@@ -238,6 +242,9 @@ public sealed partial class WorkflowCells
     public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
         EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
+    /// <summary>Counts the attempts of a task that have ended with a snooze within a generation.</summary>
+    internal int SnoozesOf(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
+
     /// <summary>True if the attempt that the status names has ended with a snooze.</summary>
     internal bool IsSnoozed(int task, TaskStatus status) =>
         Find(CellKind.AttemptEnd, CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, status.Detail.Executor)) is { } end
@@ -261,7 +268,7 @@ public sealed partial class WorkflowCells
         return TimeSpan.FromMilliseconds(Math.Max(0, now.WallMs - Math.Max(0, sinceMs)));
     }
 
-    private long ReadySinceMs(TaskDefinition task)
+    internal long ReadySinceMs(TaskDefinition task)
     {
         var latestMs = Created.PhysicalMs;
         for (var at = 0; at < task.DependsOn.Count; at++)

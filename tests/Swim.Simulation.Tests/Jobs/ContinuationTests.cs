@@ -18,6 +18,7 @@ public sealed class ContinuationTests
         var last = Continue(cluster, next);
         cluster.Nodes.Restart();
         Assert.Equal($"Waits for the end of workflow {parent}.", cluster.Explain(next));
+        Assert.Equal(RunActivity.Waiting, cluster.View(next).Brief!.Activity);
 
         cluster.Move(parent);
         cluster.Run(1);
@@ -95,6 +96,21 @@ public sealed class ContinuationTests
         cluster.Run(1);
 
         Assert.All([early, late], id => Assert.Equal(WorkflowState.Succeeded, cluster.StateOf(id)));
+    }
+
+    [Fact]
+    public void Its_timeout_counts_from_the_end_of_its_parent()
+    {
+        const string Hurried = """{"name":"job","timeout":"8s","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":5000}}]}""";
+        var cluster = new JobCluster();
+        var parent = cluster.Submit("parent", Delayed);
+        var next = cluster.Submit("next", Hurried, new JobTerms { After = parent });
+        cluster.Run(20);
+
+        cluster.Move(parent);
+        cluster.Run(7);
+
+        Assert.Equal(WorkflowState.Succeeded, cluster.StateOf(next));
     }
 
     [Fact]
