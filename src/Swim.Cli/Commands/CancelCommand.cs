@@ -11,7 +11,8 @@ internal static class CancelCommand
     {
         var command = new Command("cancel", "Cancels a workflow and prints its state. A workflow that has already ended does not change.");
         var id = new WorkflowIdArgument(command, isOptional: true);
-        var key = new Option<string>("--key") { Description = "In place of ID: cancels the open workflows with this key.", HelpName = "KEY" };
+        var key =
+            new Option<string>("--key") { Description = "In place of ID: cancels the open workflows with this key.", HelpName = "KEY" };
         var keep = new Option<bool>("--keep-effects") { Description = "Undoes nothing, whatever its tasks say in 'compensate'." };
         command.Add(key);
         command.Add(keep);
@@ -25,7 +26,8 @@ internal static class CancelCommand
         });
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
-            if (parsed.GetValue(key) is { } given) return await CancelKeyAsync(run, given, id.Namespace(parsed), limit).ConfigureAwait(false);
+            if (parsed.GetValue(key) is { } given)
+                return await CancelKeyAsync(run, given, id.Namespace(parsed), limit).ConfigureAwait(false);
             var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false);
             var workflow = run.Client.Workflow(workflowId, id.Namespace(parsed));
             var asking = parsed.GetValue(keep) ? KeepAsync(workflow, limit) : run.Client.CancelAsync(workflowId, workflow.Namespace, limit);
@@ -41,7 +43,8 @@ internal static class CancelCommand
         if (Submission.FaultInKey(key) is not null)
             throw new BadInputException("--key needs 1 to 255 bytes without control characters, so nothing was cancelled.");
         var ids = await run.AskAsync(run.Client.CancelByKeyAsync(key, space, cancel)).ConfigureAwait(false);
-        if (ids.Count == 0 && !run.IsJson) await run.Terminal.Error.WriteLineAsync("swim: No open workflow has this key.").ConfigureAwait(false);
+        if (ids.Count == 0 && !run.IsJson)
+            await run.Terminal.Error.WriteLineAsync("swim: No open workflow has this key.").ConfigureAwait(false);
         run.Print(new V1.CancelByKeyResponse { WorkflowIds = { ids } }, static (writer, cancelled) =>
         {
             foreach (var one in cancelled.WorkflowIds) writer.WriteLine(Printable.Line($"{one}  is being cancelled"));

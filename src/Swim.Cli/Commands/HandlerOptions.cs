@@ -26,7 +26,8 @@ internal sealed class HandlerOptions
         foreach (var given in parsed.GetValue(_headers) ?? [])
         {
             // A value may have equals signs of its own, so 'name: a=b' must not pass as the name 'name: a'.
-            if (given.Split('=', 2) is not [var name, var value] || name.Trim().Length == 0 || name.Contains(": ", StringComparison.Ordinal))
+            if (given.Split('=', 2) is not [var name, var value] || name.Trim().Length == 0
+                || name.Contains(": ", StringComparison.Ordinal))
                 throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme.");
             headers[name.Trim()] = value;
         }

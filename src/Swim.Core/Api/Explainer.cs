@@ -99,7 +99,8 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         // One that was handed back waits for a slot again.
         if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);
         if (run.Stops(task)) return Of(task, current, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
-        if (cells is { AwaitsParent: true, AwaitedParent: { } parent }) return Of(task, current, WaitReason.Dependencies, FlowWords.OfParent(parent));
+        if (cells is { AwaitsParent: true, AwaitedParent: { } parent })
+            return Of(task, current, WaitReason.Dependencies, FlowWords.OfParent(parent));
         if (current == TaskState.Pending && !run.IsReady(task)) return Dependencies(run, task);
         if (cells.Predecessor is { } earlier)
             return Of(task, current, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");

@@ -72,13 +72,15 @@ internal sealed class KeyCalls(
         if (mark is null && jobs.Count == 0 && writes.Memory.WhyNotTake(cancel.Bucket, HeldMemory.OfTombstone) is { } full) return full;
         if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
         var cancelled = keeper.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
-        var done = new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
+        var done =
+            new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
         // Whoever has the mark derives the cancels from it, so the answer waits for the mark alone.
         return waits.Add(waits.ForTombstone(asker, CancelMark.IdOf(cancel.Place)) with { Done = done });
     }
 
     private static WorkflowCells? HolderOf(KeyPolicy policy, List<WorkflowCells> jobs) => jobs.FindLast(job =>
-        job.Phase == WorkflowPhase.Active && (policy == KeyPolicy.SkipWhileOpen || (policy == KeyPolicy.SkipUntilStarted && !job.HasStarted)));
+        job.Phase == WorkflowPhase.Active
+            && (policy == KeyPolicy.SkipWhileOpen || (policy == KeyPolicy.SkipUntilStarted && !job.HasStarted)));
 
     private static long LatestUsOf(WorkflowCells job) => Math.Max(job.LatestCall.UnixUs, KeyedJobs.UnixUsOf(job.AskedWithoutCall));
 
@@ -117,8 +119,8 @@ internal sealed class KeyCalls(
         if (aheadUs <= 0) return null;
         var ahead = TimeSpan.FromMilliseconds((aheadUs / CallId.UsPerMs) + 1);
         return new Refused(RefusalReason.ResourceExhausted, "CALL_AHEAD",
-            $"The time of this call is {Math.Ceiling(ahead.TotalSeconds)} s ahead of the cluster's. It is accepted once that time has come. "
-            + "Correct the clock of the program that made it.")
+            $"The time of this call is {Math.Ceiling(ahead.TotalSeconds)} s ahead of the cluster's. "
+            + "It is accepted once that time has come. Correct the clock of the program that made it.")
         { RetryAfter = ahead < RetryAfterMax ? ahead : RetryAfterMax };
     }
 

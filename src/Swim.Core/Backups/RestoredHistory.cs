@@ -38,7 +38,8 @@ internal sealed class RestoredHistory(CellStore store, IDisk disk, long batchByt
         var (content, packs) = (new FileContent(), new List<(Bucket Bucket, PackOutline Outline)>());
         foreach (var bucket in _changed.Select(number => store.Find(number)!))
         {
-            foreach (var family in Family.Of(bucket, cells => MaySeal(cells, bucket), static tombstone => !CancelMark.IsIn(tombstone)).Values)
+            var families = Family.Of(bucket, cells => MaySeal(cells, bucket), static tombstone => !CancelMark.IsIn(tombstone));
+            foreach (var family in families.Values)
             {
                 store.Budget.Renew();
                 packs.Add((bucket, content.Add(family).Outline));

@@ -53,7 +53,8 @@ internal sealed class ScheduleEdits(ReplicaCall call, CellStore store, RunWriter
         var sinceMs = hasSameTicks ? _old!.Stored.SinceMs : call.Now.WallMs;
         var (document, input) = (writes.WriteParts(command.Id, command.Definition), writes.WriteParts(command.Id, command.Input));
         var by = command.By ?? StoredSchedule.Nobody;
-        var stored = new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, by) { Terms = command.Terms };
+        var stored =
+            new StoredSchedule(command.Name, definition.Name, timing, sinceMs, document, input, tools, by) { Terms = command.Terms };
         if (store.Find(command.Id)?.Submission is null) WriteHead();
         else if (_old is null) BeginAnew();
         Write(CellKind.Schedule, CellPayloads.Write(stored.Write));

@@ -43,7 +43,8 @@ internal static class JobMapping
     public static IReadOnlyList<string> AliasesOf(SubmitWorkflowRequest request)
     {
         if (request.Aliases.Count == 0) return [];
-        if (request.Aliases.Count > AliasesMax) throw ApiErrors.Invalid($"There are {request.Aliases.Count} aliases; the limit is {AliasesMax}.");
+        if (request.Aliases.Count > AliasesMax)
+            throw ApiErrors.Invalid($"There are {request.Aliases.Count} aliases; the limit is {AliasesMax}.");
         foreach (var alias in request.Aliases) RequestText.Check("Each of aliases", alias);
         return [.. request.Aliases];
     }
@@ -89,7 +90,8 @@ internal static class JobMapping
             return request.EvenIfFailed ? throw ApiErrors.Invalid("even_if_failed needs after: name the workflow to wait for.") : null;
         return WorkflowId.TryParse(request.After, out var parent) && parent != default
             ? parent
-            : throw ApiErrors.Invalid("after must be the 32 hexadecimal digits of a workflow's ID. To find one by its key, use FindWorkflow.");
+            : throw ApiErrors.Invalid(
+                "after must be the 32 hexadecimal digits of a workflow's ID. To find one by its key, use FindWorkflow.");
     }
 
     private static byte[] JsonOf(IReadOnlyDictionary<string, string> headers)
@@ -103,7 +105,9 @@ internal static class JobMapping
         }
 
         if (headers.Keys.FirstOrDefault(static name => name.Length is 0 or > HeaderNameLengthMax || name.Any(char.IsControl)) is { } wrong)
-            throw ApiErrors.Invalid($"The header '{DocumentPath.Shorten(wrong)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
-        return CanonicalJson.Write(new JsonObject(headers.Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))));
+            throw ApiErrors.Invalid(
+                $"The header '{DocumentPath.Shorten(wrong)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
+        return CanonicalJson.Write(
+            new JsonObject(headers.Select(static header => KeyValuePair.Create(header.Key, (JsonNode?)header.Value))));
     }
 }

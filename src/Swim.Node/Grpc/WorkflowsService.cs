@@ -131,8 +131,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override async Task<RescheduleWorkflowResponse> RescheduleWorkflow(RescheduleWorkflowRequest request, ServerCallContext context)
     {
         if (request.AtUnixMs > node.NowMs + WorkflowLimits.WaitMax.TotalMilliseconds)
-            throw ApiErrors.Invalid($"at_unix_ms {request.AtUnixMs} is more than {WorkflowLimits.WaitMax.Days} days ahead. Give milliseconds since 1970.");
-        var command = new RescheduleCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), Math.Max(0, request.AtUnixMs));
+            throw ApiErrors.Invalid(
+                $"at_unix_ms {request.AtUnixMs} is more than {WorkflowLimits.WaitMax.Days} days ahead. Give milliseconds since 1970.");
+        var command =
+            new RescheduleCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), Math.Max(0, request.AtUnixMs));
         var done = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
         return new RescheduleWorkflowResponse { Moved = done.Count > 0, Acked = ProtoMapping.ToProto(done.Acked) };
     }

@@ -44,7 +44,8 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         var fails = prng.Chance(500);
         var document = fails ? Documents.Failing(name) : Documents.Delayed(name, prng.Between(Second, 12 * Second));
         var terms = hasWorkers ? new JobTerms { FailureHandler = SimPool.FailureHandler, Headers = FollowUpsChecker.Headers } : null;
-        var parent = Submit(document, terms, id => _caller.After(prng.Between(TimeSpan.Zero, 10 * Second), () => Continue(id, name, fails)));
+        var parent =
+            Submit(document, terms, id => _caller.After(prng.Between(TimeSpan.Zero, 10 * Second), () => Continue(id, name, fails)));
         if (hasWorkers) _checker.Watched.Add(parent);
     }
 
@@ -52,7 +53,8 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
     {
         var evenIfFailed = _caller.Prng.Chance(500);
         var document = Documents.Job($"{name} continued") with { Effects = evenIfFailed || !parentFails ? 1 : 0 };
-        var id = Submit(document, new JobTerms { After = parent, EvenIfFailed = evenIfFailed }, id => CancelIfStranded(id, parent, evenIfFailed));
+        var id = Submit(
+            document, new JobTerms { After = parent, EvenIfFailed = evenIfFailed }, id => CancelIfStranded(id, parent, evenIfFailed));
         if (!evenIfFailed) _checker.Continuations.Add((id, parent));
     }
 
@@ -79,7 +81,8 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         });
     });
 
-    private bool MayBeUndone() => transcript.DisksLostSince(TimeSpan.Zero) > 0 || cluster.Faults.Exists(static fault => fault is Faults.WrongClocksFault);
+    private bool MayBeUndone() =>
+        transcript.DisksLostSince(TimeSpan.Zero) > 0 || cluster.Faults.Exists(static fault => fault is Faults.WrongClocksFault);
 
     private bool IsOpen(WorkflowId id) => transcript.Find(id) is { HasEnded: false, CollectedSince: null };
 
@@ -87,7 +90,10 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
     private WorkflowId Submit(ExpectedRun document, JobTerms? terms, Action<WorkflowId>? then = null)
     {
         var plain = WorkflowId.FromRandom(_caller.Prng.NextUInt64(), document.Definition, []);
-        var submit = new SubmitCommand(terms?.Place(plain) ?? plain, Caller.Namespace, "", document.Definition, default, AckLevel.K) { Terms = terms };
+        var submit = new SubmitCommand(terms?.Place(plain) ?? plain, Caller.Namespace, "", document.Definition, default, AckLevel.K)
+        {
+            Terms = terms,
+        };
         var isAnswered = false;
         transcript.Expect(submit.Id, document);
         Try();

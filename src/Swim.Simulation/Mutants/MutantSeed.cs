@@ -15,12 +15,15 @@ namespace Swim.Simulation.Mutants;
 /// <param name="IsInCi">True: the tests replay it. The others are replayed before a release.</param>
 internal sealed record MutantSeed(Mutant Mutant, string Scenario, int Nodes, ulong Seed, string Checker, bool IsInCi)
 {
-    /// <summary>The features that <c>everything</c> has gained since the seed was found, with commas. They would make it another run.</summary>
+    /// <summary>
+    /// The features that <c>everything</c> has gained since the seed was found, with commas. They would make it another run.
+    /// </summary>
     public string Without { get; init; } = "";
 
     /// <summary>Reads a line; null if it is none.</summary>
     public static MutantSeed? TryRead(string line) =>
-        line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var bug, var scenario, var nodes, var seed, var checker, var when, .. var rest]
+        line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            is [var bug, var scenario, var nodes, var seed, var checker, var when, .. var rest]
         && rest.Length <= 1 && FeaturesIn(string.Concat(rest)) is not null
         && MutantHunt.Find(bug) is { } mutant
         && (Scenarios.Scenario.Find(scenario) is not null || FleetScenario.Find(scenario) is not null)
@@ -38,7 +41,8 @@ internal sealed record MutantSeed(Mutant Mutant, string Scenario, int Nodes, ulo
 
     /// <summary>Its line.</summary>
     public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture, $"{Mutant,-27} {Scenario,-16} {Nodes,3} {Seed,4}  {Checker,-34} {(IsInCi ? "ci" : "release"),-7} {Without}")
+        CultureInfo.InvariantCulture,
+        $"{Mutant,-27} {Scenario,-16} {Nodes,3} {Seed,4}  {Checker,-34} {(IsInCi ? "ci" : "release"),-7} {Without}")
         .TrimEnd();
 
     private static List<Feature>? FeaturesIn(string names)

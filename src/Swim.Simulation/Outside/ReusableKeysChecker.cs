@@ -25,7 +25,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
     public string? FindViolation(Simulator cluster)
     {
         var ends = transcript.Calls.ToLookup(static call => call.Run, static call => call.At);
-        return Calls.GroupBy(static call => call.Key).Select(calls => Judge(cluster, [.. calls], ends)).FirstOrDefault(static wrong => wrong is not null);
+        return Calls.GroupBy(static call => call.Key).Select(calls => Judge(cluster, [.. calls], ends))
+            .FirstOrDefault(static wrong => wrong is not null);
     }
 
     private static bool IsSkip(KeyCall call) => call.Answer is not null && call.Answer != call.Job;
@@ -45,7 +46,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
         where cancel is { Job: null, AnsweredAt: not null }
         from job in calls
         where job.Job is not null && job.Id < cancel.Id && !calls.Exists(skip => skip.Answer == job.Job && skip.Id > cancel.Id)
-        where !calls.Exists(skip => IsSkip(skip) && skip.Id > cancel.Id && calls.Exists(held => held.Job == skip.Answer && held.Id < job.Id))
+        where !calls.Exists(
+            skip => IsSkip(skip) && skip.Id > cancel.Id && calls.Exists(held => held.Job == skip.Answer && held.Id < job.Id))
         where ends[$"{job.Job}"].Any(at => at > cancel.AnsweredAt + StopTime)
         select $"{job.Job} of {job.Key} ran although the key was cancelled at {cancel.AnsweredAt}").FirstOrDefault();
 
@@ -63,11 +65,15 @@ internal sealed class ReusableKeysChecker(Transcript transcript) : IChecker
     {
         var holder = calls.Find(other => other.Job == call.Answer)!;
         var standIns = calls.FindAll(other => other.Job is not null && other.Id >= holder.Id);
-        if (standIns.Exists(other => ends.Contains($"{other.Job}")) || calls.Exists(other => other.Job is null && other.Id > call.Id)) return false;
+        if (standIns.Exists(other => ends.Contains($"{other.Job}")) || calls.Exists(other => other.Job is null && other.Id > call.Id))
+            return false;
         // Why such a job may fail is for the checker of all acknowledged work.
-        if (standIns.Exists(other => transcript.Find(other.Job!.Value)?.View?.State is WorkflowState.Failed or WorkflowState.Partial)) return false;
-        if (transcript.DisksLostSince(TimeSpan.Zero) > 0 && MayHaveLostCopy(standIns)) return !cluster.Excuses.Use(Excuse.AllCopiesLost, call.Id);
-        var mayLackNote = IsSkip(call) && cluster.Faults.Exists(MayPartPlanners) && calls.Exists(other => other.Job is null && other.Id > holder.Id);
+        if (standIns.Exists(other => transcript.Find(other.Job!.Value)?.View?.State is WorkflowState.Failed or WorkflowState.Partial))
+            return false;
+        if (transcript.DisksLostSince(TimeSpan.Zero) > 0 && MayHaveLostCopy(standIns))
+            return !cluster.Excuses.Use(Excuse.AllCopiesLost, call.Id);
+        var mayLackNote = IsSkip(call) && cluster.Faults.Exists(MayPartPlanners)
+            && calls.Exists(other => other.Job is null && other.Id > holder.Id);
         return !(mayLackNote && cluster.Excuses.Use(Excuse.SkippedForCancelledJob, call.Id));
     }
 

@@ -94,7 +94,9 @@ internal sealed record Payment(
     /// <summary>True once an executor has seen one of them succeed.</summary>
     public bool HasSucceeded { get; set; }
 
-    /// <summary>True if its order has succeeded and was deleted. One that is submitted again with the same ID owes nothing for it.</summary>
+    /// <summary>
+    /// True if its order has succeeded and was deleted. One that is submitted again with the same ID owes nothing for it.
+    /// </summary>
     public bool IsOfDeletedSuccess { get; set; }
 
     /// <summary>The idempotency keys under which it was paid back.</summary>

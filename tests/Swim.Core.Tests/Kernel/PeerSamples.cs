@@ -190,13 +190,21 @@ internal static class PeerSamples
             late,
             late with { IsFromWorker = true },
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },
-            new Forward(1, new SubmitCommand(Workflow, "default", "k", headers, default, AckLevel.K) { Terms = terms, IsNewCall = true, Aliases = ["a:c"] }),
+            new Forward(1, new SubmitCommand(Workflow, "default", "k", headers, default, AckLevel.K)
+            {
+                Terms = terms,
+                IsNewCall = true,
+                Aliases = ["a:c"],
+            }),
             new Forward(1, new CancelKeyCommand("default", "k", call) { IsNewCall = true }),
             new Forward(1, new RescheduleCommand("default", Workflow, 1_800_000_000_000) { RequestId = "r" }),
             new ForwardAnswer(1, new Refused(RefusalReason.FailedPrecondition, "CALL_OUT_OF_ORDER", "") { Call = call }),
             new ForwardAnswer(1, new InputShown(default, default, default, 0) { Headers = headers }),
             new AttemptEnded(Attempt, new(AttemptOutcomeKind.Failed, default, snooze, 10, 20)),
-            new Dispatch(Attempt, 1, 2, 3, "a:b", headers, TimeSpan.Zero) { ForWorker = new(7, "", "default", "", default) { Headers = headers } },
+            new Dispatch(Attempt, 1, 2, 3, "a:b", headers, TimeSpan.Zero)
+            {
+                ForWorker = new(7, "", "default", "", default) { Headers = headers },
+            },
             new Forward(1, new ListCommand("default", ListPlace.Start, 10, 6, "", "", SomeBuckets()) { Activities = 6, Key = "order-7" }),
             new ForwardAnswer(1, new Listed([row with { Details = details, Brief = brief }], false, SomeBuckets())),
             new ForwardAnswer(1, new Shown(View() with { Brief = brief })),

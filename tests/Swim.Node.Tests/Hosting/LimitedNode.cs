@@ -65,7 +65,8 @@ internal sealed class LimitedNode : IDisposable
         {
             await calls();
         }
-        catch (Exception silence) when (silence is TimeoutException or SwimException { Code: "TIMEOUT" } && _process is { HasExited: false })
+        catch (Exception silence) when (silence is TimeoutException or SwimException { Code: "TIMEOUT" }
+            && _process is { HasExited: false })
         {
             var report = await ProcessReport.OfAsync(_process.Id, Http);
             Kill();

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace Swim.Node.Tests.Hosting;
 
-/// <summary>Describes a node's process that has stopped answering, so that the failure of a test tells which part of it stands still.</summary>
+/// <summary>
+/// Describes a node's process that has stopped answering, so that the failure of a test tells which part of it stands still.
+/// </summary>
 internal static class ProcessReport
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);

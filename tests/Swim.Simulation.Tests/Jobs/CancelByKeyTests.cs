@@ -7,7 +7,9 @@ using static Swim.Simulation.Tests.Jobs.JobCluster;
 
 namespace Swim.Simulation.Tests.Jobs;
 
-/// <summary>A cancel by key ends what was asked for before it, in whatever order the calls arrive, and nothing that came after it.</summary>
+/// <summary>
+/// A cancel by key ends what was asked for before it, in whatever order the calls arrive, and nothing that came after it.
+/// </summary>
 public sealed class CancelByKeyTests
 {
     [Fact]
@@ -74,8 +76,10 @@ public sealed class CancelByKeyTests
 
         var second = cluster.AskInOrder(
             cluster.Draw(-3_600),
-            static (call, isNew) => Submission(Delayed, new JobTerms { Policy = KeyPolicy.Replace, Call = call }) with { IsNewCall = isNew });
-        var cancelled = cluster.AskInOrder(cluster.Draw(-3_600), static (call, isNew) => new CancelKeyCommand("default", Key, call) { IsNewCall = isNew });
+            static (call, isNew) =>
+                Submission(Delayed, new JobTerms { Policy = KeyPolicy.Replace, Call = call }) with { IsNewCall = isNew });
+        var cancelled = cluster.AskInOrder(
+            cluster.Draw(-3_600), static (call, isNew) => new CancelKeyCommand("default", Key, call) { IsNewCall = isNew });
 
         Assert.Equal(((Submitted)second).Id, cluster.View(first).SupersededBy);
         Assert.Equal([$"{((Submitted)second).Id}"], ((Operated)cancelled).Tasks);
@@ -87,7 +91,8 @@ public sealed class CancelByKeyTests
         var cluster = new JobCluster();
 
         var row = cluster.Nodes.Ask(new CancelKeyCommand("default", Key, cluster.Draw(3_600)));
-        var direct = cluster.AskInOrder(cluster.Draw(3_600), static (call, isNew) => new CancelKeyCommand("default", Key, call) { IsNewCall = isNew });
+        var direct = cluster.AskInOrder(
+            cluster.Draw(3_600), static (call, isNew) => new CancelKeyCommand("default", Key, call) { IsNewCall = isNew });
         cluster.Run(0.1);
         var job = cluster.Enqueue(KeyPolicy.Replace, Delayed).Id;
 

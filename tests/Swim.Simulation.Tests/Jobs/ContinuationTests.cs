@@ -70,7 +70,8 @@ public sealed class ContinuationTests
         cluster.Nodes.Ask(new CancelCommand("default", parent));
         Assert.Equal((WorkflowState.Cancelled, "PARENT_CANCELLED"), (cluster.StateOf(next), cluster.View(next).Tasks[0].Failure!.Code));
 
-        foreach (var id in new[] { parent, next }) Assert.IsType<Operated>(cluster.Nodes.Ask(new RetryCommand("default", id) { RequestId = "1" }));
+        foreach (var id in new[] { parent, next })
+            Assert.IsType<Operated>(cluster.Nodes.Ask(new RetryCommand("default", id) { RequestId = "1" }));
         cluster.Run(2);
         Assert.Equal(WorkflowState.Running, cluster.StateOf(next));
         cluster.Move(parent);
@@ -127,5 +128,6 @@ public sealed class ContinuationTests
     public void A_parent_that_wakes_nobody_is_found() =>
         AssertFinds(Mutant.ParentWakesNobody, It_starts_when_its_parent_has_succeeded_also_after_a_restart);
 
-    private static WorkflowId Continue(JobCluster cluster, WorkflowId parent) => cluster.Submit("next", Quick, new JobTerms { After = parent });
+    private static WorkflowId Continue(JobCluster cluster, WorkflowId parent) =>
+        cluster.Submit("next", Quick, new JobTerms { After = parent });
 }

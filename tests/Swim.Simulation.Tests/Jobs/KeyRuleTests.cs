@@ -27,7 +27,8 @@ public sealed class KeyRuleTests
     public void A_call_follows_its_rule(string rule, string holderIs, string expected)
     {
         var (cluster, policy) = (new JobCluster(), Enum.Parse<KeyPolicy>(rule));
-        var holder = cluster.Enqueue(policy, holderIs switch { "delayed" => Delayed, "running" => Slow, "retrying" => Retrying, _ => Quick }).Id;
+        var holder =
+            cluster.Enqueue(policy, holderIs switch { "delayed" => Delayed, "running" => Slow, "retrying" => Retrying, _ => Quick }).Id;
         cluster.Run(2);
 
         var answer = cluster.Enqueue(policy);
@@ -82,7 +83,8 @@ public sealed class KeyRuleTests
             var submit = Submission(Delayed, new JobTerms { Policy = KeyPolicy.SkipWhileOpen, Call = cluster.Draw() });
             // A node that is cut off from the planner for a moment asks the next owner first.
             var node = cluster.Nodes.Nodes[caller % 3];
-            node.Process!.State.OnFrame(cluster.Nodes.Nodes[(caller + 1) % 3].Id, Core.Kernel.PeerCodec.Encode(new Forward(caller + 1, submit)));
+            node.Process!.State.OnFrame(
+                cluster.Nodes.Nodes[(caller + 1) % 3].Id, Core.Kernel.PeerCodec.Encode(new Forward(caller + 1, submit)));
             node.Ask(submit, answers.Add);
         }
 
@@ -226,7 +228,8 @@ public sealed class KeyRuleTests
     [Fact]
     public void A_key_that_was_used_a_thousand_times_reads_no_history_and_keeps_no_memory()
     {
-        var cluster = new JobCluster(adjust: static world => world.Sealing = SealingCluster.AtOnce with { BeginBytes = 100_000, BatchBytes = 100_000 });
+        var cluster = new JobCluster(
+            adjust: static world => world.Sealing = SealingCluster.AtOnce with { BeginBytes = 100_000, BatchBytes = 100_000 });
         for (var use = 0; use < 1_000; use++)
         {
             Assert.False(cluster.Enqueue(KeyPolicy.SkipWhileOpen).Existing);

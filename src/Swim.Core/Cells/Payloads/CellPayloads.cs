@@ -122,7 +122,8 @@ public static class CellPayloads
     public static byte[] Encode(AttemptEndValue value) => Write((ref MessagePackWriter writer) =>
     {
         // A node of the first release would drop the cell for a fifth field. It can be an owner after a partition.
-        var needsWorker = value.IsSnooze || value.RunMs is not null || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
+        var needsWorker = value.IsSnooze || value.RunMs is not null
+            || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
         writer.WriteArrayHeader(value.IsSnooze ? 7 : value.RunMs is not null ? 6 : needsWorker ? 5 : 4);
         writer.Write(value.Lost);
         writer.Write(value.Failure.Code);
@@ -281,7 +282,9 @@ public static class CellPayloads
         var fields = reader.ReadArrayHeader();
         Expect(fields >= 2);
         var value = new TombstoneValue(new HlcTimestamp(reader.ReadUInt64()), (WorkflowState)reader.ReadByte());
-        return fields >= 4 && CancelMark.IsIn(cell) ? value with { Mark = new CancelMark(CallId.Read(ref reader), reader.ReadText()) } : value;
+        return fields >= 4 && CancelMark.IsIn(cell)
+            ? value with { Mark = new CancelMark(CallId.Read(ref reader), reader.ReadText()) }
+            : value;
     }
 
     private static AttemptEndValue ReadAttemptEnd(ref MessagePackReader reader)

@@ -30,7 +30,9 @@ internal sealed class Continuations(ReplicaCall call, CellStore store, RunWriter
         foreach (var id in entry.Waiting) agenda.Soon(id);
     }
 
-    /// <summary>Releases or stops a continuation if its parent has ended. Otherwise it is looked at again when the parent changes.</summary>
+    /// <summary>
+    /// Releases or stops a continuation if its parent has ended. Otherwise it is looked at again when the parent changes.
+    /// </summary>
     public void Follow(WorkflowCells cells)
     {
         if (!cells.AwaitsParent || cells.AwaitedParent is not { Id: var parentId }) return;

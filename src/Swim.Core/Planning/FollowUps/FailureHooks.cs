@@ -43,7 +43,8 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
         var definition = CanonicalJson.Write(DocumentOf(terms.FailureHandler, failure));
         var input = CanonicalJson.Write(failure);
         var place = Buckets.Beside(cells.Id.Place, StableHash.Of(key, cells.Created.Value));
-        return new SubmitCommand(WorkflowId.FromRandom(place, definition, input), submission.Namespace, key, definition, input, submission.Ack)
+        return new SubmitCommand(
+            WorkflowId.FromRandom(place, definition, input), submission.Namespace, key, definition, input, submission.Ack)
         {
             By = cells.Submitter,
             Trace = Dispatches.TraceOf(cells),
@@ -73,7 +74,8 @@ internal sealed class FailureHooks(CellStore store, RunWriter writes, Agenda age
         ["name"] = tool,
         ["tasks"] = new JsonArray(new JsonObject
         {
-            ["arguments"] = new JsonObject(failure.Select(static field => KeyValuePair.Create(field.Key, (JsonNode?)$"$INPUT.{field.Key}"))),
+            ["arguments"] =
+                new JsonObject(failure.Select(static field => KeyValuePair.Create(field.Key, (JsonNode?)$"$INPUT.{field.Key}"))),
             ["id"] = Jobs.TaskId,
             ["retry"] = new JsonObject { ["backoff_ms"] = BackoffMs, ["max_attempts"] = Attempts, ["max_backoff_ms"] = MaxBackoffMs },
             ["timeout_ms"] = TimeoutMs,

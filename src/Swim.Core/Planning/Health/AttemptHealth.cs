@@ -5,7 +5,9 @@ namespace Swim.Core.Planning.Health;
 /// <summary>What the end of an attempt says of the service behind its tool.</summary>
 public enum AttemptHealth : byte
 {
-    /// <summary>Nothing: it was lost, stopped or snoozed, or its error would repeat. Otherwise declined cards would stop all payments.</summary>
+    /// <summary>
+    /// Nothing: it was lost, stopped or snoozed, or its error would repeat. Otherwise declined cards would stop all payments.
+    /// </summary>
     Unknown = 0,
 
     /// <summary>It has succeeded.</summary>

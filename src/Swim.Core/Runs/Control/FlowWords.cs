@@ -33,7 +33,8 @@ internal static class FlowWords
         StopCause.Timeout => new(FlowCodes.Timeout, $"The 'timeout' of {cells.Definition!.Name} has passed.", false),
         StopCause.Failed => new("CANCELLED", "Another task has failed, so the rest is stopped for the rollback.", false),
         StopCause.RolledBack => new("CANCELLED", "Somebody has asked for a rollback.", false),
-        StopCause.ParentCancelled => new("PARENT_CANCELLED", $"Workflow {cells.AwaitedParent?.Id}, which it continues, was cancelled.", false),
+        StopCause.ParentCancelled =>
+            new("PARENT_CANCELLED", $"Workflow {cells.AwaitedParent?.Id}, which it continues, was cancelled.", false),
         StopCause.ParentGone => WhyParentIsGone(cells.AwaitedParent),
         StopCause.Superseded when cells.IsReplaced =>
             new("SUPERSEDED", $"Workflow {cells.SupersededBy} has the same key, and has replaced it.", false),

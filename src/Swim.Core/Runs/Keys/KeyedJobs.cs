@@ -38,17 +38,22 @@ internal static class KeyedJobs
         public CallId Call => cells.Submission!.Terms?.Call ?? default;
 
         /// <summary>The latest call that it stands for: its own, or one that was skipped in its favour.</summary>
-        public CallId LatestCall =>
-            cells.Find(CellKind.SkippedCall, default) is { } cell ? CallId.Max(cells.Call, CellPayloads.Read(cell, CallId.Read)) : cells.Call;
+        public CallId LatestCall => cells.Find(CellKind.SkippedCall, default) is { } cell
+            ? CallId.Max(cells.Call, CellPayloads.Read(cell, CallId.Read))
+            : cells.Call;
 
-        /// <summary>When it was last asked for without a call ID: by a direct plain submission, or by a retry. It is zero otherwise.</summary>
+        /// <summary>
+        /// When it was last asked for without a call ID: by a direct plain submission, or by a retry. It is zero otherwise.
+        /// </summary>
         public HlcTimestamp AskedWithoutCall =>
             cells.Generation > 0 ? cells.Entered!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
         /// <inheritdoc cref="StartWatch.HasStarted"/>
         public bool HasStarted => cells.Run?.Start.HasStarted == true;
 
-        /// <summary>True between two attempts, while nothing else of it runs. A saga is left out, since its end would start a rollback.</summary>
+        /// <summary>
+        /// True between two attempts, while nothing else of it runs. A saga is left out, since its end would start a rollback.
+        /// </summary>
         public bool AwaitsRetry => cells.Run is { Effects: null } run && run.CountOf(TaskState.RetryWait) > 0
             && run.CountOf(TaskState.Claimed) + run.CountOf(TaskState.Running) == 0
             && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
