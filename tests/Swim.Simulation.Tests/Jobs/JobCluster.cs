@@ -1,7 +1,6 @@
 using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Simulation.Nodes;
 using Swim.Simulation.Tests.History;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using Swim.Core.Api;
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Tests.History;

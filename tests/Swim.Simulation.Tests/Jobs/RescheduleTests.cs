@@ -1,4 +1,3 @@
-using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Xunit;
 using static Swim.Simulation.Tests.Jobs.JobCluster;

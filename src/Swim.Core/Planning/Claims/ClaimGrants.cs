@@ -15,7 +15,6 @@ using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Claims;
 

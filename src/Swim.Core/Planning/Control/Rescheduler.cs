@@ -1,5 +1,4 @@
 using Swim.Core.Cells;
-using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
