@@ -2,28 +2,6 @@ using Swim.V1;
 
 namespace Swim.Client.Jobs;
 
-/// <summary>Specifies how far a job has come.</summary>
-public enum JobState
-{
-    /// <summary>It waits for its time, for another job, or for a free slot.</summary>
-    Waiting = 0,
-
-    /// <summary>An attempt runs, or the job is being cancelled.</summary>
-    Running = 1,
-
-    /// <summary>It waits for its next attempt, after a failure or a snooze.</summary>
-    Retrying = 2,
-
-    /// <summary>It has succeeded.</summary>
-    Succeeded = 3,
-
-    /// <summary>It has failed for good.</summary>
-    Failed = 4,
-
-    /// <summary>It was cancelled or replaced.</summary>
-    Cancelled = 5,
-}
-
 /// <summary>Describes a job at the time when it was looked up.</summary>
 /// <param name="Id">The ID of the job.</param>
 /// <param name="Name">The name of its handler.</param>
@@ -32,8 +10,13 @@ public sealed record JobStatus(string Id, string Name, JobState State)
 {
     private const string WaitTool = "flow:wait";
 
+    private static readonly long LatestMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
     /// <summary>Gets a value indicating whether the job has not ended yet.</summary>
-    public bool IsOpen => State is JobState.Waiting or JobState.Running or JobState.Retrying;
+    public bool IsOpen => State is not (JobState.Succeeded or JobState.Failed or JobState.Cancelled);
+
+    /// <summary>Gets the time at which a scheduled or retrying job goes on, or since which a queued one is due. Null otherwise.</summary>
+    public DateTimeOffset? DueAt { get; init; }
 
     /// <summary>Gets the error code if the job has failed or is retrying, and null otherwise.</summary>
     public string? ErrorCode { get; init; }
@@ -50,7 +33,12 @@ public sealed record JobStatus(string Id, string Name, JobState State)
             JobState.Retrying => ErrorOf(run, TaskState.RetryWait),
             _ => null,
         };
-        return new JobStatus(run.WorkflowId, run.Name, state) { ErrorCode = error?.Code, ErrorMessage = error?.Message };
+        return new JobStatus(run.WorkflowId, run.Name, state)
+        {
+            DueAt = run.DueUnixMs > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(run.DueUnixMs, LatestMs)) : null,
+            ErrorCode = error?.Code,
+            ErrorMessage = error?.Message,
+        };
     }
 
     private static JobState StateOf(Workflow run) => run.State switch
@@ -59,11 +47,20 @@ public sealed record JobStatus(string Id, string Name, JobState State)
         WorkflowState.Failed or WorkflowState.Partial => JobState.Failed,
         WorkflowState.Cancelled => JobState.Cancelled,
         WorkflowState.Cancelling or WorkflowState.RollingBack => JobState.Running,
-        _ when HasWork(run, TaskState.Claimed) || HasWork(run, TaskState.Running) => JobState.Running,
-        _ => HasWork(run, TaskState.RetryWait) ? JobState.Retrying : JobState.Waiting,
+        _ => OpenStateOf(run),
     };
 
-    private static bool HasWork(Workflow run, TaskState state) => run.Tasks.Any(task => task.State == state && task.Tool != WaitTool);
+    private static JobState OpenStateOf(Workflow run) => run.Activity switch
+    {
+        WorkflowActivity.Running => JobState.Running,
+        WorkflowActivity.Queued => JobState.Queued,
+        WorkflowActivity.Retrying => JobState.Retrying,
+        WorkflowActivity.Scheduled => JobState.Scheduled,
+        WorkflowActivity.Unspecified when run.Tasks.Any(IsAtWork) => JobState.Running,
+        _ => JobState.Waiting,
+    };
+
+    private static bool IsAtWork(V1.Task task) => task is { State: TaskState.Claimed or TaskState.Running, Tool: not WaitTool };
 
     private static Error? ErrorOf(Workflow run, TaskState state) =>
         run.Tasks.FirstOrDefault(task => task.State == state && task.Error is not null)?.Error;

@@ -22,6 +22,19 @@ public sealed class ContinuationTests
         Clusters.AssertSoonAfter(journal.Times[1] + Day, journal.Times[2]);
     }
 
+    [Theory, InlineData(1, 2), InlineData(2, 1)]
+    public async Task With_a_time_it_waits_for_that_and_for_its_parent(int parentDays, int ownDays)
+    {
+        await using var cluster = Clusters.Mailing(out var journal);
+        var parent = await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(1), new() { Delay = parentDays * Day });
+
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(2), new() { After = parent.Id, At = Clusters.Start + (ownDays * Day) });
+        await cluster.AdvanceAsync(3 * Day);
+
+        Assert.Equal(["send 1 en", "send 2 en"], journal.Lines);
+        Clusters.AssertSoonAfter(Clusters.Start + (2 * Day), journal.Times[1]);
+    }
+
     [Fact]
     public async Task The_result_of_a_continuation_can_be_awaited_while_its_parent_retries()
     {

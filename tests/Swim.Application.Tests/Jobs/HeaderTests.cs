@@ -70,6 +70,22 @@ public sealed class HeaderTests
     }
 
     [Fact]
+    public async Task Setting_a_schedule_again_changes_its_headers()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTenants());
+
+        foreach (var tenant in new[] { "acme", "zenith" })
+        {
+            await using var scope = cluster.Services.ScopeOf(tenant);
+            await scope.Jobs().SetScheduleAsync<Mailer>("set", SwimCron.Never, m => m.Send(7));
+            await scope.Jobs().TriggerScheduleAsync("set");
+            await cluster.SettleAsync();
+        }
+
+        Assert.Equal(["mail:send for acme", "mail:send for zenith"], journal.Attempts());
+    }
+
+    [Fact]
     public async Task A_callback_that_throws_stores_nothing()
     {
         await using var cluster = Clusters.Mailing(out _, static swim => swim.OnEnqueue(static (_, _) => throw new IOException()));

@@ -14,7 +14,9 @@ public sealed class SwimJobsTests
         var job = await jobs.EnqueueAsync<Mailer>(m => m.Bounce(), options);
         Assert.Equal(new JobInfo(job.Id, "k", IsExisting: true), await jobs.EnqueueAsync((Mailer m) => m.Bounce(), options));
         await cluster.SettleAsync();
-        Assert.Equal(new JobStatus(job.Id, "mail:bounce", JobState.Waiting), await jobs.FindAsync("k"));
+        var scheduled = await jobs.FindAsync("k");
+        Assert.Equal(new JobStatus(job.Id, "mail:bounce", JobState.Scheduled), scheduled! with { DueAt = null });
+        Clusters.AssertSoonAfter(Clusters.Start + Day, scheduled.DueAt!.Value);
 
         Assert.True(await jobs.RunNowAsync(job.Id));
         await cluster.SettleAsync();
@@ -44,6 +46,22 @@ public sealed class SwimJobsTests
         Assert.Equal(["Running"], journal.Lines);
         Assert.Equal(JobState.Succeeded, (await jobs.FindAsync("mirror"))?.State);
         Assert.Equal(JobState.Cancelled, (await jobs.FindAsync("a", "team"))?.State);
+    }
+
+    [Fact]
+    public async Task A_job_waits_behind_its_key_or_is_queued_for_a_worker()
+    {
+        await using var cluster = Clusters.Mailing(out _);
+        var jobs = cluster.Services.GetRequiredService<ISwimJobs>();
+        var options = new JobOptions { Key = "k", IfKeyExists = KeyRule.SkipUntilStarted, Backoff = Day };
+        await jobs.EnqueueAsync<Mailer>(m => m.Bounce(), options);
+        await cluster.SettleAsync();
+
+        await jobs.EnqueueAsync<Mailer>(m => m.Bounce(), options);
+        await jobs.EnqueueAsync<Mirror>(m => m.Look(), new() { Key = "unserved" });
+        await cluster.SettleAsync();
+
+        Assert.Equal((JobState.Waiting, JobState.Queued), ((await jobs.FindAsync("k"))!.State, (await jobs.FindAsync("unserved"))!.State));
     }
 
     [Fact]
