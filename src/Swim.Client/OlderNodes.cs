@@ -45,10 +45,11 @@ internal static class OlderNodes
         }
     }
 
+    // Without a format the document may be JSON too, which YAML includes.
     private static string NewFormatFor(string format) => format switch
     {
         "json" => NewJson,
-        "yaml" => NewYaml,
+        "yaml" or "" => NewYaml,
         _ => format,
     };
 

@@ -41,6 +41,8 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         ArgumentNullException.ThrowIfNull(Request, "request");
         if (IsSealed) return this;
         var (request, isDrawn) = (Request.Clone(), Request.IdempotencyKey.Length == 0);
+        if (isDrawn && OlderNodes.HasKeyRule(request))
+            throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");
         if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace);
         if (OlderNodes.HasKeyRule(request) && request.CallId.Length == 0)
         {

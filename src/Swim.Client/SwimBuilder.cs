@@ -70,7 +70,7 @@ public sealed class SwimBuilder
     public SwimBuilder Use(Func<TaskContext, Func<Task>, Task> middleware)
     {
         ArgumentNullException.ThrowIfNull(middleware);
-        Services.AddSingleton(new Middleware(middleware));
+        Services.AddSingleton(new Middleware(middleware) { IsOfApplication = true });
         return this;
     }
 

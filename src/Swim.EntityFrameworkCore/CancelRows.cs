@@ -16,6 +16,13 @@ internal static class CancelRows
 
     public static bool IsCancel(SubmitWorkflowRequest request) => request is { Document.Length: 0, Format: OlderNodes.NewJson };
 
+    /// <summary>The key of a row whose caller has given none.</summary>
+    public static string DrawnKeyOf(Guid row) => $"outbox-{row:N}";
+
+    /// <summary>True if the request of that row needs a call ID, by which a cancel knows it even if it arrives first.</summary>
+    public static bool MayReach(SubmitWorkflowRequest request, Guid row) =>
+        request is { After.Length: 0, IdempotencyKey.Length: > 0 } && request.IdempotencyKey != DrawnKeyOf(row);
+
     public static CancelByKeyRequest Read(SubmitWorkflowRequest request) =>
         new() { Namespace = request.Namespace, Key = request.IdempotencyKey, CallId = request.CallId };
 }

@@ -56,11 +56,33 @@ public sealed class OlderNodeTests
             await Assert.ThrowsAsync<SwimException>(() => client.StartAsync(ship, new Order(7), options)),
             await Assert.ThrowsAsync<SwimException>(() => client.CancelByKeyAsync("order-7")),
             await Assert.ThrowsAsync<SwimException>(() => client.Workflow(FakeNode.WorkflowId).RunNowAsync()),
+            await Assert.ThrowsAsync<SwimException>(() => client.SubmitAsync(new() { Document = "{}", After = FakeNode.WorkflowId })),
             Assert.Single(await batch.SubmitAsync()).Error!,
         ];
 
         Assert.All(refusals, static refusal => Assert.Equal(SwimErrorCodes.MemberTooOld, refusal.Code));
         Assert.All(refusals, static refusal => Assert.EndsWith("Upgrade all nodes to 0.5 first.", refusal.Message));
+    }
+
+    [Fact]
+    public async Task An_entry_of_a_batch_does_not_overtake_one_with_its_key_that_was_turned_away()
+    {
+        await using var node = await FakeNode.StartAsync();
+        var asked = new System.Collections.Concurrent.ConcurrentBag<string>();
+        node.Answers.Submit = request =>
+        {
+            asked.Add(request.Document);
+            throw FakeNode.Refusal(StatusCode.ResourceExhausted, "QUEUE_FULL", "The queue is full.", retryable: true);
+        };
+        using var client = node.Client();
+        var batch = client.NewBatch();
+        foreach (var document in new[] { "first", "second" })
+            batch.Enqueue(new() { Document = document, IdempotencyKey = "k", IfKeyExists = V1.IfKeyExists.Replace });
+
+        var results = await batch.SubmitAsync();
+
+        Assert.Equal(["QUEUE_FULL", "QUEUE_FULL"], results.Select(static result => result.Error!.Code));
+        Assert.Equal(["first"], asked.Distinct());
     }
 
     private sealed record Order(int Id);

@@ -26,12 +26,25 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
     {
         var results = new BatchResult[submissions.Count];
-        foreach (var round in KeyOrder.RoundsOf([.. submissions.Select(static one => one.Request)], OlderNodes.HasKeyRule))
+        var requests = submissions.Select(static one => one.Request).ToList();
+        // An entry that overtook a failed one of its key would be replaced by it when the batch is submitted again.
+        var blocked = new BlockedKeys();
+        foreach (var round in KeyOrder.RoundsOf(requests, OlderNodes.HasKeyRule))
         {
+            foreach (var at in round)
+            {
+                if (blocked.FailureOf(requests[at]) is { } earlier) results[at] = new BatchResult(earlier);
+            }
+
+            round.RemoveAll(at => results[at] is not null);
             var ofRound = new List<BatchResult>(round.Count);
             foreach (var part in PartsOf(round.ConvertAll(at => submissions[at])))
                 ofRound.AddRange(await SendPartAsync(part).ConfigureAwait(false));
-            foreach (var (at, result) in round.Zip(ofRound)) results[at] = result;
+            foreach (var (at, result) in round.Zip(ofRound))
+            {
+                results[at] = result;
+                blocked.Note(requests[at], result.Error);
+            }
         }
 
         return results;

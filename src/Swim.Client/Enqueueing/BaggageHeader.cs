@@ -16,7 +16,7 @@ internal static class BaggageHeader
     {
         // Baggage belongs to one trace, which the ticks of a schedule do not continue.
         if (job.IsSchedule) job.Headers.Remove(Name);
-        else if (TextOf(Activity.Current?.Baggage ?? []) is { Length: > 0 } text) job.SetUnlessGiven(Name, text);
+        else if (TextOf(Activity.Current?.Baggage ?? []) is { Length: > 0 } text) job.Headers[Name] = text;
     }
 
     public static async Task RestoreAsync(TaskContext task, Func<Task> next)

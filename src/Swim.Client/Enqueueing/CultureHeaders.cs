@@ -19,8 +19,8 @@ internal sealed class CultureHeaders(Func<string, CultureInfo> find)
         var uiCulture = CultureInfo.CurrentUICulture.Name;
         // A process without culture data has only the invariant culture, and must pass on the one that it has inherited.
         if (culture.Length == 0 && uiCulture.Length == 0) return;
-        job.SetUnlessGiven(Culture, culture);
-        job.SetUnlessGiven(UICulture, uiCulture);
+        job.Headers[Culture] = culture;
+        job.Headers[UICulture] = uiCulture;
     }
 
     public Task RestoreAsync(TaskContext task, Func<Task> next)

@@ -36,9 +36,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
                 Name = submission.Name ?? "",
                 Key = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : null,
                 Namespace = NameOf(request.Namespace),
-                Given = submission.Headers,
             };
-            request.Headers.Add(HeadersOf(job, scope));
+            request.Headers.Add(HeadersOf(job, submission.Headers ?? HeaderRules.None, scope));
         }
 
         request.FailureHandler = FailureHandlerFor(submission.Name, handlers);
@@ -51,7 +50,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     public void Apply(CreateScheduleRequest request, HandlerLookup handlers, IServiceProvider? scope)
     {
         var schedule = new EnqueuedJob { Name = request.Name, Namespace = NameOf(request.Namespace), IsSchedule = true };
-        request.Headers.Add(HeadersOf(schedule, scope));
+        request.Headers.Add(HeadersOf(schedule, HeaderRules.None, scope));
         AddFailureHandler(request, handlers);
     }
 
@@ -70,11 +69,13 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private string FailureHandlerFor(string? name, HandlerLookup handlers) =>
         _failureHandler?.NameIn(handlers) is { } handler && handler != name && handler != Attempt?.HandlerName ? handler : "";
 
-    private Dictionary<string, string> HeadersOf(EnqueuedJob job, IServiceProvider? scope)
+    private Dictionary<string, string> HeadersOf(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope)
     {
         foreach (var (name, value) in Attempt?.Headers ?? HeaderRules.None) job.Headers[name] = value;
-        foreach (var (name, value) in job.Given ?? HeaderRules.None) job.Headers[name] = value;
+        foreach (var (name, value) in given) job.Headers[name] = value;
         if (_callbacks.Count > 0) RunCallbacks(job, scope);
+        // What a call sets itself must win, or a job for another tenant would run as the caller's.
+        foreach (var (name, value) in given) job.Headers[name] = value;
         return HeaderRules.Checked(job);
     }
 

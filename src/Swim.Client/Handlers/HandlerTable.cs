@@ -173,7 +173,7 @@ internal sealed class HandlerTable
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             // A constructor may throw anything.
-            if (Middleware.Count == 0) return $"{one.Name} cannot be created: {fault.Message}";
+            if (!Middleware.Any(static layer => layer.IsOfApplication)) return $"{one.Name} cannot be created: {fault.Message}";
             _services.NoteNeedsMiddleware(one.Type);
             var unread = one.Type.IsAbstract ? $" Only the settings and limits on {one.Name} itself count, not those on its class." : "";
             WorkerLog.Doubtful(

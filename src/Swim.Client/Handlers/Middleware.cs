@@ -3,6 +3,9 @@ namespace Swim.Client.Handlers;
 /// <summary>One call of <see cref="SwimBuilder.Use"/>.</summary>
 internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
 {
+    /// <summary>True for the application's own, which may supply what the constructor of a handler needs.</summary>
+    public bool IsOfApplication { get; init; }
+
     /// <summary>
     /// Runs <paramref name="rest"/> of the attempt inside this middleware. It can fail the attempt, but cannot make it succeed, since only
     /// the handler has a result. Values that it gives to an <see cref="AsyncLocal{T}"/> end with this method.

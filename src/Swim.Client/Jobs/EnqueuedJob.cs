@@ -16,15 +16,8 @@ public sealed class EnqueuedJob
     public bool IsSchedule { get; init; }
 
     /// <summary>
-    /// Gets the headers to store. They begin as those of the current attempt and of the call's options. A null value is left out.
+    /// Gets the headers to store. They begin as those of the current attempt and of the call's options, and the latter cannot be changed
+    /// here. A null value is left out.
     /// </summary>
     public IDictionary<string, string?> Headers { get; } = new Dictionary<string, string?>(StringComparer.Ordinal);
-
-    /// <summary>The headers that the options of the call have set.</summary>
-    internal IReadOnlyDictionary<string, string>? Given { get; init; }
-
-    internal void SetUnlessGiven(string name, string? value)
-    {
-        if (Given?.ContainsKey(name) != true) Headers[name] = value;
-    }
 }

@@ -5,7 +5,7 @@ namespace Swim.Client.Jobs;
 /// <summary>Describes a job or flow that has failed for good. The handler of <c>OnFailedForGood</c> receives it.</summary>
 /// <param name="Id">The ID of the failed job or flow.</param>
 /// <param name="Name">The name of the job's handler, or of the flow.</param>
-/// <param name="Key">Its key. If it was enqueued without one, this is a key that the client or the schedule has made up.</param>
+/// <param name="Key">Its key. It is empty if the job was enqueued without one.</param>
 /// <param name="Code">The error code: one of your own, the name of an exception's type, or one of <see cref="SwimErrorCodes"/>.</param>
 /// <param name="Message">The error message.</param>
 /// <param name="Attempts">The number of the last attempt, or 0 if no task has failed, as after the timeout of a flow.</param>

@@ -15,7 +15,7 @@ internal static class JobRelations
         { IfKeyExists: not KeyRule.Once, After: not null } =>
             "After cannot be combined with IfKeyExists. Give the continuation a plain Key, or none.",
         { EvenIfFailed: true, After: null } => "EvenIfFailed needs After. Set that to the Id of the job to wait for.",
-        { After: { } id } when id.Length != IdLength || !id.All(char.IsAsciiHexDigit) =>
+        { After: { } id } when id.Length != IdLength || !id.All(char.IsAsciiHexDigit) || id.All(static digit => digit == '0') =>
             $"After ('{id}') must be the Id of a job, which has {IdLength} hexadecimal digits. To get that for a key, call FindAsync.",
         _ => null,
     };

@@ -14,18 +14,16 @@ internal static class CallIds
     // Nodes accept no call from further ahead. So after a clock was set back, rising times would keep outbox rows waiting.
     private const long AheadUsMax = 500_000;
 
+    private static readonly long UnixMsMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
     // Each test cluster has a clock of its own.
     private static readonly ConditionalWeakTable<TimeProvider, StrongBox<long>> LatestUs = [];
 
     /// <summary>Returns 16 hexadecimal digits of microseconds since 1970, which rise within the process, and 16 random ones.</summary>
-    public static string Draw(Surroundings surroundings)
-    {
-        Span<byte> random = stackalloc byte[16];
-        surroundings.NewGuid().TryWriteBytes(random);
-        // Each half of a GUID has some fixed bits, but in different places.
-        var bits = BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random[8..]);
-        return string.Create(CultureInfo.InvariantCulture, $"{NextUs(surroundings.Time):x16}{bits:x16}");
-    }
+    public static string Draw(Surroundings surroundings) => TextOf(NextUs(surroundings.Time), surroundings.NewGuid());
+
+    /// <summary>Returns the same ID whenever it is given the same time and GUID.</summary>
+    public static string Of(long unixMs, Guid random) => TextOf(Math.Clamp(unixMs, 1, UnixMsMax) * 1_000, random);
 
     /// <summary>Makes a call. If a node offers another ID for it, <paramref name="accept"/> gets that, and the call is repeated.</summary>
     public static async Task<T> SendInOrderAsync<T>(Func<Task<T>> send, Action<string> accept)
@@ -41,6 +39,15 @@ internal static class CallIds
                 accept(offered);
             }
         }
+    }
+
+    private static string TextOf(long unixUs, Guid random)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        random.TryWriteBytes(bytes);
+        // Each half of a GUID has some fixed bits, but in different places.
+        var bits = BitConverter.ToUInt64(bytes) ^ BitConverter.ToUInt64(bytes[8..]);
+        return string.Create(CultureInfo.InvariantCulture, $"{unixUs:x16}{bits:x16}");
     }
 
     private static long NextUs(TimeProvider time)

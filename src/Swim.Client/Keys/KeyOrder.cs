@@ -26,6 +26,6 @@ internal static class KeyOrder
         return [.. positions.GroupBy(at => rounds[at]).OrderBy(static round => round.Key).Select(static round => round.ToList())];
     }
 
-    private static (string Namespace, string Key) KeyOf(SubmitWorkflowRequest request) =>
+    public static (string Namespace, string Key) KeyOf(SubmitWorkflowRequest request) =>
         (request.Namespace.Length == 0 ? DeclaredSchedules.DefaultNamespace : request.Namespace, request.IdempotencyKey);
 }

@@ -51,6 +51,8 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         ({ } fault, _) => $"The outbox of {Name} cannot be read: {fault}",
         (_, { } row) when AgeOf(row) >= AgeMax =>
             $"'{row.Name}' has waited in the outbox of {Name} since {SinceOf(row):u}. {row.Error} {_findings}".TrimEnd(),
+        (_, { Error: { } error } row) when -AgeOf(row) >= AgeMax =>
+            $"'{row.Name}' waits in the outbox of {Name} until {SinceOf(row):u}. {error} {_findings}".TrimEnd(),
         _ => _findings,
     };
 

@@ -20,6 +20,8 @@ internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
 {
     private static readonly RowAnswer Damaged = new(null, "Its request is damaged.");
 
+    private readonly BlockedKeys _blocked = new();
+
     // Once no node has answered, the remaining rows would meet the same failure, each after its own pauses.
     private volatile SwimException? _givenUp;
 
@@ -51,7 +53,10 @@ internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
     {
         try
         {
-            return new RowCall(row, new Submission(V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request))
+            var request = V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request);
+            // Version 0.4 wrote no call ID. Without one, a cancel would spare the row for being relayed after it.
+            if (request.CallId.Length == 0 && CancelRows.MayReach(request, row.Id)) request.CallId = CallIds.Of(row.CreatedUnixMs, row.Id);
+            return new RowCall(row, new Submission(request)
             {
                 Name = row.Name,
                 Aliases = RowTag.NamesIn(row.Aliases).Split(' ', StringSplitOptions.RemoveEmptyEntries),
@@ -77,6 +82,12 @@ internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
     private async Task SubmitAsync(List<RowCall> calls)
     {
         if (_givenUp is not null) return;
+        foreach (var call in calls)
+        {
+            if (_blocked.FailureOf(call.Submission.Request) is { } earlier) call.Answer = AnswerOf(earlier);
+        }
+
+        calls.RemoveAll(static call => call.Answer is not null);
         var batch = client.NewBatch();
         foreach (var call in calls) batch.Add(call.Submission);
         foreach (var (call, result) in calls.Zip(await batch.SubmitAsync(cancel).ConfigureAwait(false)))
@@ -84,6 +95,7 @@ internal sealed class RowCalls(SwimClient client, CancellationToken cancel)
             call.Answer = result.IsStored
                 ? new RowAnswer(result.Workflow.Acked, $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.")
                 : Refused(result.Error);
+            _blocked.Note(call.Submission.Request, result.Error);
         }
     }
 

@@ -31,6 +31,7 @@ internal sealed class RowSender(SwimClient client, ClusterWatch cluster, ILogger
             var error = results[row].WhyKept;
             if (results[row].Early is { } wait)
             {
+                if (row.Error is null && wait >= TimeSpan.FromMinutes(1)) OutboxLog.Kept(log, row.Name, row.Id, error);
                 await table.DelayAsync(row, wait, error, cancel).ConfigureAwait(false);
                 continue;
             }

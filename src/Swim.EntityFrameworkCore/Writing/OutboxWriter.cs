@@ -100,6 +100,8 @@ internal sealed record OutboxWriter
     {
         Submission.CheckKeyOfCancel(key);
         ArgumentNullException.ThrowIfNull(@namespace);
+        if (@namespace.Length > 0 && Submission.FaultInKey(@namespace) is not null)
+            throw new ArgumentException("A namespace has at most 255 bytes and no control characters.", nameof(@namespace));
         Add(db, new GeneratedValues(db, Warn), () => CancelRows.Write(key, @namespace));
     }
 
@@ -112,10 +114,6 @@ internal sealed record OutboxWriter
 
     private static IServiceProvider? ServicesOf(DbContext db) =>
         db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
-
-    // A plain key needs one too, so that a later cancel knows the row even if it arrives first. No cancel finds a continuation.
-    private static bool NeedsCallId(Submission submission) => OlderNodes.HasKeyRule(submission.Request)
-        || CancelRows.IsCancel(submission.Request) || submission is { HasBusinessKey: true, Request.After.Length: 0 };
 
     private void Warn(string reason)
     {
@@ -149,8 +147,8 @@ internal sealed record OutboxWriter
     {
         var (id, request, trace) = (Surroundings.NewGuid(), submission.Request, TraceHeaders.Current);
         var hasOwnKey = request.IdempotencyKey.Length > 0;
-        if (!hasOwnKey) request.IdempotencyKey = $"outbox-{id:N}";
-        if (NeedsCallId(submission)) request.CallId = CallIds.Draw(Surroundings);
+        if (!hasOwnKey) request.IdempotencyKey = CancelRows.DrawnKeyOf(id);
+        if (CancelRows.MayReach(request, id)) request.CallId = CallIds.Draw(Surroundings);
         return new SwimOutboxRow
         {
             Id = id,

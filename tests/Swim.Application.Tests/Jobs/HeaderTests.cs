@@ -49,6 +49,19 @@ public sealed class HeaderTests
     }
 
     [Fact]
+    public async Task A_header_of_the_call_wins_over_a_callback()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTenants());
+        await using var scope = cluster.Services.ScopeOf("acme");
+
+        var headers = new Dictionary<string, string> { ["tenant"] = "zenith" };
+        await scope.Jobs().EnqueueAsync<Mailer>(m => m.Once(), new() { Headers = headers });
+        await cluster.SettleAsync();
+
+        Assert.Equal(["mail:once for zenith"], journal.Attempts());
+    }
+
+    [Fact]
     public async Task A_callback_runs_once_for_each_call_and_not_for_declared_schedules()
     {
         var calls = new Journal();

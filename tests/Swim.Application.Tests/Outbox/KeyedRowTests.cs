@@ -111,7 +111,25 @@ public sealed class KeyedRowTests(Databases databases)
 
         Assert.Equal(["send 2 en"], _journal.Lines);
         Assert.Empty(db.Rows());
-        Assert.Empty(shop.OutboxEvents());
+        Assert.Equal([2031, 2031], shop.OutboxEvents());
+    }
+
+    [Fact]
+    public async Task A_cancel_stops_a_row_that_an_older_version_has_written_without_a_call()
+    {
+        await using var shop = await StartAsync();
+        var db = shop.Db();
+        db.Enqueue<Mailer>(m => m.Send(1), Reminder with { IfKeyExists = KeyRule.Once });
+        var row = db.Outbox.Local.Single();
+        row.Request = new V1.SubmitWorkflowRequest(RequestOf(row)) { CallId = "" }.ToByteArray();
+        await shop.AdvanceAsync(TimeSpan.FromSeconds(1));
+        await shop.Client.CancelByKeyAsync("remind-7");
+
+        await db.SaveChangesAsync();
+        await shop.AdvanceAsync(2 * Hour);
+
+        Assert.Empty(_journal.Lines);
+        Assert.Empty(db.Rows());
     }
 
     [Fact]
