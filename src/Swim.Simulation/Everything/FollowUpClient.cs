@@ -68,7 +68,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         return IsOpen(id);
     });
 
-    // The job would outlast the run. A move that was answered is repeated only if a lost disk or a wrong clock may have undone it.
+    // The job would outlast the run. A move that is on two disks is repeated only if a lost disk or a wrong clock may have undone it.
     private void StartMove(string name) => Submit(Documents.Delayed(name, TimeSpan.FromDays(2)), null, id =>
     {
         var isMoved = false;
@@ -76,7 +76,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         {
             var atMs = cluster.TrueMs + _caller.Prng.Next(3_000);
             var move = new RescheduleCommand(Caller.Namespace, id, atMs) { RequestId = $"move {_requests++}" };
-            if (!isMoved || (cluster.IsHealed && MayBeUndone())) _caller.Ask(move, reply => isMoved |= reply is Operated { Count: > 0 });
+            if (!isMoved || (cluster.IsHealed && MayBeUndone())) _caller.Ask(move, reply => isMoved |= reply is Operated { Count: > 0, Acked: >= AckLevel.K });
             return IsOpen(id);
         });
     });

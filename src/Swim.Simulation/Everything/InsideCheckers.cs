@@ -38,7 +38,9 @@ internal static class InsideCheckers
             all.Add(new BackupRestoresChecker(work, new BackupClient(work.Cluster, at)));
         }
 
-        return recipe.Has(Feature.ClockCorrection) ? all.Select(checker => WithWrongClocks(work.Cluster, checker)) : all;
+        // A clock of the ordinary faults can also be so far ahead that its node asks for restamping.
+        return all.Select(checker =>
+            recipe.Has(Feature.ClockCorrection) || checker is HlcMonotoneChecker ? WithWrongClocks(work.Cluster, checker) : checker);
     }
 
     private static IChecker WithWrongClocks(Simulator cluster, IChecker checker) => checker switch

@@ -34,6 +34,28 @@ public sealed class GuideRecipeTests(Databases databases)
         Assert.Equal(["send 2 en"], journal.Lines);
     }
 
+    [Fact]
+    public async Task Removing_an_order_cancels_its_reminder()
+    {
+        var journal = new Journal();
+        await using var cluster = Shops.Start(
+            await databases.NewAsync(Databases.Sqlite), more: swim => swim.AddTasks<Mailer>().Services.AddSingleton(journal));
+        var db = cluster.Db();
+        var order = db.Add(new Order()).Entity;
+        await db.SaveChangesAsync();
+        db.Enqueue<Mailer>(m => m.Send(order.Id), new() { Key = $"remind-{order.Id}", Delay = TimeSpan.FromHours(1) });
+        await db.SaveChangesAsync();
+        await cluster.SettleAsync();
+
+        db.Remove(order);
+        db.Cancel($"remind-{order.Id}");
+        await db.SaveChangesAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromHours(2));
+
+        Assert.Empty(journal.Lines);
+        Assert.Equal(V1.WorkflowState.Cancelled, await (await cluster.Client.FindAsync($"remind-{order.Id}"))!.StateAsync());
+    }
+
     // Here the name of a tenant is its connection string.
     private static void AddTenants(SwimBuilder builder, string connection)
     {

@@ -58,7 +58,7 @@ public sealed class LaterMessageFieldsTests
         AssertSkips(First<WorkerCatalog>(), 3, 0);
         AssertSkips(First<AttemptsHeld>(), 2, 1, 1);
         AssertSkips(First<AttemptNotes>(), 2, 2, 0);
-        AssertSkips(First<AttemptEnded>(static end => end.Outcome.Failure.RetryAfter > TimeSpan.Zero), 2);
+        AssertSkips(First<AttemptEnded>(static end => end.Outcome.Failure.IsSnooze), 2);
         AssertSkips(First<Forward>(static one => one.Command.By is not null), 2, 4);
         AssertSkips(First<Forward>(static one => one.Command is ScheduleCommand), 2, 6);
         AssertSkips(First<ForwardAnswer>(static one => one.Reply is HistoryShown), 2, 1, 0);

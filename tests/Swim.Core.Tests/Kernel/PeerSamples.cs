@@ -196,6 +196,7 @@ internal static class PeerSamples
                 IsNewCall = true,
                 Aliases = ["a:c"],
             }),
+            new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Terms = terms }),
             new Forward(1, new CancelKeyCommand("default", "k", call) { IsNewCall = true }),
             new Forward(1, new RescheduleCommand("default", Workflow, 1_800_000_000_000) { RequestId = "r" }),
             new ForwardAnswer(1, new Refused(RefusalReason.FailedPrecondition, "CALL_OUT_OF_ORDER", "") { Call = call }),

@@ -24,7 +24,9 @@ public sealed class LiveNode : IAsyncLifetime
     {
         var options = new NodeOptions { DataDirectory = _directory.FullName, GrpcPort = 0, HttpPort = 0, UdpPort = 0 };
         Host = await NodeHost.StartAsync(options with { LogLevel = LogLevel.Warning, HttpNamespace = HttpNamespace });
-        Http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{Host.HttpPort}"), Timeout = TimeSpan.FromSeconds(60) };
+        // By default a body is sent after a second without an answer, and a node that refuses it then closes the connection.
+        var handler = new SocketsHttpHandler { Expect100ContinueTimeout = TimeSpan.FromSeconds(60) };
+        Http = new HttpClient(handler) { BaseAddress = new Uri($"http://127.0.0.1:{Host.HttpPort}"), Timeout = TimeSpan.FromSeconds(60) };
         Grpc = new SwimClient(new SwimClientOptions { Servers = [new ServerAddress("127.0.0.1", Host.GrpcPort)] });
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (!Host.IsReady) await Task.Delay(20, patience.Token);

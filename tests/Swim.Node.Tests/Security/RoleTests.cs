@@ -25,7 +25,7 @@ public sealed partial class RoleTests
             + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations GetOverview GetReports"),
         ("submit", "SubmitWorkflow SubmitWorkflows CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
             + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
-            + "RollbackWorkflow WaiveEffects CancelKeepingEffects"),
+            + "RollbackWorkflow WaiveEffects CancelKeepingEffects CancelByKey RescheduleWorkflow"),
         ("operate", "Drain Leave Elect RemoveMember DeleteWorkflow ResumeCluster"),
         ("admin", "InstallKey UseKey RemoveKey RevokeToken Connect SetNamespace Backup"),
     ];

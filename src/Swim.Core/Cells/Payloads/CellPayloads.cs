@@ -90,7 +90,9 @@ public static class CellPayloads
     });
 
     /// <summary>Tells without decoding it whether a definition cell has <see cref="DefinitionValue.Terms"/>.</summary>
-    internal static bool HasTerms(Cell definition) => new MessagePackReader(definition.Payload).ReadArrayHeader() >= FieldsWithTerms;
+    internal static bool HasTerms(Cell definition) =>
+        new MessagePackReader(definition.Payload) is { End: false, NextMessagePackType: MessagePackType.Array } reader
+        && reader.ReadArrayHeader() >= FieldsWithTerms;
 
     /// <summary>Bytes of a plan.</summary>
     public static byte[] Encode(Blob plan) => Write((ref MessagePackWriter writer) => plan.Write(ref writer));
