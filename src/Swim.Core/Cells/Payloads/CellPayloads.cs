@@ -196,6 +196,8 @@ public static class CellPayloads
         var reader = new MessagePackReader(cell.Payload);
         switch (cell.Key.Kind)
         {
+            // A second definition with an old stamp would pass for an earlier use of the key, and part the owners.
+            case CellKind.Definition when cell.Key.Subkey != default: return false;
             case CellKind.Definition: ReadDefinition(ref reader); break;
             case CellKind.Phase: if (reader.ReadByte() > (byte)WorkflowPhase.RollingBack) return false; break;
             case CellKind.Status: TaskStatusCodec.Read(ref reader, cell.Timestamp, cell.Node); break;
