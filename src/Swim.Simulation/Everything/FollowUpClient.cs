@@ -76,8 +76,10 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         {
             var atMs = cluster.TrueMs + _caller.Prng.Next(3_000);
             var move = new RescheduleCommand(Caller.Namespace, id, atMs) { RequestId = $"move {_requests++}" };
-            if (!isMoved || (cluster.IsHealed && MayBeUndone())) _caller.Ask(move, reply => isMoved |= reply is Operated { Count: > 0, Acked: >= AckLevel.K });
-            return IsOpen(id);
+            if (!isMoved || (cluster.IsHealed && MayBeUndone()))
+                _caller.Ask(move, reply => isMoved |= reply is Operated { Count: > 0, Acked: >= AckLevel.K });
+            // An end that only one disk has seen may be lost with the move.
+            return IsOpen(id) || (!isMoved && transcript.Find(id) is { CollectedSince: null });
         });
     });
 
