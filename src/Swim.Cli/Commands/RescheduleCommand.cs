@@ -26,6 +26,8 @@ internal static class RescheduleCommand
                 WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
                 Reason = parsed.GetValue(reason) ?? "",
             };
+            if (request.AtUnixMs > (TimeProvider.System.GetUtcNow() + WorkflowLimits.WaitMax).ToUnixTimeMilliseconds())
+                throw new BadInputException($"A workflow can be moved at most {WorkflowLimits.WaitMax.Days} days ahead.");
             var answer = await run.AskAsync(run.Client.RescheduleAsync(request, limit)).ConfigureAwait(false);
             run.Print(answer, (writer, _) => writer.WriteLine($"{request.WorkflowId}  {WordsOf(request, answer)}"));
             return answer.Moved ? ExitCode.Ok : ExitCode.Failed;

@@ -96,6 +96,9 @@ internal sealed class Application(Workload work, Transcript transcript)
         {
             if (!isSaved) _caller.Ask(save, reply => isSaved |= reply is ScheduleShown);
             else if (unaided.HasTicked(Cluster)) _caller.Ask(new ScheduleCommand(Caller.Namespace, save.Name, ScheduleAction.Delete));
+            // After a step of the clocks it may expire before anybody has read how it ended.
+            if (!unaided.HasTimedOut && transcript.Find(overdue.Id) is { HasEnded: false, CollectedSince: not null })
+                overdue = SubmissionOf(Documents.Overdue());
             if (Cluster.IsHealed && transcript.Find(overdue.Id) is null) _caller.Ask(overdue);
             return true;
         }));

@@ -71,6 +71,7 @@ public sealed class JobCommandTests : IAsyncLifetime
             ("schedule create s - --cron @never --failure-handler mail", "pool:task"),
             ("cancel", "ID of a workflow or --key"),
             ("cancel abc --key k", "not both"),
+            ("reschedule 0123456789abcdef0123456789abcdef 9999-01-01", "at most 3650 days"),
             ("reschedule abc 31/01/2027", "2027-01-31"),
         ];
         foreach (var (line, says) in cases)
