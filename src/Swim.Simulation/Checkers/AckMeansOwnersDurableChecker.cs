@@ -12,6 +12,7 @@ namespace Swim.Simulation.Checkers;
 internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IObserver
 {
     private readonly HashSet<WorkflowId> _ackedBySoleMember = [];
+    private readonly HashSet<WorkflowId> _answeredFromTombstone = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -30,6 +31,14 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     {
         // What was deleted is answered from its tombstone, which the owners get and drop one by one.
         if (message is ForwardAnswer { Reply: Submitted answer } && MayBeDeleted(answer)) return;
+        // The client may not have heard yet that it has expired.
+        if (message is ForwardAnswer { Reply: Submitted { Existing: true } repeat }
+            && work.Cluster.Nodes[from].Replica?.HasTombstone(repeat.Id) == true)
+        {
+            _answeredFromTombstone.Add(repeat.Id);
+            return;
+        }
+
         if (message is ForwardAnswer { Reply: Submitted sole } && work.Cluster.Nodes[from].Replica?.Placement?.Map.Members.Length == 1)
             _ackedBySoleMember.Add(sole.Id);
         if (_violation is null && message is ForwardAnswer { Reply: Submitted { Acked: >= AckLevel.K } submitted } && !work.HaveTwo(submitted.Id, from))
@@ -37,7 +46,8 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     }
 
     // Such an answer was judged when it was sent. A second member may have come before the client has heard it.
-    private bool WasEarly(Submission submission) => submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id);
+    private bool WasEarly(Submission submission) =>
+        submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !_answeredFromTombstone.Contains(submission.Id);
 
     private bool MayBeDeleted(Submitted answer) => work.Find(answer.Id) is null
         ? answer.Existing
