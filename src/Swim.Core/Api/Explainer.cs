@@ -108,7 +108,13 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
             return Of(task, current, WaitReason.Retry, $"'until' was false. The next round starts in {Time(dueMs - call.Now.WallMs)}.", 0,
                 dueMs);
         if (current == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > call.Now.WallMs)
-            return Of(task, current, WaitReason.Retry, $"Attempt {status.Attempt} {EndOf(cells, task, status)}. The next attempt starts in {Time(status.Detail.RetryAtUnixMs - call.Now.WallMs)}.", status.Timestamp.PhysicalMs, status.Detail.RetryAtUnixMs);
+        {
+            var retryAtMs = status.Detail.RetryAtUnixMs;
+            var text = $"Attempt {status.Attempt} {EndOf(cells, task, status)}. "
+                + $"The next attempt starts in {Time(retryAtMs - call.Now.WallMs)}.";
+            return Of(task, current, WaitReason.Retry, text, status.Timestamp.PhysicalMs, retryAtMs);
+        }
+
         return Ready(cells, task, current, ahead);
     }
 

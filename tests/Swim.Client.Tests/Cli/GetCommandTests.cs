@@ -6,25 +6,9 @@ namespace Swim.Client.Tests.Cli;
 
 /// <summary><c>swim get --key</c> and <c>--input</c> against a real node.</summary>
 [Trait("Speed", "Slow")]
-public sealed class GetCommandTests : IAsyncLifetime
+public sealed class GetCommandTests : DevNodeTests
 {
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: $INPUT.size } }]";
-
-    private readonly string _directory = Directory.CreateTempSubdirectory("swim-cli-").FullName;
-    private DevProcess _dev = null!;
-    private string _server = "";
-
-    public async Task InitializeAsync()
-    {
-        _dev = DevProcess.Start(_directory, "--port", "0", "--nodes", "1");
-        _server = (await _dev.UntilLineAsync("Ctrl-C")).Split('\n')[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _dev.DisposeAsync();
-        Directory.Delete(_directory, recursive: true);
-    }
 
     [Fact]
     public async Task A_run_is_found_by_its_key_and_shows_what_it_was_given()
@@ -47,14 +31,14 @@ public sealed class GetCommandTests : IAsyncLifetime
 
     private async Task AssertRefusedAsync(string says, params string[] args)
     {
-        var run = await CliRun.OfAsync(Echo, [.. args, "-s", _server]);
+        var run = await CliRun.OfAsync(Echo, [.. args, "-s", Server]);
         Assert.NotEqual(0, run.ExitCode);
         Assert.Contains(says, run.Error, StringComparison.Ordinal);
     }
 
     private async Task<CliRun> SwimAsync(params string[] args)
     {
-        var run = await CliRun.OfAsync(Echo, [.. args, "-s", _server]);
+        var run = await CliRun.OfAsync(Echo, [.. args, "-s", Server]);
         Assert.True(run.ExitCode == 0, run.Error);
         return run;
     }

@@ -5,26 +5,10 @@ namespace Swim.Client.Tests.Cli;
 
 /// <summary>Keys, moves, continuations and headers from the command line, against a real node.</summary>
 [Trait("Speed", "Slow")]
-public sealed class JobCommandTests : IAsyncLifetime
+public sealed class JobCommandTests : DevNodeTests
 {
     private const string Later = "{ name: job, tasks: [{ id: a, wait_for: { delay: 1d } }] }";
     private const string Quick = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
-
-    private readonly string _directory = Directory.CreateTempSubdirectory("swim-cli-").FullName;
-    private DevProcess _dev = null!;
-    private string _server = "";
-
-    public async Task InitializeAsync()
-    {
-        _dev = DevProcess.Start(_directory, "--port", "0", "--nodes", "1");
-        _server = (await _dev.UntilLineAsync("Ctrl-C")).Split('\n')[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _dev.DisposeAsync();
-        Directory.Delete(_directory, recursive: true);
-    }
 
     [Fact]
     public async Task A_key_is_skipped_replaced_and_cancelled()
@@ -81,7 +65,7 @@ public sealed class JobCommandTests : IAsyncLifetime
         }
     }
 
-    private Task<CliRun> RunAsync(string line, string input = "") => CliRun.OfAsync(input, [.. line.Split(' '), "-s", _server]);
+    private Task<CliRun> RunAsync(string line, string input = "") => CliRun.OfAsync(input, [.. line.Split(' '), "-s", Server]);
 
     private async Task<string> SubmitAsync(string document, string options)
     {

@@ -5,25 +5,9 @@ namespace Swim.Client.Tests.Cli;
 
 /// <summary><c>swim schedule</c> against a real node.</summary>
 [Trait("Speed", "Slow")]
-public sealed class ScheduleCommandTests : IAsyncLifetime
+public sealed class ScheduleCommandTests : DevNodeTests
 {
     private const string Waiting = "tasks: [{ id: a, wait_for: { event: never } }]";
-
-    private readonly string _directory = Directory.CreateTempSubdirectory("swim-cli-").FullName;
-    private DevProcess _dev = null!;
-    private string _server = "";
-
-    public async Task InitializeAsync()
-    {
-        _dev = DevProcess.Start(_directory, "--port", "0", "--nodes", "1");
-        _server = (await _dev.UntilLineAsync("Ctrl-C")).Split('\n')[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
-    }
-
-    public async Task DisposeAsync()
-    {
-        await _dev.DisposeAsync();
-        Directory.Delete(_directory, recursive: true);
-    }
 
     [Fact]
     public async Task Create_and_get_say_it_in_words_with_the_weekdays_of_its_zone_and_warn()
@@ -62,7 +46,7 @@ public sealed class ScheduleCommandTests : IAsyncLifetime
 
     private async Task<CliRun> ScheduleAsync(params string[] args)
     {
-        var run = await CliRun.OfAsync(Waiting, ["schedule", .. args, "-s", _server]);
+        var run = await CliRun.OfAsync(Waiting, ["schedule", .. args, "-s", Server]);
         Assert.True(run.ExitCode == 0, run.Error);
         return run;
     }
