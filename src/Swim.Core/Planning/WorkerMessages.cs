@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 
 namespace Swim.Core.Planning;
 
@@ -12,6 +13,9 @@ public sealed record WorkerTerms(long Group, string Capabilities, string Namespa
 {
     /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
     internal ReadOnlyMemory<byte> Headers { get; init; }
+
+    /// <summary>What a workflow method is asked. It is null for a handler.</summary>
+    internal DecisionRequest? Decide { get; init; }
 }
 
 /// <summary>An attempt that a worker runs, and how far it is.</summary>

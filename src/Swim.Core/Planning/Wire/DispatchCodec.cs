@@ -1,5 +1,6 @@
 using MessagePack;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -64,6 +65,12 @@ internal static class DispatchCodec
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.Headers.Span),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) } })
+            .Then(
+                JournalLimits.Level,
+                static dispatch => dispatch.ForWorker!.Decide is not null,
+                static (ref to, dispatch) => to.WriteOptional(dispatch.ForWorker!.Decide, DecisionRequest.Write),
+                static (ref from, dispatch) =>
+                    dispatch with { ForWorker = dispatch.ForWorker! with { Decide = from.ReadOptional(DecisionRequest.Read) } })
             .OnlyIf(0, static dispatch => dispatch.ForWorker is not null));
 
         table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, leastTicks: 1))

@@ -1,0 +1,72 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract.Journals;
+
+internal enum CommandKind : byte
+{
+    Call = 1,
+    Wait = 2,
+    Cancel = 3,
+    Status = 4,
+    Return = 5,
+    Fail = 6,
+    Cancelled = 7,
+}
+
+/// <summary>Something that a workflow method does. The message of the same name in workers.proto says which fields each kind has.</summary>
+internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
+{
+    /// <summary>The last millisecond of the year 9999.</summary>
+    public const long DeadlineMsMax = 253_402_300_799_999;
+
+    private const int Fields = 9;
+
+    public string Name { get; init; } = "";
+
+    /// <summary>An index into <see cref="DecisionAnswer.Documents"/>.</summary>
+    public int Document { get; init; }
+
+    /// <summary>Canonical JSON.</summary>
+    public ReadOnlyMemory<byte> Json { get; init; }
+
+    /// <summary>Unix time, or 0 for none.</summary>
+    public long DeadlineMs { get; init; }
+
+    public string Code { get; init; } = "";
+
+    public string Message { get; init; } = "";
+
+    public string Source { get; init; } = "";
+
+    public bool OpensStep => Kind is CommandKind.Call or CommandKind.Wait;
+
+    public bool EndsRun => Kind is CommandKind.Return or CommandKind.Fail or CommandKind.Cancelled;
+
+    public static void Write(ref MessagePackWriter writer, DecisionCommand command)
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.Write((byte)command.Kind);
+        writer.Write(command.Step);
+        writer.Write(command.Name);
+        writer.Write(command.Document);
+        writer.Write(command.Json.Span);
+        writer.Write(command.DeadlineMs);
+        writer.Write(command.Code);
+        writer.Write(command.Message);
+        writer.Write(command.Source);
+    }
+
+    public static DecisionCommand Read(ref MessagePackReader reader) => reader.ReadFields(
+        Fields,
+        static (ref from) => new DecisionCommand(from.ReadOneOf(CommandKind.Call, CommandKind.Cancelled), from.ReadIndex())
+        {
+            Name = from.ReadText(JournalLimits.TextBytesMax),
+            Document = from.ReadIndex(),
+            Json = from.ReadBinary(JournalLimits.DecisionBytesMax),
+            DeadlineMs = from.ReadCount(DeadlineMsMax),
+            Code = from.ReadText(JournalLimits.TextBytesMax),
+            Message = from.ReadText(JournalLimits.MessageBytesMax),
+            Source = from.ReadText(JournalLimits.TextBytesMax),
+        });
+}

@@ -1,0 +1,80 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract.Journals;
+
+/// <summary>Asks where the run of a workflow method stands. It is answered with <see cref="RunStatus"/>.</summary>
+internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
+{
+    public static WireForm<RunStatusCommand> Form =>
+        CommandForm.Of<RunStatusCommand>(0, static (ref _, _) => { }, static (ref _, space, id) => new(space, id));
+
+    internal override bool IsRead => true;
+
+    internal override int OwnerLevel => JournalLimits.Level;
+}
+
+/// <summary>Where a run stands by its firm decisions. <c>GetWorkflowStatusResponse</c> in workflows.proto explains the fields.</summary>
+internal sealed record RunStatus(
+    ReadOnlyMemory<byte> Json,
+    int StepCount,
+    IReadOnlyList<StepView> OpenSteps,
+    int OpenStepCount,
+    IReadOnlyList<(string Name, string Id)> UnreceivedEvents,
+    int UnreceivedEventCount,
+    IReadOnlyList<StepView> StrayEffects,
+    string BlockedCode,
+    string BlockedMessage) : Reply
+{
+    public const int ListedMax = 100;
+
+    public static WireForm<RunStatus> Form => new(
+        9,
+        static (ref to, status) =>
+        {
+            to.Write(status.Json.Span);
+            to.Write(status.StepCount);
+            to.WriteList(status.OpenSteps, StepView.Write);
+            to.Write(status.OpenStepCount);
+            to.WritePairs(status.UnreceivedEvents, WriteEvent);
+            to.Write(status.UnreceivedEventCount);
+            to.WriteList(status.StrayEffects, StepView.Write);
+            to.Write(status.BlockedCode);
+            to.Write(status.BlockedMessage);
+        },
+        static (ref from) => new(
+            from.ReadBinary(),
+            from.ReadIndex(),
+            from.ReadList(StepView.Read),
+            from.ReadIndex(),
+            from.ReadPairs(static (ref pair) => (pair.ReadText(), pair.ReadText())),
+            from.ReadIndex(),
+            from.ReadList(StepView.Read),
+            from.ReadText(),
+            from.ReadText()));
+
+    private static void WriteEvent(ref MessagePackWriter writer, (string Name, string Id) sent)
+    {
+        writer.Write(sent.Name);
+        writer.Write(sent.Id);
+    }
+}
+
+/// <summary>A call with its child, or a wait, which has none.</summary>
+internal sealed record StepView(int Step, string Name, WorkflowId? Child, long DeadlineMs, string Source)
+{
+    private const int Fields = 5;
+
+    public static void Write(ref MessagePackWriter writer, StepView view)
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.Write(view.Step);
+        writer.Write(view.Name);
+        writer.WriteId(view.Child ?? default);
+        writer.Write(view.DeadlineMs);
+        writer.Write(view.Source);
+    }
+
+    public static StepView Read(ref MessagePackReader reader) => reader.ReadFields(
+        Fields, static (ref from) => new StepView(from.ReadIndex(), from.ReadText(), from.ReadId().OrNull(), from.ReadCount(), from.ReadText()));
+}
