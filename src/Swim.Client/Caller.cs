@@ -62,7 +62,7 @@ internal sealed class Caller : IDisposable
 
     /// <summary><c>WatchWorkflow</c>.</summary>
     public Task<ServerStream<WatchWorkflowResponse>> WatchAsync(WatchWorkflowRequest request, CancellationToken cancel) =>
-        OpenAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).WatchWorkflow(request, call), cancel);
+        OpenAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).WatchWorkflow(request, call), cancel);
 
     /// <summary><c>WatchMembers</c> of the first server that takes it.</summary>
     public Task<ServerStream<WatchMembersResponse>> WatchMembersAsync(CancellationToken cancel) =>
@@ -166,7 +166,7 @@ internal sealed class Caller : IDisposable
 
     /// <summary>One page of <c>GetWorkflow</c>.</summary>
     public Task<Workflow> PageAsync(GetWorkflowRequest request, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel) =>
-        CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
+        CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetWorkflowAsync(request, call), wait, cancel, timeout);
 
     private TimeSpan TimeOfOneTry(int round, TimeSpan wait) =>
         _pool.Count == 1 ? TimeSpan.MaxValue : (_options.ServerTimeout * Math.Pow(2, Math.Min(round - 1, 10))) + wait;

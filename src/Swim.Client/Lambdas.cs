@@ -6,12 +6,17 @@ namespace Swim.Client;
 /// <summary>Looks into the lambdas of jobs and flows.</summary>
 internal static class Lambdas
 {
-    /// <summary>The value of a part that uses no parameter. Most are constants or captured variables, which need no compiler.</summary>
+    /// <summary>The value of a part that uses no parameter. The usual forms are read by reflection, which is much faster.</summary>
     public static object? Evaluate(Expression part) => part switch
     {
         ConstantExpression constant => constant.Value,
-        MemberExpression { Member: FieldInfo field, Expression: ConstantExpression { Value: { } closure } } => field.GetValue(closure),
-        _ => Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: !HasSpan(part))(),
+        MemberExpression member when CanBox(member.Expression) => Read(member),
+        UnaryExpression { NodeType: ExpressionType.Convert, Method: null } cast when cast.Type.IsAssignableFrom(cast.Operand.Type) =>
+            Evaluate(cast.Operand),
+        NewExpression { Constructor: { } constructor } made when TakesValues(constructor) =>
+            constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. made.Arguments.Select(Evaluate)], null),
+        MethodCallExpression { Object: null or { Type.IsValueType: false } } call when TakesValues(call.Method) => Call(call),
+        _ => Compute(part),
     };
 
     /// <summary>The part without the conversions around it.</summary>
@@ -24,6 +29,32 @@ internal static class Lambdas
         search.Visit(part);
         return search.HasFound;
     }
+
+    private static bool CanBox(Expression? owner) =>
+        owner is null || (!owner.Type.IsByRefLike && Nullable.GetUnderlyingType(owner.Type) is null);
+
+    private static bool TakesValues(MethodBase method) =>
+        Array.TrueForAll(method.GetParameters(), static one => one.ParameterType is { IsByRef: false, IsByRefLike: false });
+
+    // A null owner is left to the interpreter, which throws what C# would.
+    private static object? Read(MemberExpression member)
+    {
+        var owner = member.Expression is null ? null : Evaluate(member.Expression);
+        if (owner is null && member.Expression is { Type: var type }) return Compute(member.Update(Expression.Default(type)));
+        return member.Member is PropertyInfo property
+            ? property.GetValue(owner, BindingFlags.DoNotWrapExceptions, null, null, null)
+            : ((FieldInfo)member.Member).GetValue(owner);
+    }
+
+    private static object? Call(MethodCallExpression call)
+    {
+        var owner = call.Object is null ? null : Evaluate(call.Object);
+        if (owner is null && call.Object is { Type: var type }) return Compute(call.Update(Expression.Default(type), call.Arguments));
+        return call.Method.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [.. call.Arguments.Select(Evaluate)], null);
+    }
+
+    private static object? Compute(Expression part) =>
+        Expression.Lambda<Func<object?>>(Expression.Convert(part, typeof(object))).Compile(preferInterpretation: !HasSpan(part))();
 
     // C# 14 binds array.Contains(x) to a method of spans, which the interpreter cannot run.
     private static bool HasSpan(Expression part)

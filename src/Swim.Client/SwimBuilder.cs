@@ -7,6 +7,8 @@ using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
+using Swim.Client.Workflows;
+using Swim.Client.Workflows.Serving;
 
 namespace Swim.Client;
 
@@ -25,6 +27,7 @@ public sealed class SwimBuilder
             ServiceDescriptor.Singleton<ILoggerProvider, AttemptLogs>(static all => all.GetRequiredService<AttemptLogs>()));
         services.TryAddSingleton<HandlerTable>();
         services.TryAddSingleton<AttemptTelemetry>();
+        services.TryAddSingleton<WorkflowRunner>();
         services.TryAddSingleton<AttemptRunner>();
         services.TryAddSingleton<WorkerState>();
         services.TryAddSingleton<DeclaredSchedules>();
@@ -51,6 +54,18 @@ public sealed class SwimBuilder
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(suffix);
         return Add(new HandlerClass(typeof(T), suffix));
+    }
+
+    /// <summary>
+    /// Adds each method of <typeparamref name="T"/> that has a <see cref="SwimWorkflowAttribute"/>. Each run gets a new object, whose
+    /// constructor takes only a <see cref="WorkflowContext"/>. The methods run in the pool <c>workflows</c>, which has its own slots.
+    /// </summary>
+    [Experimental(SwimWorkflowAttribute.DiagnosticId)]
+    public SwimBuilder AddWorkflows<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>()
+        where T : class
+    {
+        Services.AddSingleton(new HandlerClass(typeof(T)) { IsOfWorkflows = true });
+        return this;
     }
 
     /// <summary>Adds a lambda as a handler. The other parameters are those of <see cref="SwimTaskAttribute"/>.</summary>

@@ -13,7 +13,8 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.EventId.Length == 0) request = new SignalWorkflowRequest(request) { EventId = Surroundings.NewKey() };
-        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).SignalWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).SignalWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Runs failed tasks again, once however often the call is repeated.</summary>
@@ -22,7 +23,8 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
-        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Starts no further task of a workflow.</summary>
@@ -31,7 +33,8 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
-        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Ends a pause.</summary>
@@ -40,7 +43,8 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
-        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Deletes a workflow that has ended, for good.</summary>
@@ -48,7 +52,8 @@ public sealed partial class SwimClient
     public Task<OperationResponse> DeleteAsync(DeleteWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).DeleteWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).DeleteWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>One page of what happened to a workflow.</summary>
@@ -56,6 +61,16 @@ public sealed partial class SwimClient
     public Task<GetHistoryResponse> HistoryAsync(GetHistoryRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
+    }
+
+    /// <summary>Returns the status that a workflow method has published, what it waits for, and why it is blocked.</summary>
+    /// <exception cref="SwimException">As <c>GetWorkflowStatus</c> in workflows.proto says, or no server answered.</exception>
+    public Task<GetWorkflowStatusResponse> GetStatusAsync(GetWorkflowStatusRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var status = _caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).GetWorkflowStatusAsync(request, call), TimeSpan.Zero, cancel);
+        return OlderNodes.AwaitAsync(status, "workflow methods");
     }
 }

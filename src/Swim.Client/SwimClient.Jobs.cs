@@ -26,7 +26,7 @@ public sealed partial class SwimClient
         ArgumentNullException.ThrowIfNull(request);
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
         var moved = _caller.CallAsync(
-            (to, call) => new Workflows.WorkflowsClient(to).RescheduleWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (to, call) => new V1.Workflows.WorkflowsClient(to).RescheduleWorkflowAsync(request, call), TimeSpan.Zero, cancel);
         return OlderNodes.AwaitAsync(moved, "how to move a job");
     }
 
@@ -34,7 +34,8 @@ public sealed partial class SwimClient
     internal Task<CancelByKeyResponse> SendCancelAsync(CancelByKeyRequest request, CancellationToken cancel)
     {
         var cancelled = CallIds.SendInOrderAsync(
-            () => _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).CancelByKeyAsync(request, call), TimeSpan.Zero, cancel),
+            () => _caller.CallAsync(
+                (to, call) => new V1.Workflows.WorkflowsClient(to).CancelByKeyAsync(request, call), TimeSpan.Zero, cancel),
             offered =>
             {
                 request.CallId = offered;

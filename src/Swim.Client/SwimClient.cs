@@ -112,7 +112,8 @@ public sealed partial class SwimClient : IDisposable
         }
 
         Task<SubmitWorkflowResponse> SendOnceAsync() =>
-            _caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel);
+            _caller.CallAsync(
+                (to, call) => new V1.Workflows.WorkflowsClient(to).SubmitWorkflowAsync(request, span.AddTo(call)), wait, cancel);
 
         void AcceptCallId(string offered)
         {
@@ -169,7 +170,8 @@ public sealed partial class SwimClient : IDisposable
     public Task<CancelWorkflowResponse> CancelAsync(string workflowId, string @namespace = "", CancellationToken cancel = default)
     {
         var request = new CancelWorkflowRequest { WorkflowId = workflowId, Namespace = @namespace };
-        return _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Why the tasks of a workflow that are neither ended nor running are not; with <paramref name="taskId"/> why that one is where it is.</summary>
@@ -177,13 +179,14 @@ public sealed partial class SwimClient : IDisposable
     public Task<ExplainWorkflowResponse> ExplainAsync(string workflowId, string taskId = "", string @namespace = "", CancellationToken cancel = default)
     {
         var request = new ExplainWorkflowRequest { WorkflowId = workflowId, TaskId = taskId, Namespace = @namespace };
-        return _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).ExplainWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ExplainWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>The log and the end of one attempt. To follow it, ask again with <c>next</c> of the answer as <c>from</c>.</summary>
     /// <exception cref="SwimException">As <c>GetLogs</c> in workflows.proto says, or no server answered.</exception>
     public Task<GetLogsResponse> LogsAsync(GetLogsRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).GetLogsAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetLogsAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Which workers serve which tasks: of one <paramref name="pool"/>, or of all.</summary>
     /// <exception cref="SwimException">No server answered.</exception>
@@ -194,17 +197,20 @@ public sealed partial class SwimClient : IDisposable
     /// <summary>All that is wrong with a document, by the rules of the answering node; nothing is stored. A wrong document is an answer, not an exception.</summary>
     /// <exception cref="SwimException">No server answered.</exception>
     public Task<ValidateWorkflowResponse> ValidateAsync(ValidateWorkflowRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).ValidateWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ValidateWorkflowAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>A page of workflows, newest first; give <c>next_page_token</c> of the answer as <c>page_token</c> for the next one.</summary>
     /// <exception cref="SwimException">As <c>ListWorkflows</c> in workflows.proto says, or no server answered.</exception>
     public Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>A page of the workflows that were worked on in two places at once, with what ran twice; pages as in <see cref="ListAsync"/>.</summary>
     /// <exception cref="SwimException">As <c>ListMerges</c> in workflows.proto says, or no server answered.</exception>
     public Task<ListMergesResponse> MergesAsync(ListMergesRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Workflows.WorkflowsClient(invoker).ListMergesAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListMergesAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>The ring as the answering node sees it, with the owners of <paramref name="workflowId"/> unless that is empty.</summary>
     /// <exception cref="SwimException">The id is malformed, or no server answered.</exception>

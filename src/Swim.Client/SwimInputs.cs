@@ -14,7 +14,8 @@ public static class SwimInputs
     public static Task<GetInputResponse> GetInputAsync(this SwimClient client, GetInputRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return client.Caller.CallAsync((to, call) => new Workflows.WorkflowsClient(to).GetInputAsync(request, call), TimeSpan.Zero, cancel);
+        return client.Caller.CallAsync(
+            (to, call) => new V1.Workflows.WorkflowsClient(to).GetInputAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>The input of the workflow; the default if it has none. That of a job is an object with its arguments.</summary>

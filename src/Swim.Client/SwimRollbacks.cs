@@ -12,7 +12,7 @@ public static class SwimRollbacks
     {
         request = WithId(client, request);
         return client.Caller.CallAsync(
-            (to, call) => new Workflows.WorkflowsClient(to).RollbackWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (to, call) => new V1.Workflows.WorkflowsClient(to).RollbackWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Records that a person has settled the effects of a task. That counts as their successful undo.</summary>
@@ -22,7 +22,7 @@ public static class SwimRollbacks
     {
         request = WithId(client, request);
         return client.Caller.CallAsync(
-            (to, call) => new Workflows.WorkflowsClient(to).WaiveEffectsAsync(request, call), TimeSpan.Zero, cancel);
+            (to, call) => new V1.Workflows.WorkflowsClient(to).WaiveEffectsAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <inheritdoc cref="RollbackAsync(SwimClient, RollbackWorkflowRequest, CancellationToken)"/>
@@ -42,7 +42,7 @@ public static class SwimRollbacks
         var client = ClientOf(workflow);
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id };
         return client.Caller.CallAsync(
-            (to, call) => new Workflows.WorkflowsClient(to).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel);
+            (to, call) => new V1.Workflows.WorkflowsClient(to).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     private static SwimClient ClientOf(WorkflowHandle workflow) => workflow?.Client ?? throw new ArgumentNullException(nameof(workflow));

@@ -55,6 +55,9 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <summary>What the keys of its limit begin with. A call under an alias keeps it, and so shares the limit.</summary>
     internal string LimitName { get; private init; } = name;
 
+    /// <summary>True where it stands for a <see cref="Workflows.SwimWorkflowAttribute"/>.</summary>
+    internal bool IsWorkflow { get; init; }
+
     internal bool HasLimit => Concurrency != 0 || ConcurrencyBy is not null;
 
     /// <summary>False while <see cref="Attempts"/> is its default.</summary>
@@ -78,5 +81,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         ConcurrencyBy = ConcurrencyBy,
         LimitInput = LimitInput,
         LimitName = LimitName,
+        IsWorkflow = IsWorkflow,
     };
 }

@@ -37,6 +37,16 @@ public sealed class WorkflowHandle
     /// <exception cref="SwimException">The workflow cannot be read, or no server answered.</exception>
     public Task<Workflow> StatusAsync(CancellationToken cancel = default) => _client.GetAsync(Id, Namespace, cancel: cancel);
 
+    /// <summary>Returns what a workflow method has last given to <c>SetStatus</c>, or the default if it has set none yet.</summary>
+    /// <exception cref="JsonException">The status is no <typeparamref name="T"/>.</exception>
+    /// <exception cref="SwimException">This is not the run of a workflow method, or no server answered.</exception>
+    [Experimental(Workflows.SwimWorkflowAttribute.DiagnosticId)]
+    public async Task<T?> StatusAsync<T>(CancellationToken cancel = default)
+    {
+        var status = await _client.GetStatusAsync(new() { Namespace = Namespace, WorkflowId = Id }, cancel).ConfigureAwait(false);
+        return status.StatusJson.Length > 0 ? _client.Json.ForHandlers.Read<T>(status.StatusJson) : default;
+    }
+
     /// <summary>As <see cref="SwimClient.WatchAsync"/>: the workflow as it is, then after each change, until it has ended.</summary>
     /// <exception cref="SwimException">The workflow cannot be read, or for <see cref="SwimClientOptions.FollowPatience"/> no server answered.</exception>
     public IAsyncEnumerable<Workflow> WatchAsync(CancellationToken cancel = default) => _client.WatchAsync(Id, Namespace, cancel);

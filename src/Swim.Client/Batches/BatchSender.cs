@@ -131,7 +131,7 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         try
         {
             var response = await client.Caller.CallAsync(
-                (to, call) => new Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(request, call), SlowestEntry, cancel)
+                (to, call) => new V1.Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(request, call), SlowestEntry, cancel)
                 .ConfigureAwait(false);
             return response.Answers;
         }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Values;
+using Swim.Client.Workflows.Calls;
 using Swim.V1;
 
 namespace Swim.Client.Handlers;
@@ -117,7 +118,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         var list = string.Join(", ", takes.Select(static one => $"{one.Name} ({NameOf(one.Type)})"));
         return new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {why}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause)
         {
-            Retryable = handler.Settings.RetryInvalidArguments || task.TaskId == Jobs.JobDocument.TaskId,
+            Retryable = handler.Settings.RetryInvalidArguments || task.TaskId is Jobs.JobDocument.TaskId or StepDocument.TaskId,
         };
     }
 }

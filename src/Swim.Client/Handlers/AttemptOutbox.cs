@@ -24,11 +24,15 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     private readonly List<(WorkerMessage Message, bool IsSent)> _latest = new(1);
     private readonly long _begun = Stopwatch.GetTimestamp();
     private WorkerMessage? _end;
+    private TaskCompletionSource<JournalPage>? _page;
     private TimeSpan _quietUntil;
     private double _extendedToMs;
     private int _logLength;
     private long _dropped;
     private bool _isAwake;
+
+    /// <summary>Reads the journal where there is no connection to ask on, as in a test cluster.</summary>
+    public Func<ReadJournal, Task<JournalPage>>? Journal { get; init; }
 
     private TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begun);
 
@@ -59,6 +63,31 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
             _logLength += EntryLength + entry.Text.Length;
             for (; _logLength > LogLengthMax; _dropped++) _logLength -= EntryLength + _log.Dequeue().Text.Length;
             WakeSoon();
+        }
+    }
+
+    /// <summary>Asks for a page of the run's journal. A new connection is asked again, until there is an answer.</summary>
+    public Task<JournalPage> ReadJournalAsync(ReadJournal read)
+    {
+        if (Journal is not null) return Journal(read);
+        var page = new TaskCompletionSource<JournalPage>(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            _page = page;
+            Put(new WorkerMessage { ReadJournal = read });
+        }
+
+        wake(this);
+        return page.Task;
+    }
+
+    public void OnJournal(JournalPage page)
+    {
+        lock (_lock)
+        {
+            _latest.RemoveAll(static one => one.Message.ReadJournal is not null);
+            _page?.SetResult(page);
+            _page = null;
         }
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Swim.Client.Enqueueing;
 using Swim.Client.Flows;
 using Swim.Client.Values;
+using Swim.Client.Workflows.Serving;
 using Swim.V1;
 
 namespace Swim.Client.Handlers;
@@ -14,7 +15,7 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class AttemptRunner(
     HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry,
-    EnqueueHooks hooks, IHostApplicationLifetime? application = null)
+    EnqueueHooks hooks, WorkflowRunner workflows, IHostApplicationLifetime? application = null)
 {
     private const int OutputBytesMax = 2 * 1024 * 1024;
 
@@ -34,6 +35,7 @@ internal sealed class AttemptRunner(
             using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
             try
             {
+                if (workflows.Takes(task)) return await workflows.DecideAsync(task, outbox.ReadJournalAsync, stop).ConfigureAwait(false);
                 var end = await CallAsync(task, outbox, stop).ConfigureAwait(false);
                 if (stop.IsCancellationRequested && IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
                 return end;

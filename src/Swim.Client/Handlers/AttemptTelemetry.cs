@@ -42,7 +42,7 @@ internal sealed class AttemptTelemetry : IDisposable
 
     private static string OutcomeOf(WorkerMessage end) => end switch
     {
-        { HasOutputJson: true } or { Workflow: not null } => "succeeded",
+        { HasOutputJson: true } or { Workflow: not null } or { Decided: not null } => "succeeded",
         { Stopped: true } => "stopped",
         { Failure.Snooze: true } => "snoozed",
         _ => "failed",

@@ -38,9 +38,9 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     /// <summary>The output of its task; null for nothing.</summary>
     public Type? Output => typeof(ITaskResult).IsAssignableFrom(Returned) ? Returned.GenericTypeArguments[0] : Returned;
 
-    private Type? Returned => IsAwaited ? _awaited : method.ReturnType == typeof(void) ? null : method.ReturnType;
+    public Type? Returned => IsAwaited ? _awaited : method.ReturnType == typeof(void) ? null : method.ReturnType;
 
-    private bool IsAwaited => _asTask is not null || _isTask;
+    public bool IsAwaited => _asTask is not null || _isTask;
 
     /// <summary>A lambda as a handler. The names and defaults of its parameters are those of the method behind the delegate.</summary>
     public static Handler Of(SwimTaskAttribute task, Delegate lambda)
@@ -58,12 +58,20 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     {
         // One that blocks would take a thread of the pool, which heartbeats need.
         if (!IsAwaited) return await OnOwnThreadAsync(() => Invoke(inputs, context)).ConfigureAwait(false);
-        var returned = Invoke(inputs, context);
-        var running = (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
+        var running = AsTask(Invoke(inputs, context));
         await running.ConfigureAwait(false);
+        return ResultOf(running);
+    }
+
+    /// <summary>Starts a workflow method on the calling thread.</summary>
+    public Task BeginOn(object instance, object?[] inputs, CancellationToken cancel) => AsTask(Invoke(instance, inputs, null, cancel));
+
+    /// <summary>Returns the output of a call that has succeeded.</summary>
+    public object? ResultOf(Task ended)
+    {
         if (_awaited is null) return null;
         _result ??= (_asTask ?? method).ReturnType.GetProperty(nameof(Task<>.Result))!;
-        return _result.GetValue(running);
+        return _result.GetValue(ended);
     }
 
     private static Task<object?> OnOwnThreadAsync(Func<object?> call) =>
@@ -75,12 +83,16 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private static bool IsSameSignature(ParameterInfo[] one, ParameterInfo[] other) =>
         one.Select(static parameter => parameter.ParameterType).SequenceEqual(other.Select(static parameter => parameter.ParameterType));
 
-    private object? Invoke(object?[] inputs, TaskContext context)
+    private Task AsTask(object? returned) => (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
+
+    private object? Invoke(object?[] inputs, TaskContext context) =>
+        Invoke(target(context.Services), inputs, context, context.CancellationToken);
+
+    private object? Invoke(object? instance, object?[] inputs, TaskContext? context, CancellationToken cancel)
     {
         var next = 0;
         var arguments = Array.ConvertAll(
-            _parameters, type =>
-                type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? context.CancellationToken : inputs[next++]);
-        return method.Invoke(target(context.Services), BindingFlags.DoNotWrapExceptions, null, arguments, null);
+            _parameters, type => type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? cancel : inputs[next++]);
+        return method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);
     }
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
+using Swim.Client.Workflows.Serving;
 
 namespace Swim.Client.Handlers;
 
@@ -60,6 +61,8 @@ internal sealed class HandlerTable
 
     public Handler this[string name] => _byName[name].Single();
 
+    public Handler? Find(string name) => _byName[name].FirstOrDefault();
+
     /// <summary>What a node is told of them.</summary>
     public V1.WorkerHello Hello(string workerId, IEnumerable<string> tokens) => new()
     {
@@ -95,7 +98,7 @@ internal sealed class HandlerTable
     private static string? Conflict(string? name, IEnumerable<Handler> handlers)
     {
         if (handlers.ToList() is not [var first, .., var last] same) return null;
-        var remedy = last.Source?.Owner is { } owner && owner != first.Source?.Owner
+        var remedy = last.Source?.Owner is { } owner && owner != first.Source?.Owner && !owner.IsOfWorkflows
             ? $"register each class under names of its own, as in AddTasks<{owner.Name}>(\"suffix\")"
             : "give each a name of its own";
         return $"{string.Join(" and ", same.Select(static handler => handler.Origin))} handle '{name}': {remedy}.";
@@ -137,7 +140,7 @@ internal sealed class HandlerTable
     }
 
     private IEnumerable<string> FaultsIn(Handler handler) =>
-        HandlerRules.FaultsIn(handler, Json, type => _container?.IsService(type) == true);
+        HandlerRules.FaultsIn(handler, Json, type => _container?.IsService(type) == true).Concat(WorkflowRules.FaultsIn(handler));
 
     private IEnumerable<string> FaultsIn(IGrouping<string, Handler> same) =>
         same.SelectMany(FaultsIn).Append(Conflict(same.Key, same)).OfType<string>();
@@ -154,15 +157,20 @@ internal sealed class HandlerTable
     private IEnumerable<ClassHandler> OfClasses() =>
         _byName.SelectMany(static same => same).Select(static handler => handler.Source).OfType<ClassHandler>().Distinct();
 
+    private string WhyEmpty(HandlerClass one)
+    {
+        if (one.IsOfWorkflows) return $"{one.Name} has no method with [SwimWorkflow]. Add handlers with AddTasks.";
+        var remedy = (one with { IsOfWorkflows = true }).Handlers(_services).Any() ? " Add workflow methods with AddWorkflows."
+            : one.Type.IsAbstract ? " Mark its own methods, or add the class that has the marks."
+            : "";
+        return $"{one.Name} has no method with [SwimTask].{remedy}";
+    }
+
     private async Task<string?> FaultInAsync(HandlerClass one)
     {
         var served = OfClasses().Where(handler => handler.Owner == one).ToList();
-        if (served.Count == 0)
-        {
-            return _leftOut.Find(left => left.Handler.Owner == one).Why ?? $"{one.Name} has no method with [SwimTask]."
-                + (one.Type.IsAbstract ? " Mark its own methods, or add the class that has the marks." : "");
-        }
-
+        if (served.Count == 0) return _leftOut.Find(left => left.Handler.Owner == one).Why ?? WhyEmpty(one);
+        if (one.IsOfWorkflows) return WorkflowRules.FaultIn(one.Type);
         if (served.TrueForAll(static handler => handler.Method.IsStatic)) return null;
         try
         {

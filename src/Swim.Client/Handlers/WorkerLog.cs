@@ -49,4 +49,10 @@ internal static partial class WorkerLog
 
     [LoggerMessage(2050, LogLevel.Warning, HowToKeepLogs)]
     public static partial void LogsNotKept(ILogger log);
+
+    [LoggerMessage(2070, LogLevel.Error, "The run {Workflow} of {Tool} is blocked with {Code}: {Reason}")]
+    public static partial void RunBlocked(ILogger log, string workflow, string tool, string code, string reason, Exception? fault);
+
+    [LoggerMessage(2071, LogLevel.Information, "The journal of {Workflow} cannot be read now: {Reason}")]
+    public static partial void JournalNotRead(ILogger log, string workflow, string reason);
 }

@@ -53,11 +53,11 @@ internal sealed record JobArguments(string InputJson, JsonObject References)
         return References[Names[input]]!.GetValue<string>() == Tick ? new Wire.Computed(static () => TickTime) : MemberOf(Names[input]);
     }
 
-    /// <summary>The input with a further member, which is no argument. Neither text may need escaping.</summary>
-    public string InputWith(string name, string text)
+    /// <summary>The input with a further member, which is no argument. Its name must need no escaping.</summary>
+    public string InputWith(string name, JsonNode value)
     {
         var members = InputJson.Trim()[1..^1].Trim();
-        return $"{{{members}{(members.Length > 0 ? "," : "")}\"{name}\":\"{text}\"}}";
+        return $"{{{members}{(members.Length > 0 ? "," : "")}\"{name}\":{value.ToJsonString()}}}";
     }
 
     private static bool IsPlain(string name) => name.Length > 0 && name.All(char.IsAsciiLetter);

@@ -33,17 +33,19 @@ internal static class JobDocument
     public static Submission Write(
         JobCall call, JobOptions options, ValueJson json, HandlerLookup handlers, int usualAttempts = UsualAttempts)
     {
-        if (FaultIn(options) is { } fault) throw new ArgumentException(fault, nameof(options));
         var handler = handlers.Find(call.Target);
+        var isWorkflow = handler.Task.IsWorkflow;
+        if ((isWorkflow ? FaultInRun(options) : FaultIn(options)) is { } fault) throw new ArgumentException(fault, nameof(options));
         var wait = WaitOf(options);
         var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : Due);
-        var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References }
-            .With("retry", RetryOf(options, options.Attempts ?? (handler.Task.HasAttempts ? null : usualAttempts)))
-            .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(handler.Task) ? null : UsualTimeout)))
-            .With("priority", Spelling.Of(options.Priority))
+        var task = new JsonObject { ["id"] = TaskId, ["tool"] = handler.Task.Name, ["arguments"] = arguments.References };
+        if (isWorkflow) task["replay"] = true;
+        else AddAttempts(task, options, handler.Task, usualAttempts);
+        task.With("priority", Spelling.Of(options.Priority))
             .With("concurrency", ConcurrencyOf(options, LimitOf(handler, arguments, json)));
         var tasks = wait is { Field: var field } ? Delayed(task, field) : [task];
-        var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" };
+        var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" }
+            .With("timeout", isWorkflow && options.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
         var request = new V1.SubmitWorkflowRequest
         {
             Document = Spelling.TextOf(document),
@@ -62,6 +64,11 @@ internal static class JobDocument
             Headers = options.Headers,
         };
     }
+
+    /// <summary>Adds a task's retries and timeout: as the options say, else as its handler does, else the defaults of jobs.</summary>
+    public static JsonObject AddAttempts(JsonObject task, JobOptions options, SwimTaskAttribute handler, int usualAttempts) => task
+        .With("retry", RetryOf(options, options.Attempts ?? (handler.HasAttempts ? null : usualAttempts)))
+        .With("timeout_ms", Spelling.Milliseconds(options.Timeout ?? (HasTimeout(handler) ? null : UsualTimeout)));
 
     private static bool HasTimeout(SwimTaskAttribute task) => !string.IsNullOrWhiteSpace(task.Timeout);
 
@@ -97,7 +104,19 @@ internal static class JobDocument
         _ => null,
     };
 
-    private static string? FaultIn(JobOptions options) => options switch
+    private static string? FaultInRun(JobOptions options) => options switch
+    {
+        { Attempts: not null } or { Backoff: not null } or { MaxBackoff: not null } =>
+            "A workflow method is not retried as a whole. Set Attempts, Backoff and MaxBackoff in the StepOptions of its calls.",
+        { ConcurrencyKey: not null } =>
+            "A workflow method cannot have a ConcurrencyKey. Limit its calls, or use a Key with IfKeyExists for one open run at a time.",
+        { Timeout: { } timeout } when timeout.TotalMilliseconds < 1 || timeout > Spelling.WaitMax =>
+            $"Timeout ({timeout}) must be from 1 ms to {Spelling.WaitMax.Days} days.",
+        _ => FaultIn(options with { Timeout = null }),
+    };
+
+    /// <summary>Returns what is wrong with the options of a job, or null.</summary>
+    public static string? FaultIn(JobOptions options) => options switch
     {
         { Delay: not null, At: not null } => "Set Delay or At, not both.",
         { Delay: { } delay } when delay > Spelling.WaitMax => $"Delay ({delay}) can be up to {Spelling.WaitMax.Days} days.",

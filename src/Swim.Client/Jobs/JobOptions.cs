@@ -44,7 +44,9 @@ public sealed record JobOptions
     /// <summary>Gets the longest wait between attempts, up to one day. Default one hour, or <see cref="Backoff"/> if longer.</summary>
     public TimeSpan? MaxBackoff { get; init; }
 
-    /// <summary>How long one attempt may run, up to 7 days. Default 30 minutes.</summary>
+    /// <summary>
+    /// How long one attempt may run, up to 7 days. Default 30 minutes. For a workflow method it limits the whole run, and has no default.
+    /// </summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>Of all jobs with this text, one runs at a time.</summary>

@@ -14,7 +14,7 @@ internal sealed class HandlerCall
         Type = type;
         Method = MethodDispatch.On(type, named);
         // A cast to an interface chooses the name that the interface gives.
-        var isContract = named.DeclaringType!.IsInterface && named.IsDefined(typeof(SwimTaskAttribute));
+        var isContract = named.DeclaringType!.IsInterface && TaskMark.IsOn(named);
         var marks = isContract ? TaskMark.AllOf(named.DeclaringType, named) : TaskMark.AllOf(type, Method);
         Mark = TaskMark.Nearest(marks) is [var only] ? only : null;
         // The document of a step names the base of an override that only adds a name, and IDs depend on that.

@@ -11,6 +11,9 @@ internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRem
     private const BindingFlags Any =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
 
+    /// <summary>True if it was added for its workflow methods. Such a class is no service.</summary>
+    public bool IsOfWorkflows { get; init; }
+
     public string Name => TypeNames.Of(Type);
 
     /// <summary>Gives one entry for each name that one of its methods is marked with.</summary>
@@ -18,11 +21,12 @@ internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRem
         from method in Methods()
         let marks = TaskMark.AllOf(Type, method)
         from mark in marks.DistinctBy(static mark => mark.Task.Name)
+        where IsRemote || mark.Task.IsWorkflow == IsOfWorkflows
         select new ClassHandler(this, method, mark, services)
         {
             IsNearest = TaskMark.Nearest(marks).Contains(mark),
             IsImplied = mark.Method != marks[0].Method || !IsOwn(mark),
-            IsForeign = mark.IsOnInterface && !Type.IsInterface && Suffix is null && HasOwnMarks(),
+            IsForeign = mark.IsOnInterface && !Type.IsInterface && Suffix is null && !IsOfWorkflows && HasOwnMarks(),
         };
 
     private bool HasOwnMarks() => Type.GetMethods(Any).Any(static method => method.IsDefined(typeof(SwimTaskAttribute), inherit: true));

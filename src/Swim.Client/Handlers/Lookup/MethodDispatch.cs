@@ -21,9 +21,9 @@ internal static class MethodDispatch
         ? [method]
         : WithOverridden(method).Concat(OfInterfaces(type).Where(one => !AreSame(one, method) && AreSame(On(type, one), method)));
 
-    /// <summary>Gives the methods with a <see cref="SwimTaskAttribute"/> in all interfaces of a type.</summary>
+    /// <summary>Gives the methods with a mark in all interfaces of a type.</summary>
     public static IEnumerable<MethodInfo> OfInterfaces(Type type) => type.GetInterfaces()
-        .SelectMany(static contract => contract.GetMethods(Declared)).Where(static method => method.IsDefined(typeof(SwimTaskAttribute)));
+        .SelectMany(static contract => contract.GetMethods(Declared)).Where(TaskMark.IsOn);
 
     /// <summary>Unlike <c>==</c>, this ignores through which derived type a method was found.</summary>
     public static bool AreSame(MethodInfo one, MethodInfo other) =>

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Swim.Client.Workflows;
 
 namespace Swim.Client.Handlers.Lookup;
 
@@ -7,11 +8,15 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
 {
     public bool IsOnInterface => Method.DeclaringType!.IsInterface;
 
+    public static bool IsOn(MethodInfo method) =>
+        method.IsDefined(typeof(SwimTaskAttribute)) || method.IsDefined(typeof(SwimWorkflowAttribute));
+
     /// <summary>Gives all marks that apply to a method of that type, the nearest first.</summary>
     public static List<TaskMark> AllOf(Type type, MethodInfo method) =>
     [
         .. from declaration in MethodDispatch.Declarations(type, method)
            from task in declaration.GetCustomAttributes<SwimTaskAttribute>(inherit: false)
+               .Concat(declaration.GetCustomAttributes<SwimWorkflowAttribute>(inherit: false).Select(static one => one.ToTask()))
            select new TaskMark(task, declaration),
     ];
 
@@ -34,6 +39,7 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
             Concurrency = limited?.Task.Concurrency ?? 0,
             ConcurrencyBy = limited?.Task.ConcurrencyBy,
             LimitInput = limited?.FindLimitInput(),
+            IsWorkflow = Task.IsWorkflow,
         };
         if (same.Find(static task => task.HasAttempts) is { } counted) merged.Attempts = counted.Attempts;
         return merged;

@@ -1,0 +1,65 @@
+using System.Linq.Expressions;
+using System.Text.Json.Nodes;
+using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
+using Swim.Client.Jobs;
+using Swim.Client.Values;
+
+namespace Swim.Client.Workflows.Calls;
+
+/// <summary>A call with its evaluated arguments. <paramref name="Inputs"/> is null for a tool that is named by a text.</summary>
+internal sealed record StepCall(SwimTaskAttribute Task, HandlerInputs? Inputs, JobArguments Arguments, UndoCall? Undo);
+
+/// <summary>The undo of a call. Its arguments are made from the result of that call.</summary>
+internal sealed record UndoCall(SwimTaskAttribute Task, StepArguments Arguments);
+
+/// <summary>Reads what a workflow method gives to <c>CallAsync</c>. A call that cannot be made is an ArgumentException.</summary>
+internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<HandlerCall, HandlerBinding> find)
+{
+    private static readonly ParameterExpression Unused = Expression.Parameter(typeof(object));
+
+    public StepCall Read(LambdaExpression lambda, LambdaExpression? undo, Type result)
+    {
+        var call = JobCall.Read(lambda);
+        var handler = find(call.Target);
+        if (result.IsAssignableTo(typeof(ITaskResult)))
+            throw new ArgumentException($"{call.Target} returns a TaskResult. Let it return a value, and make the further calls here.");
+        var arguments = JobArguments.Of(handler, call.Values, json, StepDocument.Extra);
+        return new StepCall(Checked(handler.Task), handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
+    }
+
+    public StepCall Read(string tool, object? arguments)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(tool);
+        var input = arguments is null ? "{}" : json.Write(arguments, arguments.GetType());
+        var names = RecordMembers.Of(input, StepDocument.Extra)
+            ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
+        var references = new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)JobArguments.ReferenceTo(name))));
+        var task = handlers.Find(tool)?.Settings.Renamed(tool, []) ?? new SwimTaskAttribute(tool);
+        return new StepCall(Checked(task), null, new JobArguments(input, references), null);
+    }
+
+    private static SwimTaskAttribute Checked(SwimTaskAttribute task) => !task.IsWorkflow ? task : throw new ArgumentException(
+        $"{task.Name} is a workflow method, and cannot be a step yet. Await it as a plain method, which makes its steps part of this run, "
+        + "or enqueue it from a handler.");
+
+    private UndoCall ReadUndo(LambdaExpression undo)
+    {
+        var tasks = undo.Parameters[0];
+        if (Lambdas.Unwrap(undo.Body) is not MethodCallExpression body
+            || (body.Object is { } owner && Lambdas.Unwrap(owner) != tasks)
+            || body.Arguments.Any(argument => Lambdas.Uses(argument, tasks)))
+        {
+            throw new ArgumentException($"The undo must be one call of a method of {tasks.Type.Name}, such as '{tasks}.Refund(id)'.");
+        }
+
+        var handler = find(HandlerCall.Of(body));
+        var result = undo.Parameters.ElementAtOrDefault(1) ?? Unused;
+        var values =
+            from parameter in handler.Inputs.All
+            let argument = body.Arguments[parameter.Position]
+            select (argument.Type, Selector.ReadArgument(argument, result, parameter.ParameterType));
+        return new UndoCall(Checked(handler.Task), new StepArguments(handler.Inputs, [.. values]));
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Swim.Client.Flows.Compiling;
+using Swim.Client.Handlers;
+using Swim.Client.Jobs;
+
+namespace Swim.Client.Workflows.Calls;
+
+/// <summary>Writes a call as a workflow of one task. All values go into its input, so that similar calls share one document.</summary>
+internal sealed class StepDocument(StepCall call, StepOptions options, JsonSerializerOptions json)
+{
+    public const string TaskId = "swim-step";
+
+    /// <summary>The member of the input that has the values of the undo and the limits. A replay does not compare it.</summary>
+    public const string Extra = "swim-extra";
+
+    private const string Output = $"$OUTPUT[{TaskId}]";
+
+    private static readonly Wire Result = new Wire.Computed(static () => Output, IsVariable: true);
+
+    private readonly JsonArray _extra = [];
+
+    /// <exception cref="ArgumentException">An option is out of range.</exception>
+    public (string Document, string Input) Write()
+    {
+        var job = new JobOptions
+        {
+            Attempts = options.Attempts,
+            Backoff = options.Backoff,
+            MaxBackoff = options.MaxBackoff,
+            Timeout = options.Timeout,
+        };
+        if ((JobDocument.FaultIn(job) ?? FaultIn(options)) is { } fault) throw new ArgumentException(fault);
+        var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = call.Arguments.References };
+        JobDocument.AddAttempts(task, job, call.Task, options.AtMostOnce ? 1 : JobDocument.UsualAttempts)
+            .With("at_most_once", options.AtMostOnce ? true : null)
+            .With("priority", Spelling.Of(options.Priority))
+            .With("concurrency", ListOf(DeclaredLimit(), options.Concurrency is { } max ? LimitOf(max) : null))
+            .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
+            .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = Spelling.AsText(name) } : null)
+            .With("compensate", call.Undo is { } undo ? Write(undo) : null);
+        AddPolicy(task["retry"]!.AsObject());
+        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = new JsonArray(task), ["output"] = Output };
+        return (Spelling.TextOf(document), _extra.Count == 0 ? call.Arguments.InputJson : call.Arguments.InputWith(Extra, _extra));
+    }
+
+    private static string? FaultIn(StepOptions options) => options switch
+    {
+        { JitterPercent: < 0 or > 100 } => $"JitterPercent ({options.JitterPercent}) must be 0 to 100.",
+        { Concurrency: < 1 or > HandlerLimit.CountMax } => $"Concurrency ({options.Concurrency}) must be 1 to {HandlerLimit.CountMax}.",
+        { Rate.Max: < 1 or > HandlerLimit.CountMax } => $"A Rate allows 1 to {HandlerLimit.CountMax} attempts.",
+        { Rate.Period: var period } when period.TotalDays is <= 0 or > 1 || period.Ticks % TimeSpan.TicksPerSecond != 0 =>
+            "The period of a Rate has whole seconds, from one to a day.",
+        { LimitBy: not null, Concurrency: null, Rate: null } => "LimitBy needs a limit. Set Concurrency or Rate.",
+        _ => null,
+    };
+
+    private static JsonArray? ListOf(params JsonObject?[] limits) =>
+        limits.OfType<JsonNode>().ToArray() is [_, ..] given ? new JsonArray(given) : null;
+
+    private static bool IsConstant(Wire value) => value switch
+    {
+        Wire.Members map => map.ByName.Values.All(IsConstant),
+        Wire.Items list => list.InOrder.All(IsConstant),
+        _ => value is Wire.Constant,
+    };
+
+    private static JsonNode? ValueOf(Wire constant) => constant switch
+    {
+        Wire.Members map => new JsonObject(map.ByName.Select(static one => KeyValuePair.Create(one.Key, ValueOf(one.Value)))),
+        Wire.Items list => new JsonArray([.. list.InOrder.Select(ValueOf)]),
+        _ => ((Wire.Constant)constant).Value?.DeepClone(),
+    };
+
+    private void AddPolicy(JsonObject retry) => retry
+        .With("policy", Spelling.Of(options.BackoffPolicy))
+        .With("jitter", options.JitterPercent > 0 ? $"{options.JitterPercent}%" : null)
+        .With("non_retryable", options.NonRetryable is [_, ..] codes ? new JsonArray([.. codes.Select(code => (JsonNode)code)]) : null);
+
+    private JsonObject? DeclaredLimit() => call.Inputs is { } inputs && HandlerLimit.Of(call.Task, inputs, json) is { } limit
+        ? limit.Write(input => call.Arguments.ValueOf(input, isWhole: limit.Member is null, Extra))
+        : null;
+
+    private JsonObject LimitOf(JsonNode max) =>
+        new() { ["key"] = Subjects.Join(call.Task.Name, options.LimitBy is { } by ? MoveToInput(Wire.Of(by)) : null), ["max"] = max };
+
+    private JsonObject Write(UndoCall undo)
+    {
+        var arguments = (Wire.Members?)undo.Arguments.Of(Result, undo.Task.Name, json, passesNull: true);
+        var limit = HandlerLimit.Of(undo.Task, undo.Arguments.Inputs, json);
+        var task = new JsonObject { ["tool"] = undo.Task.Name }
+            .With("arguments", arguments is null ? null : MoveMembers(arguments).Write())
+            .With("concurrency", ListOf(limit?.Write(input => MoveToInput(undo.Arguments.Values[input].Shape([Result], json)))));
+        return JobDocument.AddAttempts(task, new JobOptions(), undo.Task, JobDocument.UsualAttempts);
+    }
+
+    private Wire.Members MoveMembers(Wire.Members map) =>
+        new(map.ByName.ToDictionary(static one => one.Key, one => MoveToInput(one.Value)));
+
+    // Replaces each constant part by a reference to the input.
+    private Wire MoveToInput(Wire value) => value switch
+    {
+        _ when IsConstant(value) => AddExtra(ValueOf(value)),
+        Wire.Members map => MoveMembers(map),
+        Wire.Items list => new Wire.Items([.. list.InOrder.Select(MoveToInput)]),
+        _ => value,
+    };
+
+    private Wire.Computed AddExtra(JsonNode? value)
+    {
+        var path = $"$INPUT['{Extra}'][{_extra.Count}]";
+        _extra.Add(value);
+        return new Wire.Computed(() => path);
+    }
+}

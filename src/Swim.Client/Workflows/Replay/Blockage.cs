@@ -1,0 +1,64 @@
+using System.Diagnostics;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Says why a run cannot go on with this code, where that is, and what to do about it.</summary>
+internal sealed record Blockage(string Code, string Message, Exception? Cause = null)
+{
+    private const string Escaped = "NOT_DETERMINISTIC";
+    private const string Stuck = "WORKFLOW_STUCK";
+    private const string Invalid = "INVALID_STEP";
+    private const string Deploy = "The run goes on when corrected code is deployed.";
+    private const string AwaitSteps = "Await only what the WorkflowContext returns: use its DelayAsync for Task.Delay, "
+        + "move I/O and Task.Run into a handler, and remove ConfigureAwait(false), CancelAfter and CancelAsync.";
+
+    private const int QuoteLengthMax = 600;
+
+    public static Blockage Thrown(Exception fault, SourceLine last) => new(
+        "WORKFLOW_EXCEPTION",
+        $"{fault.GetType().Name} {PlaceOf(new StackTrace(fault, true), last)}: {Quote(fault)} {Deploy} "
+        + "To fail a run on purpose, throw TaskFailedException.",
+        fault);
+
+    public static Blockage ForeignThread(SourceLine last) =>
+        new(Escaped, $"The method went on outside of its own thread, after {last}. {AwaitSteps} {Deploy}");
+
+    public static Blockage NothingOpen(SourceLine last) =>
+        new(Escaped, $"The method waits after {last}, but has no open step that could wake it. {AwaitSteps} {Deploy}");
+
+    public static Blockage AsyncVoid(SourceLine last) => new(
+        Escaped, $"An 'async void' method or lambda began {PlaceOf(new StackTrace(true), last)}. Return a Task, and await it. {Deploy}");
+
+    public static Blockage BlockingWait(SourceLine last) => new(
+        Stuck, $"The method blocks its thread {PlaceOf(new StackTrace(true), last)}. Use await in place of Wait() or Result. {Deploy}");
+
+    public static Blockage TooSlow(TimeSpan patience, SourceLine last) => new(
+        Stuck,
+        $"The method has run for {patience.TotalSeconds} s without waiting for a step, after {last}. "
+        + $"End its loop, or move long work into a handler. {Deploy}");
+
+    public static Blockage OthersStuck(int count, Blockage first) =>
+        new(Stuck, $"This worker does not run the method while {count} other runs of it hold a thread each. {first.Message}");
+
+    public static Blockage InvalidCall(Exception fault, SourceLine at) =>
+        new(Invalid, $"The call at {at} cannot be made. {Quote(fault)} {Deploy}", fault);
+
+    public static Blockage SecondWait(Step first, SourceLine at) => new(
+        Invalid,
+        $"The wait for '{first.Name}' at {at} began while the one at {first.Source} is open. Keep the first task and await it again, "
+        + $"cancel it with a token, or give each wait its own name with SwimEvent.For. {Deploy}");
+
+    public static Blockage Unreadable(string what, Exception fault) =>
+        new("UNREADABLE_VALUE", $"{what} cannot be read: {Quote(fault)} Use a type that takes the stored value. {Deploy}", fault);
+
+    public static Blockage TooLarge(string what, string remedy) => new("WORKFLOW_TOO_LARGE", $"{what}. {remedy}. {Deploy}");
+
+    public static Blockage Mismatch(string what) => new(
+        "REPLAY_MISMATCH",
+        $"The code does not repeat what this run has done: {what}. If the code has changed, deploy its former steps again, or set "
+        + "AcceptChanged for other arguments. If not, take times and IDs from the WorkflowContext, and all else that varies from a step.");
+
+    private static string PlaceOf(StackTrace stack, SourceLine last) => SourceLine.Of(stack) is { } line ? $"at {line}" : $"after {last}";
+
+    private static string Quote(Exception fault) => RunLimits.Cut(fault.Message, QuoteLengthMax);
+}

@@ -1,0 +1,70 @@
+using System.Text.Json;
+using Swim.V1;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Pairs the calls of one tool with the stored ones of the same decision, by their arguments and in any order.</summary>
+internal static class CallMatch
+{
+    /// <summary>Gives each call its stored number. Returns what is left on both sides.</summary>
+    public static (List<Step> Made, List<DecisionCommand> Stored) Bind(List<Step> made, List<DecisionCommand> stored)
+    {
+        if (made is [var only] && stored is [var same] && only.InputJson == same.Json)
+        {
+            only.Number = same.Step;
+            return ([], []);
+        }
+
+        var calls = made.ConvertAll(static step => new Made(step, JsonMatch.Parse(step.InputJson)));
+        var commands = stored.ConvertAll(static command => new Stored(command, JsonMatch.Parse(command.Json)));
+        // Closer matches go first, or a call that accepts much would take the partner of another.
+        Pair(calls, commands, JsonMatch.HashOf);
+        if (calls.Count == 0 && commands.Count == 0) return ([], []);
+        Pair(calls, commands, HashOfSharedValues(calls, commands));
+        var unmatched = new List<Step>();
+        var rest = new Queue<DecisionCommand>(commands.Select(static one => one.Command));
+        foreach (var (step, _) in calls)
+        {
+            if (step.Options!.AcceptChanged && rest.TryDequeue(out var command)) step.Number = command.Step;
+            else unmatched.Add(step);
+        }
+
+        return (unmatched, [.. rest]);
+    }
+
+    private static bool Fits(Made call, Stored stored) => JsonMatch.Difference(call.Arguments, stored.Arguments) is null;
+
+    // Calls that fit agree in the values that all calls have. Hashing those saves comparing each call with each stored one.
+    private static Func<JsonElement, int> HashOfSharedValues(List<Made> calls, List<Stored> commands)
+    {
+        var all = calls.Select(static one => one.Arguments).Concat(commands.Select(static one => one.Arguments));
+        var shared = all.SelectMany(static one => JsonMatch.ValuesOf(one)).CountBy(static value => value.Path)
+            .Where(path => path.Value == calls.Count + commands.Count).Select(static path => path.Key).ToHashSet();
+        return arguments => JsonMatch.ValuesOf(arguments).Where(value => shared.Contains(value.Path))
+            .Aggregate(0, static (sum, value) => sum + value.GetHashCode());
+    }
+
+    // Each call takes the first stored one with its hash that fits. Both then leave their lists.
+    private static void Pair(List<Made> calls, List<Stored> commands, Func<JsonElement, int> hashOf)
+    {
+        var byHash = commands.GroupBy(one => hashOf(one.Arguments))
+            .ToDictionary(static same => same.Key, static same => new LinkedList<Stored>(same));
+        var taken = new HashSet<int>();
+        calls.RemoveAll(TryTake);
+        commands.RemoveAll(one => taken.Contains(one.Command.Step));
+
+        bool TryTake(Made call)
+        {
+            var partner = byHash.GetValueOrDefault(hashOf(call.Arguments))?.First;
+            while (partner is not null && !Fits(call, partner.Value)) partner = partner.Next;
+            if (partner is null) return false;
+            partner.List!.Remove(partner);
+            call.Step.Number = partner.Value.Command.Step;
+            return taken.Add(call.Step.Number);
+        }
+    }
+
+    private sealed record Made(Step Step, JsonElement Arguments);
+
+    private sealed record Stored(DecisionCommand Command, JsonElement Arguments);
+}

@@ -1,0 +1,71 @@
+using System.Text;
+using Swim.V1;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Collects what the method does in one decision. A replay is compared with the journal, and anything else is answered.</summary>
+internal sealed class DecisionDraft(bool isReplay)
+{
+    // This covers the numbers and the framing of a command, in the node's form too.
+    private const int CommandBytes = 24;
+
+    private readonly Dictionary<string, int> _documents = [];
+    private readonly DecisionAnswer _answer = new();
+    private long _bytes;
+
+    public bool IsReplay => isReplay;
+
+    public List<Step> Opened { get; } = [];
+
+    public List<Step> Cancelled { get; } = [];
+
+    public string? StatusJson { get; set; }
+
+    public DecisionCommand? End { get; set; }
+
+    public bool IsTooLarge => _bytes > RunLimits.DecisionBytesMax;
+
+    public void Open(Step step, string? document)
+    {
+        Opened.Add(step);
+        if (isReplay) return;
+        Add(new DecisionCommand
+        {
+            Kind = step.IsCall ? Kind.Call : Kind.Wait,
+            Step = step.Number,
+            Name = step.Name,
+            Document = document is null ? 0 : IndexOf(document),
+            Json = step.InputJson,
+            DeadlineUnixMs = step.DeadlineMs,
+            Source = step.Source.ToString(),
+        });
+    }
+
+    public void Cancel(Step step)
+    {
+        Cancelled.Add(step);
+        if (!isReplay) Add(new DecisionCommand { Kind = Kind.Cancel, Step = step.Number });
+    }
+
+    public DecisionAnswer Finish()
+    {
+        if (StatusJson is not null) Add(new DecisionCommand { Kind = Kind.Status, Json = StatusJson });
+        if (End is not null) Add(End);
+        return _answer;
+    }
+
+    private void Add(DecisionCommand command)
+    {
+        _answer.Commands.Add(command);
+        _bytes += CommandBytes + command.CalculateSize();
+    }
+
+    private int IndexOf(string document)
+    {
+        if (_documents.TryGetValue(document, out var index)) return index;
+        _answer.Documents.Add(document);
+        _bytes += CommandBytes + Encoding.UTF8.GetByteCount(document);
+        return _documents[document] = _answer.Documents.Count - 1;
+    }
+}

@@ -1,0 +1,85 @@
+using Swim.V1;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Compares what the code does in a replay with a stored decision. Its texts name no values, which may be confidential.</summary>
+internal static class DecisionMatch
+{
+    private const int PathLengthMax = 200;
+
+    /// <summary>Gives the steps their stored numbers. Returns the first difference, or null.</summary>
+    public static string? Bind(DecisionDraft made, IList<DecisionCommand> stored) =>
+        BindSteps(made.Opened, stored) ?? CompareCancels(made.Cancelled, stored) ?? CompareEnds(made.End, stored.LastOrDefault());
+
+    private static string? BindSteps(List<Step> opened, IList<DecisionCommand> commands)
+    {
+        var names = NamesOfAliases(opened);
+        var made = opened.ToLookup(step => KeyOf(step.IsCall, step.Name));
+        var stored = commands.Where(static command => command.Kind is Kind.Call or Kind.Wait)
+            .ToLookup(command => KeyOf(command.Kind == Kind.Call, command.Name));
+        Step? added = null;
+        var missing = stored.FirstOrDefault(same => !made.Contains(same.Key))?.First();
+        foreach (var same in made)
+        {
+            List<DecisionCommand> partners = [.. stored[same.Key]];
+            var left = same.Key.IsCall ? CallMatch.Bind([.. same], partners) : BindWaits([.. same], partners);
+            if (left is ([var step, ..], [var command, ..])) return $"{step} has {Difference(step.InputJson, command.Json)}";
+            added ??= left.Made.FirstOrDefault();
+            missing ??= left.Stored.FirstOrDefault();
+        }
+
+        if (missing is null) return added is null ? null : $"{added} is new";
+        var former = Step.Describe(missing.Kind == Kind.Call, missing.Name, missing.Source);
+        return added is null ? $"{former} is missing" : $"{added} stands in place of {former}";
+
+        (bool IsCall, string Name) KeyOf(bool isCall, string name) => (isCall, isCall ? names.GetValueOrDefault(name, name) : name);
+    }
+
+    // Maps all names of a handler to one of them.
+    private static Dictionary<string, string> NamesOfAliases(List<Step> opened)
+    {
+        var names = new Dictionary<string, string>();
+        foreach (var step in opened.Where(static step => step.Aliases.Count > 0))
+        {
+            names.TryAdd(step.Name, step.Name);
+            foreach (var alias in step.Aliases) names.TryAdd(alias, names[step.Name]);
+        }
+
+        return names;
+    }
+
+    // Either the order of delays may change, or their lengths.
+    private static (List<Step> Made, List<DecisionCommand> Stored) BindWaits(List<Step> made, List<DecisionCommand> stored)
+    {
+        if (made.Select(static one => one.DeadlineMs).Order().SequenceEqual(stored.Select(static one => one.DeadlineUnixMs).Order()))
+        {
+            made = [.. made.OrderBy(static one => one.DeadlineMs)];
+            stored = [.. stored.OrderBy(static one => one.DeadlineUnixMs)];
+        }
+
+        foreach (var (step, command) in made.Zip(stored)) step.Number = command.Step;
+        return ([.. made.Skip(stored.Count)], [.. stored.Skip(made.Count)]);
+    }
+
+    private static string? CompareCancels(List<Step> made, IList<DecisionCommand> commands)
+    {
+        var stored = commands.Where(static command => command.Kind == Kind.Cancel).Select(static command => command.Step).ToHashSet();
+        if (made.Find(step => !stored.Remove(step.Number)) is { } added) return $"it cancels {added}, which went on";
+        return stored.Count > 0 ? $"it no longer cancels step {stored.Min()}" : null;
+    }
+
+    private static string? CompareEnds(DecisionCommand? made, DecisionCommand? last)
+    {
+        if (last?.Kind is not (Kind.Return or Kind.Fail or Kind.Cancelled)) return made is null ? null : "it ends where the run went on";
+        if (made?.Kind != last.Kind || made.Code != last.Code) return "it does not end as the run did";
+        return Difference(made.Json, last.Json) is { } difference ? $"its result has {difference}" : null;
+    }
+
+    private static string? Difference(string made, string stored) => JsonMatch.Difference(JsonMatch.Parse(made), JsonMatch.Parse(stored)) switch
+    {
+        null => null,
+        "" => "another value",
+        var path => $"another value for '{RunLimits.Cut(path.TrimStart('.'), PathLengthMax)}'",
+    };
+}

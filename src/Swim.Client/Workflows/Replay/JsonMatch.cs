@@ -1,0 +1,66 @@
+using System.Text.Json;
+using Swim.Client.Workflows.Calls;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Compares what the code has written with what a node has stored, which may order members and spell values otherwise.</summary>
+internal static class JsonMatch
+{
+    private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
+
+    public static JsonElement Parse(string json) => JsonElement.Parse(json.Length > 0 ? json : "null", AnyDepth);
+
+    /// <summary>Returns a number that is the same for equal values with the same members, within this process.</summary>
+    public static int HashOf(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => MembersOf(value).Aggregate(1, static (sum, one) => sum + HashCode.Combine(one.Name, HashOf(one.Value))),
+        JsonValueKind.Array => value.EnumerateArray().Aggregate(2, static (hash, item) => HashCode.Combine(hash, HashOf(item))),
+        JsonValueKind.String => HashCode.Combine(value.GetString()),
+        JsonValueKind.Number => value.TryGetDouble(out var number) ? number.GetHashCode() : 0,
+        var kind => (int)kind,
+    };
+
+    /// <summary>Returns the path and the hash of each text, number and literal in a value.</summary>
+    public static IEnumerable<(string Path, int Hash)> ValuesOf(JsonElement value, string path = "") => value.ValueKind switch
+    {
+        JsonValueKind.Object => MembersOf(value).SelectMany(member => ValuesOf(member.Value, $"{path}.{member.Name}")),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany((item, index) => ValuesOf(item, $"{path}[{index}]")),
+        _ => [(path, HashOf(value))],
+    };
+
+    /// <summary>
+    /// Returns the path of the first difference, such as <c>.lines[2].price</c>, or null. Members that only one side has do not count.
+    /// </summary>
+    public static string? Difference(JsonElement made, JsonElement stored) => (made.ValueKind, stored.ValueKind) switch
+    {
+        (JsonValueKind.Object, JsonValueKind.Object) => OfObjects(made, stored),
+        (JsonValueKind.Array, JsonValueKind.Array) => made.GetArrayLength() == stored.GetArrayLength() ? OfArrays(made, stored) : "",
+        _ => JsonElement.DeepEquals(made, stored) ? null : "",
+    };
+
+    private static IEnumerable<JsonProperty> MembersOf(JsonElement value) =>
+        value.EnumerateObject().Where(static member => !member.NameEquals(StepDocument.Extra));
+
+    private static string? OfObjects(JsonElement made, JsonElement stored)
+    {
+        var others = new Dictionary<string, JsonElement>();
+        foreach (var member in stored.EnumerateObject()) others[member.Name] = member.Value;
+        foreach (var member in MembersOf(made))
+        {
+            if (others.TryGetValue(member.Name, out var other) && Difference(member.Value, other) is { } path)
+                return $".{member.Name}{path}";
+        }
+
+        return null;
+    }
+
+    private static string? OfArrays(JsonElement made, JsonElement stored)
+    {
+        foreach (var (index, (item, other)) in made.EnumerateArray().Zip(stored.EnumerateArray()).Index())
+        {
+            if (Difference(item, other) is { } path) return $"[{index}]{path}";
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,69 @@
+using Swim.Client.Values;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Stands for a result that the method does not read.</summary>
+internal readonly struct NoResult;
+
+/// <summary>A call, delay or wait that the method has begun.</summary>
+internal abstract class Step
+{
+    /// <summary>The tool or the event. It is empty for a delay.</summary>
+    public required string Name { get; init; }
+
+    public required SourceLine Source { get; init; }
+
+    /// <summary>Its place among the steps that this instance has begun, from 1.</summary>
+    public int Order { get; set; }
+
+    /// <summary>Its number in the journal, which differs from <see cref="Order"/> if the code has changed.</summary>
+    public int Number { get; set; }
+
+    /// <summary>The options of a call. They are null for a delay or a wait.</summary>
+    public StepOptions? Options { get; init; }
+
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    public string InputJson { get; init; } = "";
+
+    /// <summary>Unix time, or 0 for none.</summary>
+    public long DeadlineMs { get; init; }
+
+    public CancellationTokenRegistration Cancellation { get; set; }
+
+    public bool IsCall => Options is not null;
+
+    public bool IsWaitForEvent => !IsCall && Name.Length > 0;
+
+    public static string Describe(bool isCall, string name, string source) =>
+        $"{(isCall ? $"the call of {name}" : name.Length > 0 ? $"the wait for '{name}'" : "the delay")} at {source}";
+
+    public abstract void Succeed(string result, ValueJson json);
+
+    public abstract void Fail(string code, string message);
+
+    public abstract void Cancel(CancellationToken cause);
+
+    public override string ToString() => Describe(IsCall, Name, Source.ToString());
+}
+
+/// <inheritdoc/>
+internal sealed class Step<T> : Step
+{
+    // With asynchronous continuations, Task.WhenAny would go on in the thread pool.
+    private readonly TaskCompletionSource<T> _end = new();
+
+    public Task<T> Task => _end.Task;
+
+    public override void Succeed(string result, ValueJson json) =>
+        _end.SetResult(typeof(T) == typeof(NoResult) ? default! : json.Read<T>(result.Length > 0 ? result : "null")!);
+
+    public override void Fail(string code, string message)
+    {
+        _end.SetException(new StepFailedException(Number, Name, code, message));
+        // A method is free to ignore a step, so this is no unobserved exception.
+        _ = Task.Exception;
+    }
+
+    public override void Cancel(CancellationToken cause) => _end.SetCanceled(cause);
+}

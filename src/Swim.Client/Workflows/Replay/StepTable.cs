@@ -1,0 +1,155 @@
+using System.Diagnostics.CodeAnalysis;
+using Swim.Client.Values;
+using Swim.Client.Workflows.Calls;
+using CommandKind = Swim.V1.DecisionCommand.Types.Kind;
+using InputKind = Swim.V1.DecisionInput.Types.Kind;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Opens, ends and cancels the steps of one instance. Misuse blocks the run, since a broad catch would hide a throw.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
+internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
+{
+    private const int RefusalsMax = 100;
+
+    private readonly HashSet<Step> _open = [];
+    private readonly Dictionary<int, Step> _byNumber = [];
+    private readonly Dictionary<string, Step> _byEvent = [];
+    private readonly CancellationTokenSource _cancelled = new();
+    private int _count;
+    private int _refusals;
+    private int _callsWhileHalted;
+
+    public DecisionDraft Draft { get; set; } = new(isReplay: true);
+
+    public int OpenCount => _open.Count;
+
+    public CancellationToken Cancelled => _cancelled.Token;
+
+    public Task<T> Call<T>(Func<StepCall> read, StepOptions? options, SourceLine at, CancellationToken cancel)
+    {
+        options ??= StepOptions.Default;
+        if (Refusal<T>(options.Cleanup, at, cancel) is { } refused) return refused;
+        try
+        {
+            var call = read();
+            var (document, input) = Draft.IsReplay ? ("", call.Arguments.InputJson) : new StepDocument(call, options, json.Options).Write();
+            var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = at, Options = options, InputJson = input };
+            return Open(step, document, cancel);
+        }
+        catch (Exception fault) when (RunEnds.FailureOf(fault) is null)
+        {
+            return Block<T>(Blockage.InvalidCall(fault, at));
+        }
+    }
+
+    public Task<T> Wait<T>(string name, DateTimeOffset? deadline, SourceLine at, CancellationToken cancel)
+    {
+        if (Refusal<T>(isCleanup: false, at, cancel) is { } refused) return refused;
+        if (_byEvent.TryGetValue(name, out var first)) return Block<T>(Blockage.SecondWait(first, at));
+        return Open(new Step<T> { Name = name, Source = at, DeadlineMs = deadline?.ToUnixTimeMilliseconds() ?? 0 }, null, cancel);
+    }
+
+    /// <summary>
+    /// Ends a step. This runs outside of the scheduler's queue, so code behind <c>ConfigureAwait(false)</c> goes on at once and is noticed.
+    /// </summary>
+    public void Deliver(V1.DecisionInput input)
+    {
+        if (!_byNumber.TryGetValue(input.Step, out var step)) return;
+        Close(step);
+        scheduler.LastSeen = step.Source;
+        if (input.Kind == InputKind.Failed) step.Fail(input.Code, input.Message);
+        else if (input.Kind == InputKind.Due && step.IsWaitForEvent) step.Fail(SwimErrorCodes.Timeout, $"No '{step.Name}' came in time.");
+        else Succeed(step, input.Json);
+    }
+
+    public void CancelRun()
+    {
+        _cancelled.Cancel();
+        foreach (var step in _open.Where(static step => step.Options?.Cleanup != true).OrderBy(static step => step.Order).ToList())
+            Cancel(step, Cancelled);
+    }
+
+    /// <summary>Ends a decision. Its steps have their final numbers now, and can receive inputs.</summary>
+    public void Commit()
+    {
+        foreach (var step in Draft.Opened.Where(_open.Contains)) _byNumber[step.Number] = step;
+        Draft = new DecisionDraft(isReplay: true);
+    }
+
+    public void CheckSize()
+    {
+        if (!Draft.IsTooLarge) return;
+        scheduler.Block(Blockage.TooLarge(
+            $"The steps that begin together at {scheduler.LastSeen} take more than {RunLimits.DecisionBytesMax >> 20} MiB",
+            "Pass IDs in place of data, or await the steps in groups"));
+    }
+
+    private static Task<T> Never<T>() => new TaskCompletionSource<T>().Task;
+
+    private Task<T> Block<T>(Blockage why)
+    {
+        scheduler.Block(why);
+        return Never<T>();
+    }
+
+    private Task<T>? Refusal<T>(bool isCleanup, SourceLine at, CancellationToken cancel)
+    {
+        if (!scheduler.IsCalledByOwnCode()) return Never<T>();
+        // A task that never ends stops a loop which catches everything, and an exception stops one which does not await.
+        if (scheduler.IsHalted) return _callsWhileHalted++ % 2 == 0 ? Never<T>() : throw new OperationCanceledException();
+        scheduler.LastSeen = at;
+        var cause = cancel.IsCancellationRequested || isCleanup ? cancel : Cancelled;
+        if (!cause.IsCancellationRequested) return null;
+        if (!Cancelled.IsCancellationRequested || ++_refusals < RefusalsMax) return Task.FromCanceled<T>(cause);
+        Draft.End = new V1.DecisionCommand { Kind = CommandKind.Cancelled };
+        scheduler.Halt();
+        return Never<T>();
+    }
+
+    private Task<T> Open<T>(Step<T> step, string? document, CancellationToken cancel)
+    {
+        if (_count == RunLimits.StepsMax)
+        {
+            return Block<T>(Blockage.TooLarge(
+                $"A run can have {RunLimits.StepsMax} steps, and {step} is one more", "End the method here, and do the rest in a new run"));
+        }
+
+        step.Number = step.Order = ++_count;
+        _open.Add(step);
+        if (step.IsWaitForEvent) _byEvent[step.Name] = step;
+        Draft.Open(step, document);
+        CheckSize();
+        step.Cancellation = cancel.UnsafeRegister((_, cause) => Cancel(step, cause), null);
+        return step.Task;
+    }
+
+    private void Succeed(Step step, string result)
+    {
+        try
+        {
+            step.Succeed(result, json);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // Constructors and converters may throw anything.
+            scheduler.Block(Blockage.Unreadable($"The result of {step}", fault));
+        }
+    }
+
+    private void Cancel(Step step, CancellationToken cause)
+    {
+        if (!scheduler.IsCalledByOwnCode() || !_open.Contains(step)) return;
+        Close(step);
+        Draft.Cancel(step);
+        step.Cancel(cause);
+    }
+
+    private void Close(Step step)
+    {
+        _open.Remove(step);
+        _byNumber.Remove(step.Number);
+        if (step.IsWaitForEvent) _byEvent.Remove(step.Name);
+        step.Cancellation.Unregister();
+    }
+}

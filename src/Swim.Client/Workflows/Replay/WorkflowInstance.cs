@@ -1,0 +1,179 @@
+using System.Collections.ObjectModel;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+using Swim.Client.Handlers;
+using Swim.Client.Workflows.Calls;
+using Swim.V1;
+using InputKind = Swim.V1.DecisionInput.Types.Kind;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Client.Workflows.Replay;
+
+internal readonly record struct RunKey(string Namespace, string WorkflowId);
+
+/// <summary>One run of a workflow method in memory, as far as the decisions that were applied to it.</summary>
+internal sealed class WorkflowInstance
+{
+    private readonly WorkflowProgram _program;
+    private Task? _running;
+    private ulong _seed;
+    private long _guids;
+    private long _busySince;
+
+    public WorkflowInstance(WorkflowProgram program, Assignment task)
+    {
+        _program = program;
+        Key = new RunKey(task.Namespace, task.WorkflowId);
+        Method = program.Handlers[task.Tool];
+        Headers = new ReadOnlyDictionary<string, string>(new SortedList<string, string>(task.Headers, StringComparer.Ordinal));
+        Scheduler = new WorkflowScheduler(new SourceLine($"the start of {Method.Origin}", 0));
+        Steps = new StepTable(Scheduler, program.Json);
+        Calls = new CallReader(program.Handlers, program.Json, call => program.Find(call, Scheduler));
+    }
+
+    public RunKey Key { get; }
+
+    public Handler Method { get; }
+
+    public IReadOnlyDictionary<string, string> Headers { get; }
+
+    public WorkflowScheduler Scheduler { get; }
+
+    public StepTable Steps { get; }
+
+    public CallReader Calls { get; }
+
+    /// <summary>The ID of the last decision that was applied, or 0.</summary>
+    public ulong LastId { get; private set; }
+
+    public int Decisions { get; private set; }
+
+    public long JournalBytes { get; private set; }
+
+    /// <summary>How long the current decision has taken. Any thread may read it.</summary>
+    public TimeSpan BusyTime => Volatile.Read(ref _busySince) is not 0 and var since ? Stopwatch.GetElapsedTime(since) : TimeSpan.Zero;
+
+    public DateTimeOffset Now { get; private set; }
+
+    /// <summary>Applies a stored decision, and blocks the run unless the code does what is stored.</summary>
+    public void Replay(Decision stored)
+    {
+        if (Scheduler.Blockage is not null) return;
+        var draft = Apply(stored.TimeUnixMs, stored.Inputs, isReplay: true);
+        if (Scheduler.Blockage is null && DecisionMatch.Bind(draft, stored.Commands) is { } difference)
+            Scheduler.Block(Blockage.Mismatch(difference));
+        Commit(stored.Id, stored.CalculateSize());
+    }
+
+    /// <summary>Makes a new decision. The answer is void if the run is blocked afterwards.</summary>
+    public DecisionAnswer Decide(DecisionRequest request)
+    {
+        var draft = Apply(request.TimeUnixMs, request.Inputs, isReplay: false);
+        var answer = draft.Finish();
+        if (draft.End is null && Steps.OpenCount == 0) Scheduler.Block(Blockage.NothingOpen(Scheduler.LastSeen));
+        Steps.CheckSize();
+        Commit(request.Id, request.CalculateSize() + answer.Commands.Sum(static command => command.CalculateSize()));
+        if (draft.End is not null || JournalBytes <= RunLimits.JournalBytesMax) return answer;
+        Scheduler.Block(Blockage.TooLarge(
+            $"The arguments and results of this run pass {RunLimits.JournalBytesMax >> 20} MiB at {Scheduler.LastSeen}",
+            "End the method here, and pass IDs in place of data"));
+        return answer;
+    }
+
+    public Guid NewGuid()
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Key.WorkflowId}/{_seed}/{++_guids}"));
+        // These bits mark a UUID of version 4, which some services demand.
+        hash[6] = (byte)((hash[6] & 0x0f) | 0x40);
+        hash[8] = (byte)((hash[8] & 0x3f) | 0x80);
+        return new Guid(hash.AsSpan(0, 16), bigEndian: true);
+    }
+
+    public void SetStatus(object? status, Type type, SourceLine at)
+    {
+        if (!Scheduler.IsCalledByOwnCode()) return;
+        Scheduler.LastSeen = at;
+        try
+        {
+            // A replay writes it too, because a getter or a query in it may change the method's state.
+            Steps.Draft.StatusJson = _program.Json.Write(status, type);
+            if (!Steps.Draft.IsReplay) CheckSize(Steps.Draft.StatusJson, RunLimits.StatusBytesMax, $"The status at {at}");
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            Scheduler.Block(Blockage.InvalidCall(fault, at));
+        }
+    }
+
+    private DecisionDraft Apply(long timeMs, IEnumerable<DecisionInput> inputs, bool isReplay)
+    {
+        Volatile.Write(ref _busySince, Stopwatch.GetTimestamp());
+        Now = DateTimeOffset.FromUnixTimeMilliseconds(timeMs);
+        Steps.Draft = new DecisionDraft(isReplay);
+        foreach (var input in inputs.TakeWhile(_ => !Scheduler.IsHalted))
+        {
+            if (input.Kind == InputKind.Started) Start(input);
+            else if (input.Kind == InputKind.Cancelled) Scheduler.Post(Steps.CancelRun);
+            else Steps.Deliver(input);
+            Scheduler.Drain();
+            if (_running is { IsCompleted: true } && !Scheduler.IsHalted) End(_running);
+        }
+
+        Volatile.Write(ref _busySince, 0);
+        return Steps.Draft;
+    }
+
+    private void Commit(ulong id, int bytes)
+    {
+        Steps.Commit();
+        LastId = id;
+        Decisions++;
+        JournalBytes += bytes;
+    }
+
+    private void Start(DecisionInput started)
+    {
+        _seed = started.Seed;
+        try
+        {
+            var arguments = _program.ReadArguments(Method, started.Json);
+            Scheduler.Post(() => _running = Begin(arguments));
+        }
+        catch (TaskFailedException unfit)
+        {
+            Scheduler.Block(Blockage.Unreadable($"The arguments of {Method.Origin}", unfit));
+        }
+    }
+
+    private Task Begin(object?[] arguments)
+    {
+        try
+        {
+            return Method.BeginOn(_program.CreateObjectFor(this), arguments, Steps.Cancelled);
+        }
+        catch (TaskFailedException failed)
+        {
+            // A method without 'async' throws at once.
+            return Task.FromException(failed);
+        }
+    }
+
+    // The result may be a lazy query that uses the context, so it is written as a part of the method.
+    private void End(Task ended)
+    {
+        Scheduler.Post(() =>
+        {
+            Steps.Draft.End = RunEnds.Of(ended, Method, Steps.Cancelled.IsCancellationRequested, _program.Json);
+            CheckSize(Steps.Draft.End.Json, RunLimits.ResultBytesMax, $"The result of {Method.Origin}");
+            Scheduler.Halt();
+        });
+        Scheduler.Drain();
+    }
+
+    private void CheckSize(string json, int bytesMax, string what)
+    {
+        if (Encoding.UTF8.GetByteCount(json) <= bytesMax) return;
+        Scheduler.Block(Blockage.TooLarge($"{what} has more than {bytesMax >> 10} KiB as JSON", "Let a step store it, and pass its ID"));
+    }
+}

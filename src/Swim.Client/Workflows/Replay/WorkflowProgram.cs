@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Microsoft.Extensions.Logging;
+using Swim.Client.Handlers;
+using Swim.Client.Handlers.Lookup;
+using Swim.Client.Values;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>Gives workflow instances what they need of their application.</summary>
+internal sealed class WorkflowProgram(HandlerTable handlers, ILoggerFactory loggers)
+{
+    private readonly ConcurrentDictionary<HandlerCall, HandlerBinding> _found = new();
+    private readonly IgnoredArguments _ignored = new(handlers.Json, HandlerLookup.LogOf(loggers));
+
+    public HandlerTable Handlers => handlers;
+
+    public ValueJson Json { get; } = new(handlers.Json, HandlerLookup.LogOf(loggers));
+
+    public ILogger Log { get; } = loggers.CreateLogger("Swim.Workflows");
+
+    public static ConstructorInfo? ConstructorOf(Type type) =>
+        type.GetConstructor(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance, [typeof(WorkflowContext)]);
+
+    public HandlerBinding Find(HandlerCall call, WorkflowScheduler caller)
+    {
+        // The first search may create services, which may start threads.
+        if (!_found.ContainsKey(call)) caller.RunOutside(() => _found[call] = handlers.Lookup.Find(call));
+        return _found[call];
+    }
+
+    /// <exception cref="TaskFailedException">The arguments do not fit.</exception>
+    public object?[] ReadArguments(Handler method, string json) =>
+        new ArgumentReader(method, new V1.Assignment { Tool = method.Declared.Name, ArgumentsJson = json }, Json).Read(_ignored);
+
+    public object CreateObjectFor(WorkflowInstance run) =>
+        ConstructorOf(run.Method.Source!.Owner.Type)!.Invoke(BindingFlags.DoNotWrapExceptions, null, [new WorkflowContext(run, Log)], null);
+}

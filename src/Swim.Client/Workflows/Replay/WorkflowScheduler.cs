@@ -1,0 +1,158 @@
+using System.Diagnostics;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>
+/// Runs the code of one workflow instance from one queue, so that the order of its inputs decides the order of everything else. It halts
+/// for good when the code escapes from it.
+/// </summary>
+internal sealed class WorkflowScheduler(SourceLine start) : TaskScheduler
+{
+    // This flows with the method's code, and so notices wherever that goes on.
+    private static readonly AsyncLocal<WorkflowScheduler?> Owner = new(static change => change.CurrentValue?.IsCalledByOwnCode());
+
+    private readonly Queue<Task> _queue = new();
+    private Blockage? _blockage;
+    private ExecutionContext? _attempt;
+    private volatile int _threadId;
+    private volatile bool _isHalted;
+    private bool _isInCode;
+
+    /// <summary>The first reason why the instance cannot go on.</summary>
+    public Blockage? Blockage => Volatile.Read(ref _blockage);
+
+    public bool IsHalted => _isHalted;
+
+    /// <summary>The place where the code was last seen.</summary>
+    public SourceLine LastSeen { get; set; } = start;
+
+    public override int MaximumConcurrencyLevel => 1;
+
+    private bool IsOnOwnThread => _threadId == Environment.CurrentManagedThreadId;
+
+    /// <summary>Makes the calling thread the instance's own while <paramref name="work"/> runs.</summary>
+    public void Occupy(Action work, ExecutionContext? attempt)
+    {
+        _attempt = attempt;
+        _threadId = Environment.CurrentManagedThreadId;
+        Guard(work);
+        _threadId = 0;
+        _attempt = null;
+    }
+
+    /// <summary>Runs no further code. Any thread may call this.</summary>
+    public void Halt() => _isHalted = true;
+
+    /// <inheritdoc cref="Halt"/>
+    public void Block(Blockage why)
+    {
+        Interlocked.CompareExchange(ref _blockage, why, null);
+        Halt();
+    }
+
+    /// <summary>Returns false, and blocks the run, if the caller is not run by this scheduler.</summary>
+    public bool IsCalledByOwnCode()
+    {
+        if (IsOnOwnThread && _isInCode) return true;
+        Block(Blockage.ForeignThread(LastSeen));
+        return false;
+    }
+
+    public void Post(Action code) => new Task(() => RunAsOwner(code), TaskCreationOptions.DenyChildAttach).Start(this);
+
+    /// <summary>Runs the queue until it is empty.</summary>
+    public void Drain()
+    {
+        _isInCode = true;
+        while (!_isHalted && _queue.TryDequeue(out var task))
+        {
+            // With one context for all tasks, awaits would go on inline, where TaskScheduler.Current is the thread pool.
+            SynchronizationContext.SetSynchronizationContext(new Context(this));
+            TryExecuteTask(task);
+        }
+
+        SynchronizationContext.SetSynchronizationContext(null);
+        _isInCode = false;
+    }
+
+    /// <summary>Runs code that is free to use threads, such as a logger, in the context of the current attempt.</summary>
+    public void RunOutside(Action code)
+    {
+        if (!IsOnOwnThread || _attempt is not { } attempt)
+        {
+            code();
+            return;
+        }
+
+        ExecutionContext.Run(attempt, _ => RunUnscheduled(code), null);
+    }
+
+    protected override void QueueTask(Task task)
+    {
+        if (IsOnOwnThread) _queue.Enqueue(task);
+        else Block(Blockage.ForeignThread(LastSeen));
+    }
+
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
+
+    protected override IEnumerable<Task> GetScheduledTasks() => _queue;
+
+    private static void RunUnscheduled(Action code)
+    {
+        SynchronizationContext.SetSynchronizationContext(null);
+        var task = new Task(code);
+        task.RunSynchronously(Default);
+        task.GetAwaiter().GetResult();
+    }
+
+    private void RunAsOwner(Action code)
+    {
+        Owner.Value = this;
+        Guard(code);
+    }
+
+    private void Guard(Action code)
+    {
+        try
+        {
+            code();
+        }
+        catch (Exception fault)
+        {
+            // Whatever the application throws concerns its run, and never the worker.
+            Block(Blockage.Thrown(fault, LastSeen));
+        }
+    }
+
+    /// <summary>Without a context, the exception of an <c>async void</c> method would end the process.</summary>
+    private sealed class Context : SynchronizationContext
+    {
+        private readonly WorkflowScheduler _scheduler;
+
+        public Context(WorkflowScheduler scheduler)
+        {
+            _scheduler = scheduler;
+            SetWaitNotificationRequired();
+        }
+
+        public override void Post(SendOrPostCallback d, object? state) => _scheduler.Post(() => d(state));
+
+        public override void OperationStarted() => _scheduler.Block(Blockage.AsyncVoid(_scheduler.LastSeen));
+
+        // A wait for a task would never end, since only this thread completes steps. The locks of libraries come here too.
+        public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
+        {
+            // Reading the stack may have to wait for a lock itself.
+            SetSynchronizationContext(null);
+            var isForTask = Array.Exists(new StackTrace().GetFrames(), IsWaitForTask);
+            if (isForTask) _scheduler.Block(Blockage.BlockingWait(_scheduler.LastSeen));
+            SetSynchronizationContext(this);
+            return isForTask
+                ? throw new InvalidOperationException("A workflow method cannot block its thread. Use await.")
+                : base.Wait(waitHandles, waitAll, millisecondsTimeout);
+        }
+
+        private static bool IsWaitForTask(StackFrame frame) => frame.GetMethod() is { } method
+            && method.DeclaringType == typeof(Task) && method.Name.Contains(nameof(Task.Wait), StringComparison.Ordinal);
+    }
+}

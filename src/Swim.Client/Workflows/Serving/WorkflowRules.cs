@@ -1,0 +1,29 @@
+using Swim.Client.Handlers;
+using Swim.Client.Workflows.Replay;
+
+namespace Swim.Client.Workflows.Serving;
+
+/// <summary>Finds what is wrong with a workflow method or its class before it runs.</summary>
+internal static class WorkflowRules
+{
+    public static string? FaultIn(Type type)
+    {
+        var name = TypeNames.Of(type);
+        if (type.IsAbstract) return $"{name} cannot be created. Call AddWorkflows with the class that implements it.";
+        return WorkflowProgram.ConstructorOf(type) is null
+            ? $"{name} needs a constructor that takes only a WorkflowContext. Use services in handlers, and call those as steps."
+            : null;
+    }
+
+    public static IEnumerable<string> FaultsIn(Handler handler)
+    {
+        if (!handler.Declared.IsWorkflow) yield break;
+        if (handler.Method.IsStatic) yield return $"{handler.Origin}: a workflow method cannot be static, since its object has the context.";
+        if (!handler.IsAwaited || handler.Returned != handler.Output)
+            yield return $"{handler.Origin}: a workflow method must return a Task or a ValueTask, of a plain value or of none.";
+        if (handler.Method.GetParameters().Any(static one => IsContext(one.ParameterType)))
+            yield return $"{handler.Origin}: a workflow method has no context as a parameter. Take a WorkflowContext in the constructor.";
+    }
+
+    private static bool IsContext(Type type) => type == typeof(TaskContext) || type == typeof(WorkflowContext);
+}

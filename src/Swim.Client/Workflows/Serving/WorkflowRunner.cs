@@ -1,0 +1,115 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using Swim.Client.Handlers;
+using Swim.Client.Workflows.Replay;
+using Swim.V1;
+
+namespace Swim.Client.Workflows.Serving;
+
+internal delegate Task<JournalPage> JournalReader(ReadJournal read);
+
+/// <summary>Answers the attempts of workflow methods: it brings an instance up to date, and lets it make the next decision.</summary>
+internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory loggers, IMeterFactory meters)
+{
+    private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(30);
+
+    private readonly WorkflowProgram _program = new(handlers, loggers);
+    private readonly Counter<long> _replayed = meters.Create(AttemptTelemetry.Name).CreateCounter<long>(
+        "swim.workflow.replayed", "{decision}", "Stored decisions that were replayed, because this worker did not have them in memory.");
+
+    public InstanceCache Cache { get; init; } = new();
+
+    public CodeWatchdog Watchdog { get; init; } = new(TimeSpan.FromSeconds(10));
+
+    /// <summary>True in a test cluster: each run is replayed from its start at decisions 1, 2, 4 and so on, and at its end.</summary>
+    public bool ChecksReplay { get; set; }
+
+    public bool Takes(Assignment task) => task.Decide is not null || handlers[task.Tool].Declared.IsWorkflow;
+
+    public async Task<WorkerMessage> DecideAsync(Assignment task, JournalReader journal, CancellationToken stop)
+    {
+        if (WhyNot(task) is { } why) return Failure("INVALID_WORKFLOW", why);
+        stop.ThrowIfCancellationRequested();
+        var cached = Cache.Take(new RunKey(task.Namespace, task.WorkflowId));
+        var instance = await CatchUpAsync(task.Decide.After == 0 ? null : cached, task, journal, stop).ConfigureAwait(false);
+        if (instance is null) return new WorkerMessage { Stopped = true };
+
+        DecisionAnswer? answer = null;
+        await Watchdog.RunAsync(instance, () => answer = instance.Decide(task.Decide)).ConfigureAwait(false);
+        var blockage = instance.Scheduler.Blockage;
+        if (blockage is null && ChecksReplay && (int.IsPow2(instance.Decisions) || instance.Scheduler.IsHalted))
+            blockage = await CheckReplayAsync(task, answer!, journal, stop).ConfigureAwait(false) ?? instance.Scheduler.Blockage;
+        if (blockage is not null)
+        {
+            WorkerLog.RunBlocked(_program.Log, task.WorkflowId, task.Tool, blockage.Code, blockage.Message, blockage.Cause);
+            return Failure(blockage.Code, blockage.Message);
+        }
+
+        if (!instance.Scheduler.IsHalted) Cache.Put(instance);
+        return new WorkerMessage { Decided = answer };
+    }
+
+    // A permanent failure trips no breaker. The node repeats a decision all the same.
+    private static WorkerMessage Failure(string code, string message) =>
+        new() { Failure = new AttemptFailure { Code = code, Message = AttemptOutbox.Cut(message), Permanent = true } };
+
+    private static async Task<JournalPage> ReadAsync(JournalReader journal, ulong after, CancellationToken stop)
+    {
+        try
+        {
+            return await journal(new ReadJournal { After = after }).WaitAsync(PagePatience, stop).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return new JournalPage { Error = "The node does not answer." };
+        }
+    }
+
+    private string? WhyNot(Assignment task)
+    {
+        if (task.Decide is null)
+        {
+            return $"{task.Tool} is a workflow method, and cannot run as an ordinary task or step. Start it with EnqueueAsync, "
+                + "or from a document whose task has 'replay: true'.";
+        }
+
+        return handlers[task.Tool].Declared.IsWorkflow
+            ? null
+            : $"{task.Tool} is an ordinary handler here, but its task has 'replay: true'. Mark the method with [SwimWorkflow].";
+    }
+
+    // Returns an instance that has applied all earlier decisions or is blocked, or null if the journal cannot be read now.
+    private async Task<WorkflowInstance?> CatchUpAsync(
+        WorkflowInstance? cached, Assignment task, JournalReader journal, CancellationToken stop)
+    {
+        var instance = cached ?? new WorkflowInstance(_program, task);
+        while (instance.LastId != task.Decide.After && instance.Scheduler.Blockage is null)
+        {
+            var page = await ReadAsync(journal, instance.LastId, stop).ConfigureAwait(false);
+            if (page.Decisions.Count == 0 || (!page.More && page.Decisions[^1].Id != task.Decide.After))
+            {
+                WorkerLog.JournalNotRead(_program.Log, task.WorkflowId, page.Error.Length > 0 ? page.Error : "The attempt is outdated.");
+                return null;
+            }
+
+            if (page.FromStart) instance = new WorkflowInstance(_program, task);
+            await ReplayAsync(instance, [.. page.Decisions]).ConfigureAwait(false);
+            _replayed.Add(page.Decisions.Count, KeyValuePair.Create<string, object?>("swim.tool", task.Tool));
+        }
+
+        return instance;
+    }
+
+    private async Task<Blockage?> ReplayAsync(WorkflowInstance instance, List<Decision> decisions)
+    {
+        await Watchdog.RunAsync(instance, () => decisions.ForEach(instance.Replay)).ConfigureAwait(false);
+        return instance.Scheduler.Blockage;
+    }
+
+    private async Task<Blockage?> CheckReplayAsync(Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
+    {
+        if (await CatchUpAsync(null, task, journal, stop).ConfigureAwait(false) is not { } twin) return null;
+        var latest = new Decision { TimeUnixMs = task.Decide.TimeUnixMs, Inputs = { task.Decide.Inputs }, Commands = { answer.Commands } };
+        return await ReplayAsync(twin, [latest]).ConfigureAwait(false);
+    }
+}

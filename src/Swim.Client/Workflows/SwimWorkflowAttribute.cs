@@ -1,0 +1,33 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Swim.Client.Workflows;
+
+/// <summary>
+/// Marks an asynchronous method as a workflow. It is replayed after a crash, so it must do all that has an effect or can vary through its
+/// <see cref="WorkflowContext"/>. The mark may stand on an interface. Manual: docs/guide/workflow-methods.md.
+/// </summary>
+/// <param name="name">Such as <c>checkout</c>. Its runs are then named <c>workflows:checkout</c>.</param>
+[AttributeUsage(AttributeTargets.Method)]
+[Experimental(DiagnosticId)]
+public sealed class SwimWorkflowAttribute(string name) : Attribute
+{
+    internal const string DiagnosticId = "SWIM001";
+
+    private const string Prefix = "workflows:";
+
+    // One attempt may have to read and replay the longest journal.
+    private const string DecisionTimeout = "10m";
+
+    /// <summary>Gets the name that runs are stored under.</summary>
+    public string Name { get; } = name;
+
+    /// <summary>Gets or sets further names whose runs the method continues, such as the one that it had before.</summary>
+    public string[] Aliases { get; set; } = [];
+
+    internal SwimTaskAttribute ToTask() => new(Prefix + Name)
+    {
+        Aliases = [.. (Aliases ?? []).Select(static alias => Prefix + alias)],
+        Timeout = DecisionTimeout,
+        IsWorkflow = true,
+    };
+}

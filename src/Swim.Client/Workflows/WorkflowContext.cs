@@ -1,0 +1,79 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Swim.Client.Flows;
+using Swim.Client.Workflows.Replay;
+
+namespace Swim.Client.Workflows;
+
+/// <summary>
+/// Connects one run of a workflow method with the world, in a way that can be replayed. Only that method's own code may use it, and no
+/// other thread. Manual: docs/guide/workflow-methods.md.
+/// </summary>
+[Experimental(SwimWorkflowAttribute.DiagnosticId)]
+public sealed partial class WorkflowContext
+{
+    private readonly WorkflowInstance _run;
+
+    internal WorkflowContext(WorkflowInstance run, ILogger log)
+    {
+        _run = run;
+        Logger = new ReplayLogger(run, log);
+    }
+
+    /// <summary>Gets the ID of the run.</summary>
+    public string WorkflowId => _run.Key.WorkflowId;
+
+    /// <summary>Gets the namespace of the run.</summary>
+    public string Namespace => _run.Key.Namespace;
+
+    /// <summary>Gets the headers that the run was enqueued with. Its steps and undos get the same.</summary>
+    public IReadOnlyDictionary<string, string> Headers => _run.Headers;
+
+    /// <summary>Gets the time in UTC at which the method was last woken. It stands still between awaits, and never goes back.</summary>
+    public DateTimeOffset Now => _run.Now;
+
+    /// <summary>Gets a token that is cancelled when the run is, or times out. Steps are then stopped even without it.</summary>
+    public CancellationToken CancellationToken => _run.Steps.Cancelled;
+
+    /// <summary>Gets a logger that is silent during replay. A line may still appear twice after a crash.</summary>
+    public ILogger Logger { get; }
+
+    /// <summary>Returns an ID that differs for each call and run, and is the same in a replay. It is no secret.</summary>
+    public Guid NewGuid() => _run.NewGuid();
+
+    /// <summary>Publishes a value of at most 32 KiB as JSON, which <see cref="WorkflowHandle.StatusAsync{T}"/> reads.</summary>
+    public void SetStatus<T>(T status, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        _run.SetStatus(status, typeof(T), new(file, line));
+
+    /// <summary>Waits so long from <see cref="Now"/>, or with <see cref="Timeout.InfiniteTimeSpan"/> until it is cancelled.</summary>
+    /// <exception cref="OperationCanceledException">The delay or the run was cancelled.</exception>
+    public Task DelayAsync(
+        TimeSpan delay, CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        DelayUntilAsync(After(delay) ?? DateTimeOffset.MaxValue, cancel, file, line);
+
+    /// <summary>Waits until that time, which may have passed.</summary>
+    /// <exception cref="OperationCanceledException">The delay or the run was cancelled.</exception>
+    public Task DelayUntilAsync(
+        DateTimeOffset time, CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        _run.Steps.Wait<NoResult>("", time < Now ? Now : time, new(file, line), cancel);
+
+    /// <summary>
+    /// Returns the payload of the oldest event of this name that the run has not received yet. A name can have one open wait at a time.
+    /// </summary>
+    /// <exception cref="StepFailedException">The timeout has passed.</exception>
+    /// <exception cref="OperationCanceledException">The wait or the run was cancelled.</exception>
+    public Task<T> WaitForAsync<T>(
+        SwimEvent<T> @event, TimeSpan? timeout = null,
+        CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
+    {
+        ArgumentNullException.ThrowIfNull(@event);
+        return _run.Steps.Wait<T>(@event.Name, After(timeout ?? Timeout.InfiniteTimeSpan), new(file, line), cancel);
+    }
+
+    private DateTimeOffset? After(TimeSpan time)
+    {
+        if (time == Timeout.InfiniteTimeSpan || time > DateTimeOffset.MaxValue - Now) return null;
+        return time > TimeSpan.Zero ? Now + time : Now;
+    }
+}
