@@ -53,6 +53,7 @@ internal static class TaskSchema
         ("compensate", Ref("compensate"), "Undoes the task's effect if the workflow fails or is cancelled."),
         ("rollback", Words("each", "together"), "Of a loop that contains compensate: whether each element rolls back by itself."),
         .. SettingsSchema.OfTask,
+        ("replay", Truth, "The tool is a workflow method, which decides its steps as it runs."),
     ]).Rules([.. Combinations, .. ToolSchema.Arguments]);
 
     private static JsonObject Compensation => Fields(

@@ -95,6 +95,8 @@ internal static class ApiMethods
             }),
         new(Workflows, nameof(WorkflowsService.ExplainWorkflow), Role.Read,
             Get(OneWorkflow + "/explain", "Explains why tasks do not run, as the workflow's planner knows it.")),
+        new(Workflows, nameof(WorkflowsService.GetWorkflowStatus), Role.Read,
+            Get(OneWorkflow + "/status", "Returns the status that a workflow method has published, and what it waits for.")),
         new(Workflows, nameof(WorkflowsService.GetLogs), Role.Read,
             Get(OneWorkflow + "/logs", "Returns the log of one attempt of a task.")),
         new(Workflows, nameof(WorkflowsService.GetInput), Role.Read,

@@ -9,6 +9,7 @@ using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Calls;
+using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
@@ -92,6 +93,7 @@ internal static class WorkerMapping
             Traceparent = trace[0],
             Tracestate = trace.ElementAtOrDefault(1) ?? "",
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
+            Decide = terms.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
         };
         if (!terms.Headers.IsEmpty) assignment.Headers.Add(JobMapping.HeadersOf(terms.Headers));
         return assignment;

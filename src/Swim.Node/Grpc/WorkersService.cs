@@ -83,8 +83,10 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             var hello = Check(said) with { IsInProcess = isInProcess };
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
             using var declared = node.Declarations.Add(Declarations.Of(said, call));
-            var inputs = InputsAsync(messages, new ReturnedWorkflows(node, call));
-            var why = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, WriteAsync, over).ConfigureAwait(false);
+            var stream = new WorkerStream(node, call, hello, write, over);
+            await using var closing = stream.ConfigureAwait(false);
+            var inputs = stream.InputsAsync(messages);
+            var why = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync, over).ConfigureAwait(false);
             if (why is not null) throw ApiErrors.Of(why);
         }
         catch (Exception fault) when (fault is OperationCanceledException or IOException)
@@ -97,8 +99,6 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         {
             await messages.DisposeAsync().ConfigureAwait(false);
         }
-
-        Task WriteAsync(WorkerOutput output) => write(WorkerMapping.ToProto(output, node.Name), over.Token);
     }
 
     private static async Task<V1.WorkerHello> HelloAsync(IAsyncEnumerator<V1.WorkerMessage> messages, CancellationTokenSource over)
@@ -115,15 +115,5 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         var hello = WorkerMapping.FromProto(said);
         var faults = string.Join('\n', HelloRules.FaultsIn(hello).Take(FaultsShownMax));
         return faults.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(faults));
-    }
-
-    private async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages, ReturnedWorkflows returned)
-    {
-        while (await messages.MoveNextAsync().ConfigureAwait(false))
-        {
-            if (messages.Current is { Workflow: { } child, Token: var token })
-                yield return await returned.ReadAsync(WorkerMapping.TokenOf(token), child, node.Stopping).ConfigureAwait(false);
-            else if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
-        }
     }
 }

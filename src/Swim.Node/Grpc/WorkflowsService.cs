@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Grpc.Core;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
@@ -144,6 +145,12 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         Check("task_id", request.TaskId);
         var command = new ExplainCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId);
         return ExplainMapping.ToProto(await _core.AskAsync<Explained>(command, context).ConfigureAwait(false));
+    }
+
+    public override async Task<GetWorkflowStatusResponse> GetWorkflowStatus(GetWorkflowStatusRequest request, ServerCallContext context)
+    {
+        var command = new RunStatusCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        return JournalMapping.ToProto(await _core.AskAsync<RunStatus>(command, context).ConfigureAwait(false));
     }
 
     public override async Task<GetLogsResponse> GetLogs(GetLogsRequest request, ServerCallContext context)

@@ -22,6 +22,8 @@ internal sealed class WorkerSecrets
     {
         if (output is ReleaseWorker release) _masks.TryRemove(release.Token, out _);
         if (output is not AssignToWorker { Dispatch: { Call.SecretMark.Length: > 0 } dispatch } assign) return output;
+        // A workflow method gets no secrets, since all that it is told is stored in its journal.
+        if (dispatch.ForWorker?.Decide is not null) return output;
         (var arguments, _masks[assign.Token], var failure) = _store.Fill(dispatch.Arguments, dispatch.Call);
         if (failure is null) return assign with { Dispatch = dispatch with { Arguments = arguments } };
         fail(new ResultInput(assign.Token, AttemptOutcomeKind.Failed, default, failure));

@@ -20,6 +20,9 @@ internal sealed class ReadDocument(WorkflowDefinition definition)
     /// <summary>True where an input may give cause for warnings.</summary>
     public bool HasWaits { get; } = definition.AllTasks.Any(static task => task.IsControl);
 
+    /// <summary>What the reading asked of its input. It is null if the definition was changed afterwards.</summary>
+    public InputQuestions? Questions { get; init; }
+
     /// <summary>Those that do not depend on the input; null until somebody has asked.</summary>
     public string[]? Warnings { get; set; }
 }

@@ -43,8 +43,8 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
         }
     }
 
-    // The planner asks for the submitter's grants. Those alone would let a worker do whatever any submitter may.
-    private ReadDocument Admit(ReadDocument read)
+    /// <summary>Asks for the worker's grants. The planner asks for the submitter's, which alone would let it do what any submitter may.</summary>
+    public ReadDocument Admit(ReadDocument read)
     {
         if (worker is null || GuardedTools.LackedByWorker(worker.Grants, read.Definition).FirstOrDefault() is not { } grant) return read;
         var denial = worker.Lacks($"the grant {grant} for the worker");

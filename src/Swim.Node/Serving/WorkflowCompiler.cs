@@ -62,9 +62,17 @@ internal sealed class WorkflowCompiler(IApiNode node)
             ? null
             : await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
         var input = ReadInput(source.InputJson);
-        var read = admit(node.Documents.Find(source, input, node.Sight) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false));
+        var read = admit(await FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         return new CompiledWorkflow(read, read.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
     }
+
+    /// <summary>Reads a document, unless it was read lately. The caller holds the room for that.</summary>
+    public async ValueTask<ReadDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
+        node.Documents.Find(source, input, node.Sight) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false);
+
+    /// <summary>Waits for the room to read these texts. Returns null if they need none.</summary>
+    public async ValueTask<IDisposable?> EnterIfLargeAsync(string[] texts, CancellationToken cancel) =>
+        texts.Sum(static text => text.Length) <= SmallLength ? null : await EnterAsync(texts, cancel).ConfigureAwait(false);
 
     /// <summary>The definition, or all that is wrong. The input is not known yet, so paths into it are not looked at.</summary>
     public async Task<(WorkflowDefinition? Definition, IReadOnlyList<DocumentError> Problems)> ValidateAsync(
@@ -98,7 +106,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() } };
         var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) throw Refuse(reading.Errors);
-        var read = new ReadDocument(definition);
+        var read = new ReadDocument(definition) { Questions = options.Input.Questions };
         if (!_pools.Doubts(definition)) node.Documents.Keep(source, options.Input, sight, read);
         return read;
     }

@@ -11,6 +11,8 @@ public sealed class InputQuestions
     private readonly List<(IReadOnlyList<string> Path, int Steps, string Kind)> _asked = [];
     private bool _isIndirect;
 
+    internal int Count => _asked.Count;
+
     /// <summary>The reading has followed that path into the input.</summary>
     internal void Note(RunInput input, IReadOnlyList<string> path)
     {

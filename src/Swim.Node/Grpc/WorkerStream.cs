@@ -1,0 +1,129 @@
+using System.Threading.Channels;
+using Grpc.Core;
+using Swim.Core.Execution.Workers;
+using Swim.Node.Calls;
+using Swim.Node.Security.Access;
+using Swim.Node.Serving;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Translates the messages of one worker after its hello. Journals are read beside the stream, so that it never waits for one.</summary>
+internal sealed class WorkerStream : IAsyncDisposable
+{
+    private const int JournalReaders = 4;
+
+    // Reads may still be queued for attempts that have ended.
+    private const int ReadsSpare = 1_024;
+    private const int FewCommands = 16;
+
+    private readonly IApiNode _node;
+    private readonly Func<V1.NodeMessage, CancellationToken, Task> _write;
+    private readonly CancellationTokenSource _over;
+    private readonly ReturnedWorkflows _returned;
+    private readonly WorkerDecisions _decisions;
+    private readonly Channel<(string Token, ulong After)> _reads;
+    private readonly SemaphoreSlim _writing = new(1);
+    private Task[]? _readers;
+
+    public WorkerStream(
+        IApiNode node, ApiCall? call, WorkerHello hello, Func<V1.NodeMessage, CancellationToken, Task> write, CancellationTokenSource over)
+    {
+        _node = node;
+        _write = write;
+        _over = over;
+        _returned = new ReturnedWorkflows(node, call);
+        _decisions = new WorkerDecisions(node, call);
+        _reads = Channel.CreateBounded<(string, ulong)>(ReadsSpare + hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots));
+    }
+
+    public Task WriteAsync(WorkerOutput output)
+    {
+        _decisions.OnOutput(output);
+        return WriteAsync(WorkerMapping.ToProto(output, _node.Name));
+    }
+
+    public async IAsyncEnumerable<WorkerInput> InputsAsync(IAsyncEnumerator<V1.WorkerMessage> messages)
+    {
+        while (await messages.MoveNextAsync().ConfigureAwait(false))
+        {
+            var token = WorkerMapping.TokenOf(messages.Current.Token);
+            switch (messages.Current)
+            {
+                case { Workflow: { } child }:
+                    yield return await _returned.ReadAsync(token, child, _node.Stopping).ConfigureAwait(false);
+                    break;
+                case { Decided: { } answer }:
+                    var checking = CheckAsync(token, answer);
+                    // The worker's own heartbeats wait behind its answer.
+                    while (!await EndsSoonAsync(checking).ConfigureAwait(false)) yield return new WorkerHeartbeat();
+                    yield return await checking.ConfigureAwait(false);
+                    break;
+                case { ReadJournal: { } read }:
+                    QueueRead(token, read.After);
+                    break;
+                default:
+                    if (WorkerMapping.FromProto(messages.Current) is { } input) yield return input;
+                    break;
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _over.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_readers ?? []).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _writing.Dispose();
+    }
+
+    private static async ValueTask<bool> EndsSoonAsync(Task task)
+    {
+        await task.WaitAsync(Core.Pools.WorkerTiming.PingPeriod).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
+    private Task<ResultInput> CheckAsync(string token, V1.DecisionAnswer answer)
+    {
+        var over = _over.Token;
+        return answer.Commands.Count <= FewCommands
+            ? _decisions.ReadAsync(token, answer, over)
+            : Task.Run(() => _decisions.ReadAsync(token, answer, over), over);
+    }
+
+    private void QueueRead(string token, ulong after)
+    {
+        _readers ??= [.. Enumerable.Range(0, JournalReaders).Select(_ => ServeReadsAsync())];
+        if (_reads.Writer.TryWrite((token, after))) return;
+        throw ApiErrors.Of(
+            StatusCode.ResourceExhausted, "TOO_MANY_READS", "The worker asks for too many journals. Await each page before asking for the next.");
+    }
+
+    private async Task ServeReadsAsync()
+    {
+        try
+        {
+            await foreach (var (token, after) in _reads.Reader.ReadAllAsync(_over.Token).ConfigureAwait(false))
+            {
+                var page = await _decisions.ReadJournalAsync(token, new V1.ReadJournal { After = after }, _over.Token).ConfigureAwait(false);
+                await WriteAsync(page).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            // A page that cannot be sent ends the stream, or the worker would wait for it in vain.
+            await _over.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task WriteAsync(V1.NodeMessage message)
+    {
+        await _writing.WaitAsync(_over.Token).ConfigureAwait(false);
+        try
+        {
+            await _write(message, _over.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Text;
+using Swim.Core.Contract.Journals;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Translates what the core knows of a workflow method's run into the messages of the API.</summary>
+internal static class JournalMapping
+{
+    public static V1.DecisionRequest ToProto(DecisionRequest request) =>
+        new() { Id = request.Id, After = request.After, TimeUnixMs = request.TimeMs, Inputs = { request.Inputs.Select(ToProto) } };
+
+    public static V1.JournalPage ToProto(JournalPage page) =>
+        new() { Decisions = { page.Decisions.Select(ToProto) }, FromStart = page.FromStart, More = page.HasMore };
+
+    public static V1.GetWorkflowStatusResponse ToProto(RunStatus status) => new()
+    {
+        StatusJson = Encoding.UTF8.GetString(status.Json.Span),
+        StepCount = status.StepCount,
+        OpenSteps = { status.OpenSteps.Select(ToProto) },
+        OpenStepCount = status.OpenStepCount,
+        UnreceivedEvents = { status.UnreceivedEvents.Select(static sent => new V1.UnreceivedEvent { Name = sent.Name, EventId = sent.Id }) },
+        UnreceivedEventCount = status.UnreceivedEventCount,
+        StrayEffects = { status.StrayEffects.Select(ToProto) },
+        BlockedCode = status.BlockedCode,
+        BlockedMessage = status.BlockedMessage,
+    };
+
+    private static V1.WorkflowStep ToProto(StepView step) => new()
+    {
+        Step = step.Step,
+        Name = step.Name,
+        ChildId = step.Child?.ToString() ?? "",
+        DeadlineUnixMs = step.DeadlineMs,
+        Source = step.Source,
+    };
+
+    private static V1.Decision ToProto(Decision decision) => new()
+    {
+        Id = decision.Id,
+        TimeUnixMs = decision.TimeMs,
+        Inputs = { decision.Inputs.Select(ToProto) },
+        Commands = { decision.Commands.Select(ToProto) },
+    };
+
+    private static V1.DecisionInput ToProto(DecisionInput input) => new()
+    {
+        Kind = (V1.DecisionInput.Types.Kind)input.Kind,
+        Step = input.Step,
+        Json = Encoding.UTF8.GetString(input.Json.Span),
+        Code = input.Code,
+        Message = input.Message,
+        EventId = input.EventId,
+        Seed = input.Seed,
+    };
+
+    private static V1.DecisionCommand ToProto(DecisionCommand command) => new()
+    {
+        Kind = (V1.DecisionCommand.Types.Kind)command.Kind,
+        Step = command.Step,
+        Name = command.Name,
+        Document = command.Document,
+        Json = Encoding.UTF8.GetString(command.Json.Span),
+        DeadlineUnixMs = command.DeadlineMs,
+        Code = command.Code,
+        Message = command.Message,
+        Source = command.Source,
+    };
+}

@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
+using Swim.Node.Security.Access;
+
+namespace Swim.Node.Serving;
+
+/// <summary>Serves the workflow methods of one connection: it checks their answers and reads their journals. It is thread-safe.</summary>
+internal sealed class WorkerDecisions(IApiNode node, ApiCall? worker)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<string, ReadJournalCommand> _assigned = new(StringComparer.Ordinal);
+    private readonly WorkflowCompiler _compiler = new(node);
+    private readonly ReturnedWorkflows _returned = new(node, worker);
+
+    /// <summary>Must see each output before the worker does. A worker may read only the journals of the decisions that it holds.</summary>
+    public void OnOutput(WorkerOutput output)
+    {
+        if (output is AssignToWorker { Dispatch.ForWorker: { Decide: { } decide } terms } assign)
+            _assigned[assign.Token] = new ReadJournalCommand(terms.Namespace, assign.Dispatch.Attempt.Workflow, 0, decide.After);
+        else if (output is ReleaseWorker release)
+            _assigned.TryRemove(release.Token, out _);
+    }
+
+    /// <summary>Returns the end of the attempt: the checked answer as its output, or the failure that blocks the run.</summary>
+    public async Task<ResultInput> ReadAsync(string token, V1.DecisionAnswer answer, CancellationToken cancel)
+    {
+        var reader = new AnswerReader(_compiler, new StepDocuments(_compiler, _returned.Admit, answer.Documents));
+        var (output, failure) = await reader.ReadAsync(answer, cancel).ConfigureAwait(false);
+        return failure is null
+            ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
+            : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
+    }
+
+    /// <summary>Returns the next page, or one that says why there is none.</summary>
+    public async Task<V1.NodeMessage> ReadJournalAsync(string token, V1.ReadJournal read, CancellationToken cancel) =>
+        new() { Token = token, Journal = await PageAsync(token, read.After, cancel).ConfigureAwait(false) };
+
+    private async Task<V1.JournalPage> PageAsync(string token, ulong after, CancellationToken cancel)
+    {
+        if (!_assigned.TryGetValue(token, out var command))
+            return new V1.JournalPage { Error = "This stream holds no decision with that token." };
+        // Nothing precedes the first decision, and the core would take 0 for the last one.
+        if (command.Until == 0) return new V1.JournalPage { FromStart = after != 0 };
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        if (node.HasDeadlines) deadline.CancelAfter(Patience);
+        try
+        {
+            var reply = await node.AskAsync(command with { After = after }, deadline.Token).ConfigureAwait(false);
+            return reply is JournalPage page
+                ? JournalMapping.ToProto(page)
+                : new V1.JournalPage { Error = (reply as Refused)?.Message ?? "The node is busy." };
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return new V1.JournalPage { Error = "No owner of the run answered in time." };
+        }
+    }
+}
