@@ -26,7 +26,7 @@ done
 
 readonly CHAOS="$ROOT/chaos/Swim.Chaos/bin/Release/net10.0/swim-chaos.dll"
 readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short partition-symmetric partition-majority payments
-  pods pods-application pods-ephemeral pods-ephemeral-node shop-pair)
+  pods pods-application pods-ephemeral pods-ephemeral-node shop-pair methods methods-pods)
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   join-20 clone retry-storm centre)
@@ -120,6 +120,7 @@ run_each() {
 
 # A scenario X is the function fault_X, which leaves every node running and may set DETECT_MS. Some have functions around it: means_X is
 # true where X can be run and sets NEEDS where it cannot, prepare_X comes before the cluster starts, release_X after it has ended.
+# One with a load and checks of its own is the function run_X.
 around() { if declare -F "$1_${SCENARIO//-/_}" >/dev/null; then "$1_${SCENARIO//-/_}"; fi; }
 
 run_scenario() {
@@ -127,9 +128,9 @@ run_scenario() {
   mkdir "$WORK/sink"
   touch "$WORK"/{history,faults,sightings,proof}
   RANDOM=$SEED
-  if [[ $SCENARIO == shop-pair ]]; then
+  if [[ $SCENARIO == @(shop-pair|methods|methods-pods) ]]; then
     say "$SCENARIO: --seed $SEED"
-    run_shop_pair
+    around run
     return
   fi
   say "$SCENARIO: starting ${#NODES[@]} nodes; --seed $SEED"

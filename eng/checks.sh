@@ -29,7 +29,7 @@ define_checks() {
   define_check foreign scripts/foreign.sh scripts/foreign.sh tests/foreign/{curl,node,python} protos Directory.Packages.props \
     "$node"/{Api,Calls,Grpc,Http,Security,Serving,Transport,Trust} "$core/Contract" "$core/*Codec.cs"
   define_check workers scripts/workers.sh scripts/workers.sh samples/workers tests/foreign/node/package*.json \
-    protos/swim/v1/workers.proto "$core/Execution/Workers" "$node"/{Workers,Pools,Grpc/WorkersService.cs} src/Swim.Client/Handlers
+    protos/swim/v1/workers.proto "$core/Execution/Workers" "$node"/{Workers,Pools,Grpc/Worker{sService,Stream}.cs} src/Swim.Client/Handlers
   define_check mcp scripts/mcp.sh scripts/mcp.sh tests/foreign/mcp "$node"/{Mcp,Pools} src/Swim.Cli/Mcp Directory.Packages.props
   define_check native-packages scripts/package.sh scripts/package.sh eng/ahead.package.proj "${packaging[@]}"
   define_check prometheus scripts/prometheus.sh {scripts,eng}/prometheus.sh tests/foreign/prometheus \
@@ -46,6 +46,7 @@ define_checks() {
   define_chaos pods "${pods[@]}"
   define_chaos pods-ephemeral-node "${pods[@]}"
   define_chaos shop-pair chaos/scenarios/shop-pair.sh samples/shop/App src/Swim.EntityFrameworkCore "$node/Embedding" "$core/Api/Absence.cs"
+  define_chaos methods chaos/scenarios/methods.sh "$core"/{Agreement,Planning/Methods,Runs/Journals} src/Swim.Client/Workflows
   define_check containers scripts/containers.sh scripts/containers.sh Dockerfile .dockerignore docker-compose.*.yml \
     eng/{ahead.proj,ahead.sh,compose.sh,engine.sh} tests/foreign/python/through_two_nodes.py "${packaging[@]}"
 }

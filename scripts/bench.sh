@@ -13,6 +13,7 @@
 #   scripts/bench.sh schedules [SLOTS of each node, default 16]  how late 10,000 schedules start on three nodes
 #   scripts/bench.sh delayed                                     memory, restart and lateness of an application with 100,000 delayed jobs
 #   scripts/bench.sh survivor                                    calls of an application whose second instance is down, against a lone one
+#   scripts/bench.sh methods                                     the cost of a step in workflow methods of 1,000 and of 10,000 steps
 #   scripts/bench.sh page                                        the web page over 100,000 runs and for 10,000 tasks; the cost of open pages
 #   scripts/bench.sh adapt [SEEDS, default 20] [PART...]         what is gained where things fail, simulated; parts: breaker, limit, routing
 #   scripts/bench.sh centre [PART...]                            simulated clusters with costs of real nodes; parts: compare (with and
@@ -31,7 +32,7 @@ source "$ROOT/eng/cluster.sh"
 cd "$ROOT"
 
 readonly NAME="${1:-}" SECONDS_EACH="${2:-10}"
-NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor'
+NAMES='peers|workflow|tls|workers|speedup|steal|backlog|flow|schedules|delayed|survivor|methods'
 readonly NAMES+='|history|page|adapt|centre|state|gossip|ring|membership'
 [[ $NAME =~ ^($NAMES)$ ]] || { echo "usage: scripts/bench.sh $NAMES [ARGUMENT...]" >&2; exit 2; }
 
@@ -79,7 +80,7 @@ if [[ $NAME == gossip || $NAME == ring ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT"
   exit
 fi
-if [[ $NAME == state || $NAME == workers || $NAME == delayed || $NAME == survivor ]]; then
+if [[ $NAME == state || $NAME == workers || $NAME == delayed || $NAME == survivor || $NAME == methods ]]; then
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" "${@:2}"
   exit
 fi

@@ -9,6 +9,8 @@ using Swim.Client;
 //   stories SERVERS FOLDER GRACE_S           plays the stories of a soak until it is told to end
 //   survey SERVERS HISTORY                   prints what the cluster shows of each acked workflow
 //   pay SERVERS BANK SECONDS                 submits orders that roll back, and then checks the bank
+//   till SERVERS LEDGER                      runs a workflow method and its steps
+//   checkouts SERVERS FOLDER RUNS WAVES SECONDS    starts runs of that method, and then checks the ledger
 //   switch TAP,... SEED MIN_MS MAX_MS PERCENT    delays frames between these devices, and sends so many twice
 //   watch SERVERS                            prints what the nodes notice of each other
 //   detect SERVERS NAME,... STATE SECONDS    how long until each server sees these members in that state
@@ -55,6 +57,12 @@ switch (args)
     case ["pay", var servers, var bank, var seconds]:
         using (var payments = new Payments(Servers(servers), bank, TimeSpan.FromSeconds(Number(seconds))))
             return await payments.RunAsync() ? 0 : 1;
+    case ["till", var servers, var ledger]:
+        await Checkout.ServeAsync(Servers(servers), new Ledger(ledger));
+        return 0;
+    case ["checkouts", var servers, var folder, var runs, var waves, var seconds]:
+        using (var customers = new Customers(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
+            return await customers.RunAsync(Number(runs), Number(waves)) ? 0 : 1;
     case ["detect", var servers, var names, var state, var seconds]:
         var patience = TimeSpan.FromSeconds(Number(seconds));
         var elapsed = await Detection.OfAsync(Servers(servers), names.Split(','), state, patience);

@@ -23,6 +23,9 @@ prove() {
   return 1
 }
 
+# print_proof: the scorecard of a scenario whose own checks have passed.
+print_proof() { echo "{\"scenario\":\"$SCENARIO\",\"ok\":true,\"proof\":{$(sed -E 's/(.*) /"\1":/' "$WORK/proof" | paste -sd,)}}"; }
+
 # metric NODE START [FACTOR]: the sum of the node's series whose names and labels begin so, as a whole number. Fails if it does not answer.
 metric() {
   curl --silent --fail --noproxy '*' --max-time 60 "http://${NODE_HTTP[$1]}/metrics" |

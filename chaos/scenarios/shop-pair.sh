@@ -138,5 +138,5 @@ run_shop_pair() {
   await_job visitor-a
   await_job visitor-b
   check_shop
-  echo "{\"scenario\":\"shop-pair\",\"ok\":true,\"proof\":{$(sed -E 's/(.*) /"\1":/' "$WORK/proof" | paste -sd,)}}"
+  print_proof
 }
