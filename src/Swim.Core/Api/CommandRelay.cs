@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -73,8 +74,8 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         }
     }
 
-    private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected }
-        or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
+    private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected or JournalAgreement.NoQuorum }
+            or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
 
     // The key may have been used again, which an owner that has yet to answer would know.
     private bool MayBeOutdated(Relay relay, Reply reply) =>

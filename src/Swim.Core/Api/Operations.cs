@@ -6,6 +6,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
@@ -43,6 +44,8 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
             return Refuse("KEY_TAKEN", $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
         var choice = new RetryChoice(cells, command);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
+        if (undos.Count == 0 && cells.MethodRoot is not null)
+            return Refuse("NOTHING_TO_RETRY", "Of a workflow method, only failed undos can be retried. A blocked run tries again by itself.");
         // What a failed undo holds back comes first.
         if (((undos.Count > 0 ? null : choice.Choose()) ?? WhyNotStart(command)) is { } refusal) return refusal;
         // What they were decided on is copied, in the one record.

@@ -9,31 +9,35 @@ namespace Swim.Core.Api;
 
 /// <summary>Serves the commands that change a workflow which is there. A null reply follows once the change is durable.</summary>
 internal sealed class WorkflowChanges(
-    ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties)
+    ReplicaCall call, RunWriter writes, WorkflowFinder finder, SubmitWaits waits, DuePlans plans, Duties duties, FirmChanges firm)
 {
-    public Reply Cancel(CancelCommand cancel)
+    public Reply? Cancel(Origin asker, CancelCommand cancel)
     {
         if (finder.Find(cancel) is not { } cells) return finder.WhyUnknown(cancel);
         if (cells.IsUndo)
             return new Refused(RefusalReason.FailedPrecondition, "IS_CHILD", $"An undo is ended only by 'swim waive {cells.RootId} TASK'.");
+        var run = FirmChanges.RunOf(cells);
+        if (firm.WhyNot(run) is { } refusal) return refusal;
         if (cells.IsOpen && cells.Phase < WorkflowPhase.Cancelling)
         {
             writes.WritePrincipal(cancel.Id, CellKind.Canceller, cancel.By);
             writes.WriteStop(cells, StopCause.Cancelled);
-            plans.PlanNow(cancel.Id);
+            if (run is null) plans.PlanNow(cancel.Id);
         }
 
-        return new CancelAccepted(cells.Run!.Outcome);
+        return firm.Await(asker, run, () => new CancelAccepted(cells.Run!.Outcome));
     }
 
     public Reply? Signal(Origin asker, SignalCommand signal)
     {
         if (finder.Find(signal) is not { } cells) return finder.WhyUnknown(signal);
-        if (WhyNotChange(cells) is { } refusal) return refusal;
+        var run = FirmChanges.RunOf(cells);
+        if ((WhyNotChange(cells) ?? firm.WhyNot(run)) is { } refusal) return refusal;
         var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
         var isKnown = Signals.IsKnown(cells.Root!, sent);
         if (!isKnown && Signals.TryStore(writes, cells.Root!, sent) is { } unstored) return unstored;
-        return waits.Add(waits.For(asker, cells.Root!) with { Existing = isKnown });
+        var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
+        return firm.Await(asker, run, () => waits.Add(wait));
     }
 
     public Reply? Operate(Origin asker, OperateCommand command)
@@ -42,9 +46,12 @@ internal sealed class WorkflowChanges(
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
         // Another owner may not have seen yet that the task has started.
         if (command is RescheduleCommand && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
-        var reply = WhyNotChange(cells) ?? new Operations(call, writes, cells).Carry(command);
+        var run = command is RollbackCommand or KeepEffectsCommand ? FirmChanges.RunOf(cells) : null;
+        var reply = WhyNotChange(cells) ?? firm.WhyNot(run) ?? new Operations(call, writes, cells).Carry(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
-        return command is DeleteCommand ? AwaitDeletion(asker, command) : waits.Add(waits.For(asker, cells.Root!) with { Done = reply });
+        if (command is DeleteCommand) return AwaitDeletion(asker, command);
+        var wait = waits.For(asker, cells.Root!) with { Done = reply };
+        return firm.Await(asker, run, () => waits.Add(wait));
     }
 
     private Refused? WhyNotChange(WorkflowCells cells)

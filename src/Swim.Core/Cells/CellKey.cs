@@ -101,6 +101,9 @@ public enum CellKind : byte
     /// <summary>Register, of a continuation: what it has last seen of the workflow that it waits for. At most one.</summary>
     AwaitedParent = 0x21,
 
+    /// <summary>Max register, of a workflow method's run: the last entry of its journal that is known to be firm. At most one.</summary>
+    FirmEntry = 0x22,
+
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
     Status = 0x41,
 
@@ -163,6 +166,12 @@ public enum CellKind : byte
 
     /// <summary>Presence: the job that reports the workflow's failure is stored. Subkey (generation of the workflow).</summary>
     FailureReported = 0x92,
+
+    /// <summary>Presence, of a workflow method's run: a planner has asked to decide for it. Subkey (round, planner).</summary>
+    Term = 0x93,
+
+    /// <summary>Presence, of a workflow method's run: an entry of its journal. Subkey (number, ID).</summary>
+    JournalEntry = 0x94,
 }
 
 /// <summary>How two values of one cell become one.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using MessagePack;
+using Swim.Core.Cells.Journals;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -18,7 +19,7 @@ namespace Swim.Core.Cells;
 internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = null)
 {
     private const ulong GapSpanMax = 4_096;
-    private const int MetaFields = 4;
+    private const int MetaFields = 5;
     private readonly Dictionary<WorkflowId, HlcTimestamp> _quarantinedUses = [];
     private readonly Bucket?[] _byNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
     private readonly SortedList<int, Bucket> _buckets = [];
@@ -112,6 +113,14 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
 
     /// <summary>The writer ids known.</summary>
     public Writers Writers { get; } = new();
+
+    public VoterRoll Roll { get; private set; } = VoterRoll.Empty;
+
+    /// <summary>Replaces the roll of voters. The next record has it.</summary>
+    public void Keep(VoterRoll roll)
+    {
+        if (!roll.SameAs(Roll)) _record.Roll = Roll = roll;
+    }
 
     /// <summary>True where this node wrote and gave all of it away: it may have left since, and others have forgotten under which id it wrote.</summary>
     public bool HasGivenAllAway => !_lastOwn.IsEmpty && !WorkflowBuckets.Any(static bucket => bucket.IsInUse);
@@ -310,11 +319,12 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         Become(reader.ReadUInt64());
         clock.Restore(new HlcTimestamp(reader.ReadUInt64()));
         for (var left = reader.ReadArrayHeader() / 2; left > 0; left--) _lastOwn.Keep(Writer, reader.ReadInt32(), reader.ReadUInt64());
-        if (fields > MetaFields - 1) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
+        if (fields > MetaFields - 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
+        if (fields > MetaFields - 1) Roll = VoterRoll.Read(ref reader);
     }
 
     /// <summary>
-    /// What a checkpoint says of the node: <c>[writer, latest stamp, [bucket, last own write, ...], bound of stamps]</c>, the third of the buckets that were
+    /// What a checkpoint says of the node: <c>[writer, latest stamp, [bucket, last own write, ...], bound of stamps, roll]</c>, the third of the buckets that were
     /// dropped. The stamp of an overwritten cell is nowhere else once the log's files before the checkpoint are gone.
     /// </summary>
     public byte[] EncodeMeta()
@@ -326,6 +336,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         writer.Write(clock.Last.Value);
         _lastOwn.Write(ref writer, Writer);
         writer.Write(clock.Bound.Value);
+        Roll.Write(ref writer);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }
@@ -377,6 +388,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var forgettings = fields > OpenRecord.FieldsMin ? ForgettingCodec.Read(ref reader) : [];
         if (fields > OpenRecord.FieldsMin + 1) RecoverDrops(ref reader);
         if (fields > OpenRecord.FieldsMin + 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
+        if (fields > OpenRecord.FieldsMin + 3) Roll = VoterRoll.Read(ref reader);
         foreach (var read in frames) Recover(read);
         foreach (var forgetting in forgettings) Recover(forgetting);
         EndRecovery();

@@ -152,7 +152,8 @@ public sealed partial class WorkflowCells
             if (InjectedBugs.Is(Mutant.KeyByArrival)) return Rivals.Where(rival => rival.Version > Version).MaxBy(static rival => rival.Version)?.Id;
             if (Entered is { Cause: StopCause.Superseded, By: var by } && by != default) return by;
             if (_nextAtPlace is null) return null;
-            var holder = Rivals.Select(static rival => rival.Id).Append(Id).Min();
+            // A workflow method that has begun keeps its key, or its rival would repeat its effects.
+            var holder = Rivals.Append(this).Min(static one => (!one.HasFirmEntry || InjectedBugs.Is(Mutant.RivalsDecideApart), one.Id)).Id;
             return holder == Id ? null : holder;
         }
     }
@@ -215,7 +216,7 @@ public sealed partial class WorkflowCells
             _founding ??= new Founding(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
     }
 
-    private bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
+    internal bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
 
     /// <summary>All cells of a kind, ascending by subkey.</summary>
     public IEnumerable<Cell> OfKind(CellKind kind) => new GSet(_cells, kind).From(default);

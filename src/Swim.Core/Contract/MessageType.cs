@@ -60,4 +60,6 @@ internal enum MessageType : byte
     ListUnderWay = 64,
     WritesAsk = 65,
     WritesTell = 66,
+    TermAsks = 67,
+    TermVotes = 68,
 }

@@ -2,9 +2,11 @@ using Swim.Core.Api;
 using Swim.Core.Api.Wire;
 using Swim.Core.Backups;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Runs.History;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Kernel;
 
@@ -35,6 +37,8 @@ internal enum CommandType : byte
     Backup = 22,
     ResumeCluster = 23,
     CancelKey = 24,
+    ReadJournal = 25,
+    RunStatus = 26,
 }
 
 /// <summary>The same for replies.</summary>
@@ -64,6 +68,8 @@ internal enum ReplyType : byte
     BackupPage = 22,
     ClusterResumed = 23,
     NamespaceUse = 24,
+    JournalPage = 25,
+    RunStatus = 26,
 }
 
 /// <summary>The table of commands and replies: the type and the bytes of each, and which part of an owner serves a command.</summary>
@@ -82,9 +88,11 @@ internal static class Calls
         Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.Show(command, LogViews.Of));
         Add(CommandType.History, HistoryCommand.Form, static (api, _, command) => api.Finder.Show(command, HistoryPages.Of));
         Add(CommandType.Input, InputCommand.Form, static (api, _, command) => api.Finder.Show(command, InputViews.Of));
+        Add(CommandType.ReadJournal, ReadJournalCommand.Form, static (api, _, command) => api.Finder.Show(command, JournalViews.PageOf));
+        Add(CommandType.RunStatus, RunStatusCommand.Form, static (api, _, command) => api.Finder.Show(command, JournalViews.StatusOf));
         Add(CommandType.Find, FindCommand.Form, static (api, _, command) => api.Finder.FindByKey(command));
         Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Answer(command));
-        Add(CommandType.Cancel, CancelCommand.Form, static (api, _, command) => api.Changes.Cancel(command));
+        Add(CommandType.Cancel, CancelCommand.Form, static (api, asker, command) => api.Changes.Cancel(asker, command));
         Add(CommandType.CancelKey, CancelKeyCommand.Form, static (api, asker, command) => api.Keys.Cancel(asker, command));
         Add(CommandType.Signal, SignalCommand.Form, static (api, asker, command) => api.Changes.Signal(asker, command));
         Add(CommandType.Operate, OperationCodec.Form, static (api, asker, command) => api.Changes.Operate(asker, command));
@@ -109,6 +117,8 @@ internal static class Calls
         Replies.Add(ReplyType.Logs, TaskViewCodec.Logs);
         Replies.Add(ReplyType.History, HistoryShown.Form);
         Replies.Add(ReplyType.Input, InputShown.Form);
+        Replies.Add(ReplyType.JournalPage, JournalPage.Form);
+        Replies.Add(ReplyType.RunStatus, RunStatus.Form);
         Replies.Add(ReplyType.Found, Found.Form);
         Replies.Add(ReplyType.Explained, Explained.Form);
         Replies.Add(ReplyType.CancelAccepted, CancelAccepted.Form);

@@ -33,7 +33,8 @@ internal sealed class CommandParts
         Finder = new WorkflowFinder(call, store);
         Gets = new GetWaits(call, store, replicator.Acks, Finder);
         Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties);
-        Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties);
+        var firm = new FirmChanges(call, writes, parts.Duties, parts.Agreement);
+        Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties, firm);
         Keys = new KeyCalls(call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap);
         Accounts = new NamespaceAccounts(call, store);
         System = new SystemHandler(call, store, writes, replicator.Acks, replicator.Copied);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MessagePack;
+using Swim.Core.Agreement;
 using Swim.Core.Api;
 using Swim.Core.Backups;
 using Swim.Core.Contract;
@@ -38,6 +39,8 @@ public static class PeerCodec
         Messages.Add(MessageType.ListUnderWay, ListUnderWay.Form);
         Messages.Add(MessageType.WritesAsk, WritesAsk.Form);
         Messages.Add(MessageType.WritesTell, WritesTell.Form);
+        Messages.Add(MessageType.TermAsks, TermAsks.Form);
+        Messages.Add(MessageType.TermVotes, TermVotes.Form);
         Messages.Add(MessageType.PeerBatch, new WireForm<PeerBatch>(1, WriteBatch, ReadBatch));
     }
 

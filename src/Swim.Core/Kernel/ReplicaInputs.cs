@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
@@ -53,6 +54,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         var previous = _call.Placement;
         _call.See(_replicator.Adjust(placement));
         FlapNotices.Tell(previous, _call.Placement, outbox);
+        parts.Agreement.OnPlacement();
         parts.Planner.OnPlacement();
         _replicator.OnPlacement(previous);
         parts.OnDutiesChanged();
@@ -83,6 +85,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     public void Take(NodeId from, PeerMessage message)
     {
         if (_store.History.All.Count > 0 && WaitsForPacks(from, message)) return;
+        parts.Agreement.OnMessage(from, message);
         _replicator.OnMessage(from, message);
         parts.Commands.OnMessage(from, message);
         if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
@@ -149,6 +152,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         while (parts.Commands.ServeOwn() && _store.HasChanged);
         parts.Displaced.Settle();
         _replicator.Commit();
+        parts.Agreement.EndTurn();
         _store.Budget.Renew();
         HasOpenTurn = false;
         TellOfSystem(_call.Outbox);
@@ -211,7 +215,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     // A heartbeat must not wait for the sake of one of its attempts: the next one finds that workflow in memory.
     private bool WaitsForPacks(NodeId from, PeerMessage message)
     {
-        if (message is not (AttemptsRunning or AttemptsHeld)) return _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message));
+        if (message is not (AttemptsRunning or AttemptsHeld or TermAsks)) return _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message));
         var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.Loads.MustLoad).ToList();
         if (places.Count > 0) _replicator.Loads.TryLoad(places, 0, static _ => { });
         return false;
@@ -225,6 +229,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         AttemptsRunning running => running.Attempts.Select(static attempt => attempt.Workflow),
         AttemptsHeld held => held.Attempts.Select(static one => one.Attempt.Workflow),
         MajorityAsk ask => ask.Leases.Select(static lease => lease.Attempt.Workflow),
+        TermAsks asks => asks.Asks.Select(static ask => ask.Run),
         WorkflowsRefused refused => refused.Workflows,
         _ => [],
     };

@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -21,7 +22,8 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
         Writes = new RunWriter(Call, Store);
         Replicator = new Replicator(Call, Store, Writes, listener: this, packUser: this);
         Duties = new Duties(Call, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
-        Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.Loads);
+        Agreement = new JournalAgreement(Call, Store, Writes, Replicator, Duties.IsComplete, Duties.Leads);
+        Planner = new Planner(Call, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.Loads, Agreement.Proposer);
         Due = new DuePlans(Store, Planner, Duties, Runs, new OpenRuns(Call, Store, Planner.Claims, Runs));
         Inbox = new PlannerInbox(Call, Planner, Duties, Due);
         Displaced = new DisplacedEnds(Call, Store, Writes, MayWrite);
@@ -45,6 +47,8 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
     public Replicator Replicator { get; }
 
     public Duties Duties { get; }
+
+    public JournalAgreement Agreement { get; }
 
     public Planner Planner { get; }
 
@@ -73,6 +77,7 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
     public void OnAcked(int bucket)
     {
         Planner.Majority.OnAcked(bucket);
+        Agreement.OnAcked(bucket);
         Commands.OnAcked(bucket);
     }
 
@@ -80,8 +85,11 @@ internal sealed class ReplicaParts : IReplicationListener, IPackUser
 
     public void OnDropped(int bucket) => Commands.OnDropped(bucket);
 
+    public void OnCopied(NodeId peer, ulong ring) => Agreement.OnCopied(peer, ring);
+
     public void OnDutiesChanged()
     {
+        Agreement.Proposer.OnDutiesChanged();
         Due.AddAll();
         LookAgain();
     }

@@ -1,11 +1,13 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Methods;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -18,7 +20,7 @@ namespace Swim.Core.Planning;
 /// <summary>Commits what executors report: an attempt's result, failure or stop becomes cells.</summary>
 internal sealed class AttemptCommits(
     ReplicaCall call, CellStore store, RunWriter writes, ClaimBook claims, MajorityClaims majority, TaskEnds ends, ClaimMoves moves,
-    NoteCommits notes, ControlFlow flow, ToolTimes times)
+    NoteCommits notes, ControlFlow flow, ToolTimes times, Decisions decisions)
 {
     /// <summary>Commits how an attempt ended; false when the workflow is not known here.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -27,6 +29,9 @@ internal sealed class AttemptCommits(
         if (store.Find(attempt.Workflow) is not { Definition: { } definition } cells) return IsForgotten(attempt);
         if (attempt.Task >= definition.Tasks.Count) return true;
         using var holding = cells.TakeInHand();
+        var isReplayed = definition.Tasks[attempt.Task].IsReplayed;
+        if (!isReplayed && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded && DecisionAnswer.IsIn(ended.Outcome.Output))
+            ended = ended with { Outcome = AsFailure(ended.Outcome, new(AnswerCheck.Invalid, "Only a task with 'replay' takes a decision.", false)) };
         var hasSucceeded = ended.Outcome.Kind == AttemptOutcomeKind.Succeeded;
         if (!flow.Rollbacks.Facts.TryNote(cells, ended)) return false;
         if (ended.IsLate || cells.HasImpossibleStatus(definition.Tasks[attempt.Task])) return true;
@@ -45,6 +50,10 @@ internal sealed class AttemptCommits(
         if (ended.IsFromWorker) moves.CopyInputs(cells, attempt, executor);
         switch (ended.Outcome.Kind)
         {
+            case AttemptOutcomeKind.Succeeded when isReplayed:
+                decisions.Commit(cells, ended);
+                break;
+            case not AttemptOutcomeKind.Succeeded when isReplayed && ClaimBook.StatusOf(cells, attempt) is null: break;
             case AttemptOutcomeKind.Succeeded when definition.Tasks[attempt.Task].StrictFencing && IsFenced(attempt, status): break;
             case AttemptOutcomeKind.Succeeded when ReturnedWorkflow.IsIn(ended.Outcome.Output):
                 if (!flow.Returns.TryCommit(executor, cells, ended, status)) return false;

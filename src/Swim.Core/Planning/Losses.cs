@@ -19,6 +19,9 @@ internal static class Losses
     /// <summary>The code of an attempt that gave its slot to a task of a higher priority.</summary>
     public const string Preempted = "PREEMPTED";
 
+    /// <summary>The code of a task that is taken for the cause of its losses.</summary>
+    public const string Poisoned = "POISONED";
+
     /// <summary>A task is preempted at most so often.</summary>
     public const int PreemptionsMax = 3;
 

@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -5,6 +6,7 @@ using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Control;
 using Swim.Core.Planning.FollowUps;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Methods;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -12,6 +14,7 @@ using Swim.Core.Replication.Packs;
 using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -39,28 +42,32 @@ internal sealed class Planner
     private readonly ControlFlow _flow;
     private readonly Continuations _continuations;
     private readonly FailureHooks _hooks;
+    private readonly MethodPlanner _methods;
 
     /// <summary>A planner that watches nothing yet.</summary>
-    public Planner(ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, PackLoads loads)
+    public Planner(
+        ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, PackLoads loads, Proposer proposer)
     {
         _call = call;
         _store = store;
         _writes = writes;
         _ends = new TaskEnds(call, store, writes);
         Waiting = new WaitingRoom(call, store);
-        Claims = new ClaimBook(call, store, writes, Waiting.Offers, Waiting.Retries);
+        var decisions = new Decisions(call, store, writes, proposer, Waiting.Offers);
+        Claims = new ClaimBook(call, store, writes, Waiting.Offers, Waiting.Retries, new FirmClaims(call, proposer, Waiting.Credits));
         Moves = new ClaimMoves(call, store, writes, Claims);
         Notes = new NoteCommits(call, store, writes);
         Majority = new MajorityClaims(call, store, acks, Waiting.Credits, Claims);
         Voter = new MajorityVoter(call, store, clock);
         Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
-        _grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends);
+        _grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends, decisions);
         _flips = new ReplacedResults(call, store, writes, Claims, Majority);
         _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
-        Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times);
+        Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times, decisions);
         Keys = new KeyKeeper(store, writes, _flow.Agenda);
         _continuations = new Continuations(call, store, writes, _flow.Agenda, loads);
         _hooks = new FailureHooks(store, writes, _flow.Agenda);
+        _methods = new MethodPlanner(call, store, writes, proposer, decisions, Waiting.Offers, _flow.Agenda, _ends);
     }
 
     /// <summary>Keeps the rules of reusable keys.</summary>
@@ -95,7 +102,12 @@ internal sealed class Planner
     {
         Keys.OnChanged(id);
         _continuations.OnChanged(id);
-        if (_store.Find(id) is not { } cells) return;
+        if (_store.Find(id) is not { } cells)
+        {
+            _methods.Forget(id);
+            return;
+        }
+
         // Its states would take memory, and nothing could be done with them in this call.
         if (_store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
         {
@@ -115,6 +127,8 @@ internal sealed class Planner
     private void YieldKey(WorkflowCells cells)
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
+        // A workflow method may have begun on other owners, unless its rival is known to have.
+        if (run.Method is not null && _store.Find(holder)?.HasFirmEntry != true && !InjectedBugs.Is(Mutant.RivalsDecideApart)) return;
         _call.Outbox.Notify(new KeyYielded(cells.Id, holder));
         _writes.WriteStop(cells, StopCause.Cancelled);
         Advance(cells);
@@ -140,6 +154,7 @@ internal sealed class Planner
         Keys.OnEnded(ended);
         _continuations.OnChanged(ended.Id);
         _hooks.Report(ended, run);
+        if (run.Method is not null) _methods.Forget(ended.Id);
     }
 
     private void LookAtTouched(WorkflowCells cells, RunState run)
@@ -157,7 +172,7 @@ internal sealed class Planner
     // It is the task's turn where it has just left the queue.
     private void Look(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
     {
-        if (cells.HasImpossibleStatus(task))
+        if (cells.HasImpossibleStatus(task) || (run.Method is not null && !_methods.Follow(cells, run, task)))
         {
             Forget(run.Definition, cells.Id, task.Index);
             return;
@@ -219,6 +234,7 @@ internal sealed class Planner
         touched.UnionWith(_flips.Undecided);
         Renewals.Tend(plans);
         Voter.Tend();
+        _methods.Tend();
         return touched;
     }
 
@@ -229,6 +245,7 @@ internal sealed class Planner
         _grants.Oldest.Wake();
         for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
         {
+            _methods.Wake();
             var due = Waiting.TakeDue();
             var turn = due is null ? Waiting.TakeTurn() : null;
             if ((due ?? turn?.Task) is not { } next) return;
@@ -243,6 +260,8 @@ internal sealed class Planner
     private void Visit(WorkflowCells cells, RunState run, TaskRef next, Turn? turn)
     {
         using var holding = cells.TakeInHand();
+        if (next.Task == Agenda.Timer && run.Method is { } method) run.Touch(method.Task.Index);
+        if (cells.HasLostKey) YieldKey(cells);
         if (!Agenda.IsWhole(next) && _flow.Prepare(cells, run)) Look(cells, run, run.Definition.Tasks[next.Task], turn);
         else if (!Agenda.IsWhole(next)) run.Touch(next.Task);
         Advance(cells);
@@ -350,7 +369,7 @@ internal sealed class Planner
     {
         Claims.Forget(cells.Id, task.Index);
         if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
-        else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why) _ends.Fail(cells.Id, task.Index, status, "POISONED", why);
+        else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why) _ends.Fail(cells.Id, task.Index, status, Losses.Poisoned, why);
         else return AfterLoss(cells, task, status);
         return null;
     }

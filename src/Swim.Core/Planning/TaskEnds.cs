@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
+using Swim.Core.Planning.Methods;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -15,6 +16,8 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
 {
     /// <summary>Most bytes of an error's message in a cell; it is cut there.</summary>
     public const int ErrorMessageBytesMax = 4_096;
+
+    private readonly MethodStatuses _methods = new(call, writes);
 
     /// <summary>The task ends as CANCELLED: with its workflow, unless there is another reason.</summary>
     public void Cancel(WorkflowCells cells, int task, TaskStatus? status, TaskFailure? why)
@@ -32,6 +35,13 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
     /// <summary>The task ends as FAILED after the attempt that <paramref name="status"/> names.</summary>
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
+        // Only its own decision fails a workflow method.
+        if (store.Find(workflow) is { Definition.Method: { } method } root && method.Index == task)
+        {
+            _methods.Block(root, status.Generation, status.Attempt, new TaskFailure(code, message, false));
+            return;
+        }
+
         var stamp = writes.Tick();
         var failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false);
         var detail = KeptOf(status) with { Failure = failure, Token = TokenOf(workflow, task, status) };
@@ -54,6 +64,7 @@ internal sealed class TaskEnds(ReplicaCall call, CellStore store, RunWriter writ
     public TimeSpan? FailAttempt(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded report)
     {
         var (attempt, outcome) = report;
+        if (task.IsReplayed) return _methods.Block(cells, attempt.Generation, attempt.Attempt, outcome.Failure);
         var message = CellPayloads.Clip(outcome.Failure.Message, ErrorMessageBytesMax);
         var failure = new TaskFailure(outcome.Failure.Code, message, outcome.Failure.Retryable);
         var isSnooze = outcome.Failure.IsSnooze && MaySnooze(cells, attempt);

@@ -721,6 +721,48 @@ internal enum Mutant : byte
 
     /// <summary>A snooze uses up an attempt.</summary>
     SnoozeCountsAsFailure,
+
+    /// <summary>A decision is carried out before a quorum has it.</summary>
+    DecisionActsAtOnce,
+
+    /// <summary>A planner opens its term without the entries that its voters have.</summary>
+    TermSkipsFetch,
+
+    /// <summary>Planners and voters pay no attention to a higher term.</summary>
+    HigherTermIgnored,
+
+    /// <summary>A node votes after a start or on a new ring without having repaired with the others.</summary>
+    VotesBeforeCatchingUp,
+
+    /// <summary>The owners that seem to be up are a quorum.</summary>
+    MinorityDecides,
+
+    /// <summary>One of two owners goes on alone whenever the other is down.</summary>
+    AloneAfterCrash,
+
+    /// <summary>One of two owners goes on alone although it has not repaired with the other since its start.</summary>
+    AloneUnrepaired,
+
+    /// <summary>The claim of a step with an undo is dispatched before a quorum has it.</summary>
+    ClaimLeavesUnconfirmed,
+
+    /// <summary>Runs with one key share no terms, and the lower ID keeps the key.</summary>
+    RivalsDecideApart,
+
+    /// <summary>A signal or a cancel for a workflow method is acknowledged before a quorum has it.</summary>
+    SignalAckedUnconfirmed,
+
+    /// <summary>An event that a workflow method has received meets its next wait too.</summary>
+    ReceivedEventStays,
+
+    /// <summary>The entry of a journal that has arrived last is its head.</summary>
+    LastEntryIsHead,
+
+    /// <summary>The answer of any attempt is stored for the decision that was asked for last.</summary>
+    StaleAnswerCounts,
+
+    /// <summary>The child of a step that its method has given up is not stopped.</summary>
+    StoppedStepRunsOn,
 }
 
 /// <summary>

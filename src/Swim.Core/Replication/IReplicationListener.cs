@@ -1,3 +1,5 @@
+using Swim.Core.Primitives;
+
 namespace Swim.Core.Replication;
 
 /// <summary>What those who plan and serve have to know of replication, at the moment that it happens.</summary>
@@ -17,4 +19,7 @@ internal interface IReplicationListener
 
     /// <summary>The bucket was handed over and dropped.</summary>
     void OnDropped(int bucket);
+
+    /// <summary>A repair has brought all that the member held for this node, while both used that ring.</summary>
+    void OnCopied(NodeId peer, ulong ring);
 }

@@ -368,6 +368,7 @@ internal sealed class Replicator
         if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
         if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
         if (hasAll && !exchange.IsMend) Copied.OnCopied(peer, exchange.Ring);
+        if (hasAll && !exchange.IsMend) _listener.OnCopied(peer, exchange.Ring);
         if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
         if (!exchange.IsMend && Takeover.OnExchanged(peer) is { } taken) _listener.OnSynced(taken.Members);
     }

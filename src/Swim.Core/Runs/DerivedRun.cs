@@ -176,7 +176,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
 
     private void CountEffects()
     {
-        var bytes = _state?.Effects?.HeldBytes ?? 0;
+        var bytes = (_state?.Effects?.HeldBytes ?? 0) + (_state?.Method?.HeldBytes ?? 0);
         if (bytes != _effectBytes) cells.Charge(bytes - _effectBytes);
         _effectBytes = bytes;
     }

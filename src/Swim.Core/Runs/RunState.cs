@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
@@ -44,6 +45,7 @@ public sealed class RunState
         _counts[(int)TaskState.Pending] = _states.Length;
         if (definition.OnWinnerChange != WinnerChangePolicy.Accept) Comparisons = new Comparisons(definition);
         if (definition is { IsInSaga: true, Group: null }) Effects = new EffectBook(cells, () => HasFailed);
+        if (definition.Method is { } method) Method = new MethodRun(cells, method);
         Rules = new StartRules(cells, definition, _dependents, Review) { Effects = Effects };
     }
 
@@ -58,6 +60,9 @@ public sealed class RunState
 
     /// <summary>Of a top-level workflow that uses <c>compensate</c>: what it owes. Else null.</summary>
     internal EffectBook? Effects { get; }
+
+    /// <summary>It is null unless this is the run of a workflow method.</summary>
+    internal MethodRun? Method { get; }
 
     /// <summary>True once the tasks outside the handlers have ended, and not all well.</summary>
     internal bool HasFailed => Rules is { HasMainEnded: true, Main.Failed: > 0 };
@@ -180,12 +185,13 @@ public sealed class RunState
     {
         _isAllTouched = true;
         _memory?.Doubt();
+        Method?.Doubt();
         Effects?.Changes.IsAll = true;
     }
 
-    /// <summary>True where the task is to end with its workflow.</summary>
+    /// <summary>True where the task is to end with its workflow. A workflow method is told instead, and ends by itself.</summary>
     internal bool Stops(TaskDefinition task) =>
-        Phase >= WorkflowPhase.Cancelling && (task.Flow.Section == Section.Tasks || InjectedBugs.Is(Mutant.CancelEndsFinally));
+        Phase >= WorkflowPhase.Cancelling && !task.IsReplayed && (task.Flow.Section == Section.Tasks || InjectedBugs.Is(Mutant.CancelEndsFinally));
 
     /// <summary>The task whose failure came first, outside the handlers; null for none.</summary>
     internal int? FirstFailed() => Rules.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isHandler: false);
@@ -206,6 +212,7 @@ public sealed class RunState
     {
         // Nearly every kind has its task there.
         if (key.Subkey.A < (ulong)_states.Length) Shown?.Forget((int)key.Subkey.A);
+        if (Method?.OnCell(key) == true) Touch(Method.Task.Index);
         switch (key.Kind)
         {
             case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;

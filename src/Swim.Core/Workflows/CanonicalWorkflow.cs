@@ -180,6 +180,7 @@ public static class CanonicalWorkflow
         if (task.Scheduling.IsPreemptible) WriteField(buffer, "preemptible", true);
         WriteField(buffer, "priority", CanonicalScheduling.Of(task.Scheduling.Priority));
         WriteField(buffer, "rate", CanonicalScheduling.Of(task.Scheduling.Limits, rates: true));
+        if (task.IsReplayed) WriteField(buffer, "replay", true);
         if (!IsDefault(task.Retry, task.Need)) WriteRetry(buffer, task.Retry);
         WriteField(buffer, "run_if", CanonicalFlow.RuleOf(task.Flow));
         if (task.StrictFencing)

@@ -9,7 +9,8 @@ public static class LanguageLevel
     /// <summary>
     /// What this program understands. The first release counts as 0; 1 adds workers and scheduling; 2 control flow and grants;
     /// 3 adds compensation, retry policies, circuit breakers, limits that adapt, a centre, and backups;
-    /// 4 adds fields to messages, the terms of jobs, schedules without ticks, colons in their names, and the mark of an approval.
+    /// 4 adds fields to messages, the terms of jobs, schedules without ticks, colons in their names, the mark of an approval, and
+    /// workflow methods.
     /// </summary>
     public const int Spoken = 4;
 
@@ -30,6 +31,9 @@ public static class LanguageLevel
 
     /// <summary>From this level on, a node understands schedules without ticks, and colons in the names of schedules.</summary>
     internal const int OfManualSchedules = 4;
+
+    /// <summary>From this level on, a node runs workflow methods.</summary>
+    internal const int OfMethods = 4;
 
     /// <summary>The next one. Only tests and the simulator have nodes that understand it.</summary>
     internal const int Trial = Spoken + 1;

@@ -58,6 +58,9 @@ public sealed record WorkflowDefinition(
     /// <summary>True for a workflow that uses <c>compensate</c>, and for its children but those that clean up.</summary>
     public bool IsInSaga { get; init; }
 
+    /// <summary>The task that is a workflow method, or null.</summary>
+    internal TaskDefinition? Method { get; init; }
+
     /// <summary>Its tasks and those of all bodies and compensations in it, each once.</summary>
     public IEnumerable<TaskDefinition> AllTasks =>
         Tasks.SelectMany(static task => (task.Flow.Body ?? task.Compensation)?.AllTasks.Prepend(task) ?? [task]);
@@ -150,6 +153,9 @@ public sealed record TaskDefinition(
 
     /// <summary>True: a success of an attempt that another has taken the place of is refused by whoever knows of that other.</summary>
     public bool StrictFencing { get; init; }
+
+    /// <summary>True for a workflow method, whose attempts are the decisions of its journal.</summary>
+    internal bool IsReplayed { get; init; }
 
     /// <summary>When and where it gets its slot.</summary>
     public Scheduling Scheduling { get; init; } = Scheduling.Default;

@@ -68,6 +68,7 @@ public static class WorkflowReader
         // A child is told by its parent.
         var isInSaga = fields.Boolean("saga") ?? (body is { Group: null, Level: >= LanguageLevel.OfFailures } && body.Compensates);
         if (isInSaga) body = body with { IsInSaga = true };
+        body = MethodReader.Complete(context, place, body);
         return elements is null || body.Group is null ? body : Expansion.Of(body, elements.Value);
     }
 

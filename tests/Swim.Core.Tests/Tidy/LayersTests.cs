@@ -9,7 +9,8 @@ public sealed class LayersTests
     private static readonly string[] Order =
     [
         "Primitives", "Clocks", "Crdt", "Workflows", "Contract", "Storage", "Ring", "Membership",
-        "Ownership", "Pools", "Cells", "Runs", "Replication", "Planning", "Execution", "Api", "Schedules", "Sealing", "Backups", "Kernel",
+        "Ownership", "Pools", "Cells", "Runs", "Replication", "Agreement", "Planning", "Execution", "Api", "Schedules", "Sealing",
+        "Backups", "Kernel",
     ];
 
     private static readonly Layers Core = new("src/Swim.Core", Order);

@@ -23,6 +23,16 @@ internal sealed class HeldMemory
     /// <summary>Each task of such a workflow, with its place in the planner's queue.</summary>
     public const int OfTask = 400;
 
+    /// <summary>What is derived and kept for the run of a workflow method, beside its entries, steps and events.</summary>
+    public const int OfJournal = 2_500;
+
+    public const int OfJournalEntry = 220;
+
+    /// <summary>A step of such a run, beside its texts.</summary>
+    public const int OfStep = 400;
+
+    public const int OfJournalEvent = 250;
+
     public const int OfTombstone = 350;
 
     /// <summary>The entry of a workflow in the index of reusable keys.</summary>

@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -25,6 +26,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     {
         // A status ranks by its state first: by time alone, a late RUNNING would undo a result.
         var order = one.Key.Kind == CellKind.Status ? one.Status.CompareTo(other.Status) : CallOf(one).CompareTo(CallOf(other));
+        if (one.Key.Kind == CellKind.FirmEntry) order = FirmEntry.Of(one).Rank.CompareTo(FirmEntry.Of(other).Rank);
         if (order == 0 && one.Key.Kind != CellKind.Status) order = CompareTimes(one, other);
         if (order == 0) order = one.Dot.CompareTo(other.Dot);
         return order != 0 ? order : one.Payload.Span.SequenceCompareTo(other.Payload.Span);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
 using MessagePack;
+using Swim.Core.Cells.Journals;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -230,6 +231,9 @@ public static class CellPayloads
             case CellKind.Votes: VoterTotals.Read(ref reader); break;
             case CellKind.SkippedCall: CallId.Read(ref reader); break;
             case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;
+            case CellKind.Term: return cell.Key.Subkey is { A: <= Term.RoundMax, C: 0 };
+            case CellKind.JournalEntry: JournalEntry.Read(cell.Key.Subkey, ref reader); break;
+            case CellKind.FirmEntry: FirmEntry.Read(ref reader); break;
             case CellKind.Stolen: Steals.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using MessagePack;
+using Swim.Core.Cells.Journals;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Cells;
 /// <summary>
 /// What the turn under way changes and what the log is to have of it, as one record: <c>[writer, frames, forgettings,
 /// [bucket, last own write, ...], bound of stamps]</c>. What was forgotten comes after the frames, the dropped buckets before them.
+/// The roll of voters follows as a sixth field where it has changed.
 /// </summary>
 internal sealed class OpenRecord
 {
@@ -33,6 +35,9 @@ internal sealed class OpenRecord
 
     /// <summary>Of how many buckets it tells.</summary>
     public int BucketCount => _buckets.Count;
+
+    /// <summary>A roll of voters that no record has yet. It causes no record by itself.</summary>
+    public VoterRoll? Roll { get; set; }
 
     /// <summary>True when something of the bucket was written, received, forgotten or dropped.</summary>
     public bool TellsOf(int bucket) => _buckets.Contains(bucket);
@@ -89,6 +94,7 @@ internal sealed class OpenRecord
         _received.Clear();
         _forgettings.Clear();
         _dropped.Clear();
+        Roll = null;
     }
 
     private static int CellsIn(IReadOnlyList<DeltaFrame> frames)
@@ -112,7 +118,7 @@ internal sealed class OpenRecord
         if (_buffer.Capacity > BufferBytesMax) _buffer = new ArrayBufferWriter<byte>(BufferBytes);
         _buffer.ResetWrittenCount();
         var writer = new MessagePackWriter(_buffer);
-        writer.WriteArrayHeader(Fields);
+        writer.WriteArrayHeader(Roll is null ? Fields : Fields + 1);
         writer.Write(writerId);
         writer.WriteArrayHeader(own.Count + _received.Count);
         foreach (var frame in own) DeltaFrameCodec.Write(ref writer, frame);
@@ -120,6 +126,7 @@ internal sealed class OpenRecord
         ForgettingCodec.Write(ref writer, _forgettings);
         WriteDropped(ref writer);
         writer.Write(bound.Value);
+        Roll?.Write(ref writer);
         writer.Flush();
         return _buffer.WrittenSpan.ToArray();
     }

@@ -1,10 +1,12 @@
+using Swim.Core.Workflows;
+
 namespace Swim.Core.Contract.Journals;
 
 /// <summary>The bounds of a workflow method's run. A run that would pass one is blocked.</summary>
 internal static class JournalLimits
 {
     /// <summary>The language level that has workflow methods.</summary>
-    public const int Level = 4;
+    public const int Level = LanguageLevel.OfMethods;
 
     /// <summary>The calls and waits of one run.</summary>
     public const int StepsMax = 50_000;

@@ -3,11 +3,13 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Methods;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Planning.Claims;
 
@@ -15,13 +17,16 @@ namespace Swim.Core.Planning.Claims;
 /// The claims that this node's planner looks after: who shows signs of life, what has to be sent again, what is lost. All of it can be
 /// made anew from the cells.
 /// </summary>
-internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter writes, Offers pools, Deadlines retries)
+internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter writes, Offers pools, Deadlines retries, FirmClaims firm)
 {
     private readonly Dictionary<AttemptId, ClaimWatch> _claims = [];
     private readonly Dictionary<(WorkflowId Workflow, int Task), AttemptId> _claimOf = [];
 
     /// <summary>Those with large arguments or results.</summary>
     public LargeClaims Large { get; } = new(store, retries);
+
+    /// <summary>Those in the trees of workflow methods.</summary>
+    public FirmClaims Firm => firm;
 
     /// <summary>The workflows of which it watches a claim.</summary>
     public IEnumerable<WorkflowId> Workflows => _claims.Keys.Select(static attempt => attempt.Workflow);
@@ -33,6 +38,13 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
 
     /// <summary>The claim, if it is watched.</summary>
     public ClaimWatch? Find(AttemptId attempt) => _claims.GetValueOrDefault(attempt);
+
+    /// <summary>Returns the status of a task while it is the claim of that attempt, or null.</summary>
+    public static TaskStatus? StatusOf(WorkflowCells cells, AttemptId attempt) =>
+        cells.StatusOf(attempt.Task) is { State: TaskState.Claimed or TaskState.Running } status
+        && ClaimedAttempt.Of(cells.Id, attempt.Task, status) == attempt
+            ? status
+            : null;
 
     /// <summary>What is known of the claim; from now on it is watched.</summary>
     public ClaimWatch Watch(AttemptId attempt, TaskStatus status)
@@ -122,6 +134,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         foreach (var (attempt, claim) in _claims.ToList())
         {
             if (IsDeleted(attempt.Workflow)) Abandon(attempt, claim);
+            else if (store.Find(attempt.Workflow)?.MethodRoot is { } root && !call.Plans(root)) Drop(attempt);
             else if (claim.HandedBack || IsLost(claim))
             {
                 Touch(attempt);
@@ -182,7 +195,17 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         claim.Unanswered++;
         if (call.Placement.IsDown(claim.Executor)) return;
         if (claim.StopSent) call.Send(claim.Executor, new StopAttempt(attempt));
+        else if (claim.Dispatch is null && store.Find(attempt.Workflow) is { Definition.Tasks: var tasks } cells
+            && FirmClaims.MustBeFirm(cells, tasks[attempt.Task])) AskWhenFirm(cells, attempt, claim);
         else if ((claim.Dispatch ??= Rebuild(attempt, claim)) is { } dispatch) call.Send(claim.Executor, dispatch);
+    }
+
+    // Until then the executor is not asked, so its silence does not count.
+    private void AskWhenFirm(WorkflowCells cells, AttemptId attempt, ClaimWatch claim)
+    {
+        if (Rebuild(attempt, claim) is not { } dispatch) return;
+        claim.Unanswered--;
+        if (!claim.AwaitsQuorum) firm.Dispatch(cells, claim, dispatch, slot: null);
     }
 
     // After a takeover the dispatch is made again from the cells, with what the claim gave: the executor knows the attempt and ignores a second one.
@@ -191,6 +214,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
         if (store.Find(attempt.Workflow) is not { Definition: not null } cells) return null;
         // Nobody but who won the votes knows whether most owners have the claim on their disks: it begins from there or not at all.
         if (claim.Ballot is not null) return null;
+        if (cells.Definition.Tasks[attempt.Task].IsReplayed) return null;
         return CallArguments.Given(cells, attempt, claim.Executor) is { Failure: null } arguments
             ? Dispatches.Of(call, cells, attempt, new SlotSource(claim.Executor, claim.ExecutorEpoch), arguments)
             : null;

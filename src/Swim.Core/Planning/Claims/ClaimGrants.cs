@@ -6,12 +6,14 @@ using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
+using Swim.Core.Planning.Methods;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Planning.Sagas;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
@@ -23,7 +25,8 @@ namespace Swim.Core.Planning.Claims;
 /// it is settled who runs it.
 /// </summary>
 internal sealed class ClaimGrants(
-    ReplicaCall call, CellStore store, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends)
+    ReplicaCall call, CellStore store, RunWriter writes, WaitingRoom waiting, ClaimBook claims, MajorityClaims majority, TaskEnds ends,
+    Decisions decisions)
 {
     private static readonly TimeSpan MemoryPause = TimeSpan.FromSeconds(5);
 
@@ -79,7 +82,7 @@ internal sealed class ClaimGrants(
         }
 
         var isPaused = cells.IsPaused && !(cells.Lineage is not null && InjectedBugs.Is(Mutant.ChildrenIgnorePause));
-        if (!isPaused && !store.System.Pause.IsOn) return false;
+        if (!isPaused && !store.System.Pause.IsOn && !claims.Firm.HoldsBack(cells)) return false;
         waiting.Leave(new TaskRef(cells.Id, task.Index));
         majority.Forget(cells.Id, task.Index);
         if (isPaused) cells.Root!.Run!.Memory.Paused.Add(cells.Id);
@@ -140,7 +143,8 @@ internal sealed class ClaimGrants(
     private void Claim(NextAttempt next, SlotSource slot, NodeId? home)
     {
         if (Resolve(next) is not { } arguments || WaitsForLarge(next.Cells, next.Task)) return;
-        if (!next.NeedsVotes) Grant(next, new Order(slot, home, writes.Tick(), waiting.Credits.TryUse(slot), arguments));
+        if (FirmClaims.MustBeFirm(next.Cells, next.Task)) Grant(next, new Order(slot, home, writes.Tick(), 0, arguments));
+        else if (!next.NeedsVotes) Grant(next, new Order(slot, home, writes.Tick(), waiting.Credits.TryUse(slot), arguments));
         else if (waiting.Credits.TryHold(slot)) majority.Ask(next.Cells, next.Task.Index, next.Generation, next.Number, slot, home);
     }
 
@@ -184,9 +188,16 @@ internal sealed class ClaimGrants(
         _effects.OnClaimed(cells, attempt, given);
         if (order.Home is { } home && home != order.Slot.Executor) RecordSteal(cells, task, attempt, order.Slot.Executor, home);
         var claim = claims.Watch(attempt, status);
-        claims.Large.Add(claim, cells);
         claim.Learners = LearnersOf(next, order.Slot);
         var dispatch = Dispatches.Of(call, cells, attempt, order.Slot, order.Arguments) with { CreditsUsed = order.CreditsUsed };
+        if (task.IsReplayed) dispatch = decisions.Ask(cells, dispatch);
+        claims.Large.Add(claim, cells);
+        if (FirmClaims.MustBeFirm(cells, task))
+        {
+            claims.Firm.Dispatch(cells, claim, dispatch, order.Slot);
+            return;
+        }
+
         if (claim.Ballot is not null)
         {
             majority.Dispatch(order.Slot, dispatch with { LeaseUntilUnixMs = MajorityTiming.UntilMs(attempt.Token, call.Settings.Lease) }, dot.Seq);
@@ -207,6 +218,7 @@ internal sealed class ClaimGrants(
     private CallArguments? Resolve(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
+        if (task.IsReplayed && cells.Method!.Journal.Decisions.Count > 0) return new CallArguments(Decisions.NoArguments, null);
         // Its result could not be stored, so it is not to have its effect.
         var arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
             ? new CallArguments([], full)

@@ -24,6 +24,9 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
     public bool HandedBack { get; set; }
     public bool StopSent { get; set; }
 
+    // Its dispatch leaves once a quorum has the claim.
+    public bool AwaitsQuorum { get; set; }
+
     // What it counts among the large claims; 0 for a small one.
     public int LargeBytes { get; set; }
 

@@ -18,6 +18,9 @@ internal sealed class Agenda(Deadlines deadlines, TimeSpan sleepMax)
     /// <summary>The same, for a continuation that cannot see its parent.</summary>
     public const int Parent = -4;
 
+    /// <summary>The same, for the next deadline of a workflow method.</summary>
+    public const int Timer = -5;
+
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
 
     public static bool IsWhole(TaskRef due) => due.Task < 0;

@@ -51,7 +51,7 @@ internal sealed class ChildStarts(CellStore store, RunWriter writes, Agenda agen
         input.Json.Length == 0 || JsonDocumentReader.Read(input.Json).TryGet(out _, out var error) ? null : error;
 
     // A workflow that a handler has returned may need a higher level than its parent.
-    private static WorkflowDefinition Inherit(WorkflowCells cells, int task, WorkflowDefinition body)
+    public static WorkflowDefinition Inherit(WorkflowCells cells, int task, WorkflowDefinition body)
     {
         var parent = cells.Definition!;
         return body with

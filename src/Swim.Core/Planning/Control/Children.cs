@@ -1,9 +1,11 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
+using Swim.Core.Planning.Methods;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Control;
@@ -24,6 +26,7 @@ internal sealed class Children(
     {
         if (child is not { Parent: { Run: { } run } parent, Root: not null }) return false;
         if (!child.IsOpen) return true;
+        if (run.Method is not null) return StepChildren.MayPlan(writes, child, parent);
         if (parent.Generation < child.Entered?.Outer) return false;
         run.Memory.Children.Add((lineage.Task, child.Id));
         var followed = parent.ChildIdOf(lineage.Task);

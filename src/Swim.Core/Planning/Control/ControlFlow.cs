@@ -4,6 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
@@ -76,6 +77,7 @@ internal sealed class ControlFlow
         if (cells.IsUndo || cells.IsElement) Rollbacks.OnEnded(cells);
         if (cells.IsUndo) return null;
         parent.Run!.Memory.Children.Remove((lineage.Task, cells.Id));
+        parent.Method?.OnChildEnded(lineage.Round);
         parent.Run!.Touch(lineage.Task);
         return parent;
     }

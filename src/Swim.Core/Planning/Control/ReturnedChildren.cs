@@ -47,7 +47,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
         return cells.Find(CellKind.Inputs, key) is { } cell ? RunPayloads.Inputs(cell).Inputs : null;
     }
 
-    private static WorkflowDefinition AsChildOf(TaskDefinition task, WorkflowDefinition body) =>
+    public static WorkflowDefinition AsChildOf(TaskDefinition task, WorkflowDefinition body) =>
         Inherit(body, task.Scheduling.Priority) with { Group = new TaskGroup(GroupKind.Run) };
 
     private static WorkflowDefinition Inherit(WorkflowDefinition body, Priority priority) =>
@@ -62,9 +62,10 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
     };
 
     // It may do what the submitted document may.
-    private static string? WhyNot(WorkflowCells root, WorkflowCells parent, TaskDefinition task, WorkflowDefinition? body)
+    public static string? WhyNot(WorkflowCells root, WorkflowCells parent, TaskDefinition task, WorkflowDefinition? body)
     {
         if (body is not { Group: null }) return "cannot be read by this version";
+        if (body.Method is not null) return "has a workflow method, which cannot be a child: enqueue it from a handler";
         if (Reopener.DepthOf(parent) >= DepthMax) return $"would lie over {DepthMax} children deep: loop with 'until' or 'foreach'";
         if (body.Consistency > root.Definition!.Consistency) return "needs 'consistency: majority': set that in the submitted document";
         if (body.IsInSaga && !root.Definition.IsInSaga) return "has an undo, and the submitted one has none: give one of its tasks one";

@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -39,7 +40,7 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         if (root.Relative(source.Workflow) is not { } parent || parent.RootId != root.Id) return false;
         if (parent.Definition!.Tasks.ElementAtOrDefault(source.Task) is not { Compensation: { } body } task) return false;
         if (!task.MayBeGiven(source.Given.Count)) return false;
-        if (InputOf(root, effect, EffectWriter.ReadsOutput(parent, task)) is not { } input) return false;
+        if (InputOf(root, parent, effect, EffectWriter.ReadsOutput(parent, task)) is not { } input) return false;
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition, source.Task, body), 1);
         var path = TaskKeys.PathOf(parent, source.Task);
         var lineage = new Lineage(
@@ -97,10 +98,12 @@ internal sealed class Undos(ReplicaCall call, CellStore store, RunWriter writes,
         }
     }
 
-    private static byte[]? InputOf(WorkflowCells root, Effect effect, bool readsOutput)
+    private static byte[]? InputOf(WorkflowCells root, WorkflowCells parent, Effect effect, bool readsOutput)
     {
         if (!effect.IsDone || !readsOutput) return [.. "[]"u8];
-        return root.BytesOf(effect.Source!.Output) is { Length: > 0 } output ? [(byte)'[', .. output.Span, (byte)']'] : null;
+        // A step may have run twice with different results. Its undo gets the one on which the workflow method has acted.
+        var bytes = parent.ReceivedResultUnless(effect.Source!.Output.Fingerprint) ?? root.BytesOf(effect.Source.Output);
+        return bytes is { Length: > 0 } output ? [(byte)'[', .. output.Span, (byte)']'] : null;
     }
 
     private static WorkflowDefinition Inherit(WorkflowDefinition parent, int task, WorkflowDefinition body) => body with

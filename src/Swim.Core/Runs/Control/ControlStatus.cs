@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -14,6 +15,9 @@ internal sealed record FollowedChild(WorkflowId Id, int Round) : Followed;
 
 /// <summary>A wait: the stamp up to which events do not count for it, and when it ends at the latest; 0 for never.</summary>
 internal sealed record FollowedWait(ulong EventsAfter, long DeadlineMs) : Followed;
+
+/// <summary>The open steps of a workflow method, between two of its decisions.</summary>
+internal sealed record FollowedSteps : Followed;
 
 /// <summary>
 /// The codec of a control task's status, which has a start and no executor. What it follows is stored in the fields of the executor's epoch
@@ -44,6 +48,7 @@ internal static class ControlStatus
             if (status is not { IsControl: true, Detail: var detail }) return null;
             if (cells.Definition!.Tasks[task].Tool == ControlTools.Wait)
                 return new FollowedWait(detail.ExecutorEpoch, detail.RetryAtUnixMs);
+            if (cells.Definition.Tasks[task].IsReplayed) return new FollowedSteps();
             var round = (int)detail.RetryAtUnixMs;
             return new FollowedChild(new WorkflowId(Lineage.PlaceOf(cells.Id, task, round), detail.ExecutorEpoch), round);
         }
@@ -53,14 +58,17 @@ internal static class ControlStatus
 
         /// <summary>The children that its tasks follow, or have followed last.</summary>
         public IEnumerable<WorkflowId> ChildIds() =>
-            (cells.Definition?.Tasks ?? []).Select(task => cells.ChildIdOf(task.Index)).OfType<WorkflowId>();
+            (cells.Definition?.Tasks ?? []).Select(task => cells.ChildIdOf(task.Index))
+                .Concat(cells.Method?.Journal.Steps.Where(static step => step.State != StepState.Stopped).Select(static step => step.Child) ?? [])
+                .OfType<WorkflowId>();
 
         /// <summary>The generation that counts for keys and rounds: that in which its child was started, where it has one.</summary>
         public int RoundOf(int task, TaskStatus status) => (cells.FollowedBy(task, status) as FollowedChild)?.Round ?? status.Generation;
 
         /// <summary>The IDs of the tasks that lead from the top-level workflow to a task, with slashes.</summary>
-        public string PathOf(int task) =>
-            (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
+        public string PathOf(int task) => cells.IsStep
+            ? FormattableString.Invariant($"step-{cells.Lineage!.Round}")
+            : (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
 
         /// <summary>
         /// True for an undo and a task of <c>on_failure</c> or <c>finally</c>, and for those of the children that one runs.
@@ -76,6 +84,7 @@ internal static class ControlStatus
 
         /// <summary>The workflow, the children that it follows, and theirs.</summary>
         public IEnumerable<WorkflowCells> Tree() => Enumerable.Range(0, cells.Definition!.Tasks.Count)
-            .SelectMany(task => cells.ChildOf(task)?.Tree() ?? []).Prepend(cells);
+            .SelectMany(task => cells.ChildOf(task)?.Tree() ?? [])
+            .Concat(cells.StepChildren().SelectMany(static child => child.Tree())).Prepend(cells);
     }
 }

@@ -28,7 +28,7 @@ internal static class Generations
 
     /// <summary>True where only a retry can have made the generation, and its cell is still on its way from another writer.</summary>
     public static bool LacksKey(WorkflowCells cells, TaskDefinition task, int generation) =>
-        generation > 0 && task.Flow.Until is null && !MayBeRerun(cells, task) && RetryOf(cells, task.Index, generation) is null;
+        generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task) && RetryOf(cells, task.Index, generation) is null;
 
     /// <summary>The first generation whose success, however late, ends the task.</summary>
     public static int Since(WorkflowCells cells, TaskDefinition task, int generation)

@@ -37,5 +37,6 @@ internal sealed class StartWatch(WorkflowCells cells, WorkflowDefinition definit
 
     // Between two rounds of 'until' the attempt is zero again.
     private bool IsStarted(TaskDefinition task) =>
-        DoesWork(task) && cells.StatusOf(task.Index) is { Attempt: > 0 } or { State: TaskState.RetryWait };
+        DoesWork(task) && cells.StatusOf(task.Index) is { } status
+        && (status is { Attempt: > 0 } or { State: TaskState.RetryWait } || (task.IsReplayed && status.Generation > 0));
 }

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Sagas;
@@ -26,7 +27,7 @@ internal static class SagaTree
 
         /// <summary>True where it belongs to the <c>Tree()</c> of its top-level workflow, and nothing on the way was superseded.</summary>
         public bool IsFollowed => cells.Lineage is not { } lineage || (cells.Cause != StopCause.Superseded
-            && cells.Parent is { } parent && parent.ChildIdOf(lineage.Task) == cells.Id && parent.IsFollowed);
+            && cells.Parent is { } parent && (parent.ChildIdOf(lineage.Task) == cells.Id || cells.OwnStep is not null) && parent.IsFollowed);
 
         /// <summary>The path of the task that had an effect; empty while its workflow is missing.</summary>
         public string PathOf(Effect effect) => effect.Source is { Task: var task } source

@@ -34,6 +34,8 @@ internal sealed record TaskDraft(
 
     /// <summary>Without what only the links tell.</summary>
     public TaskFlow Flow { get; init; } = TaskFlow.Default;
+
+    public bool IsReplayed { get; init; }
 }
 
 /// <summary>One dependency as written.</summary>

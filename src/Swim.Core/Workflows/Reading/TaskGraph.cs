@@ -32,6 +32,7 @@ internal sealed class TaskGraph(ReadingContext context, List<TaskDraft> drafts, 
         return new TaskDefinition(index, draft.Id!, need, draft.Arguments, links, draft.Retry, draft.Timeout, draft.AtMostOnce)
         {
             StrictFencing = draft.StrictFencing,
+            IsReplayed = draft.IsReplayed,
             Scheduling = draft.Scheduling,
             Compensation = draft.Compensation,
             Inputs = links.Count == 0 ? [] : [.. Named(draft, static wait => wait.IsReference).Distinct().Order()],

@@ -20,7 +20,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     public static readonly string[] Fields =
     [
         "id", "tool", "arguments", "depends_on", .. Settings, "when", "run_if", "until", "every", "max_rounds", "wait_for", "tasks", "run",
-        "input", "output", .. GroupReader.Loops, .. GroupReader.Fields, "compensate", "rollback",
+        "input", "output", .. GroupReader.Loops, .. GroupReader.Fields, "compensate", "rollback", "replay",
     ];
 
     private static readonly string[] Actions = ["tool", "tasks", "run", "wait_for"];
@@ -68,7 +68,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     {
         var waits = new List<TaskWait>();
         var (action, loop) = (fields.OneOf(Actions), fields.OneOf(GroupReader.Loops));
-        var draft = Control(id, fields, ControlTools.Run, waits);
+        var draft = Control(id, fields, ControlTools.Run, waits) with { IsReplayed = MethodReader.ReadMark(context, fields) };
         if (loop is null) fields.Refuse(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {

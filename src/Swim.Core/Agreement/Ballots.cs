@@ -1,0 +1,85 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Repair;
+
+namespace Swim.Core.Agreement;
+
+/// <summary>Sends a planner's questions to the other owners, and counts their votes.</summary>
+internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp, Quorums quorums, Voter voter, Repairer repairer)
+{
+    private static readonly TimeSpan RepeatMin = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RepeatMax = TimeSpan.FromSeconds(1);
+
+    private readonly SortedDictionary<WorkflowId, Leadership> _toAsk = [];
+
+    /// <summary>The owners are asked at the end of this turn.</summary>
+    public void Ask(Leadership lead)
+    {
+        _toAsk[lead.Root.Id] = lead;
+        lead.RepeatTicks = call.Now.Ticks + Math.Clamp(call.Now.Since(lead.ProgressTicks).Ticks / 2, RepeatMin.Ticks, RepeatMax.Ticks);
+    }
+
+    /// <summary>Sends the questions. They have to follow the push of the turn's record.</summary>
+    public void Send()
+    {
+        if (_toAsk.Count == 0) return;
+        var asks =
+            from lead in _toAsk.Values
+            where lead is { IsIdle: false, Stage: not LeadershipStage.Waiting } && store.Find(lead.Root.Id) == lead.Root
+            let ask = QuestionOf(lead)
+            from owner in Unconfirmed(lead)
+            where owner != call.Self && !call.Placement.IsDown(owner)
+            group ask by owner;
+        foreach (var ofOwner in asks)
+        {
+            foreach (var part in ofOwner.Chunk(TermAsks.CountMax)) call.Send(ofOwner.Key, new TermAsks(call.Placement.Map.Fingerprint, part));
+        }
+
+        _toAsk.Clear();
+    }
+
+    /// <summary>Returns the highest serial that a quorum has confirmed, or 0.</summary>
+    public long Count(Leadership lead)
+    {
+        var serials = new List<long>();
+        var ofCaughtUp = 0L;
+        foreach (var owner in call.Placement.Map.HomeOwners(lead.Root.Bucket))
+        {
+            var (serial, hasCaughtUp) = VoteOf(lead, owner);
+            serials.Add(serial);
+            if (hasCaughtUp) ofCaughtUp = Math.Max(ofCaughtUp, serial);
+        }
+
+        serials.Sort();
+        var size = quorums.SizeOf(lead.Root.Bucket);
+        return size > serials.Count ? 0 : Math.Min(serials[^size], ofCaughtUp);
+    }
+
+    /// <summary>Fetches what a new planner lacks from the owners that have voted for it.</summary>
+    public void Fetch(Leadership lead)
+    {
+        foreach (var owner in lead.Votes.Keys.Where(owner => VoteOf(lead, owner).Serial == 0)) repairer.Mend(owner, lead.Root.Bucket);
+    }
+
+    /// <summary>Returns the home owners whose vote is missing, or could still become that of a node which has caught up.</summary>
+    public IEnumerable<NodeId> Unconfirmed(Leadership lead) =>
+        call.Placement.Map.HomeOwners(lead.Root.Bucket).ToArray().Where(owner => VoteOf(lead, owner) != (lead.Serial, true));
+
+    private TermAsk QuestionOf(Leadership lead) => new(
+        lead.Root.Id,
+        new EntryRank(lead.Term, lead.Tail?.Number ?? 0),
+        lead.Serial,
+        new RunCopy(lead.Root).Writes(store.Writer),
+        IsRepeated: call.Now.Since(lead.ProgressTicks) >= RepeatMin);
+
+    // The planner's own vote needs no wait for its disk, since nothing that follows from it leaves the node before.
+    private (long Serial, bool HasCaughtUp) VoteOf(Leadership lead, NodeId owner)
+    {
+        if (owner == call.Self) return voter.MayVoteIn(lead.Root.Bucket) ? (lead.Serial, catchUp.IsDone) : default;
+        if (!lead.Votes.TryGetValue(owner, out var said)) return default;
+        var lacksCells = lead.Stage == LeadershipStage.Preparing && !new RunCopy(lead.Root).Has(said.Vote.Head, said.Vote.Writes);
+        return lacksCells && !InjectedBugs.Is(Mutant.TermSkipsFetch) ? default : (said.Vote.Serial, said.HasCaughtUp);
+    }
+}

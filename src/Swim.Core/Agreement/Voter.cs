@@ -1,0 +1,42 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Repair;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Agreement;
+
+/// <summary>Answers the planners of workflow methods. It keeps nothing: terms and entries are cells, and its answers wait for the disk.</summary>
+internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, Repairer repairer, Predicate<int> isComplete)
+{
+    public bool MayVoteIn(int bucket) => catchUp.MayVote && call.Placement.Map.IsHomeOwner(bucket, call.Self) && isComplete(bucket);
+
+    public void OnAsks(NodeId planner, TermAsks asks)
+    {
+        if (asks.Ring != call.Placement.Map.Fingerprint) return;
+        catchUp.Hasten();
+        var votes = asks.Asks.Select(ask => VoteOn(planner, ask)).OfType<TermVote>().ToList();
+        if (votes.Count > 0) call.Send(planner, new TermVotes(asks.Ring, catchUp.IsDone, votes));
+    }
+
+    private TermVote? VoteOn(NodeId planner, TermAsk ask)
+    {
+        var bucket = Buckets.BucketOf(ask.Run.Place);
+        if (!MayVoteIn(bucket)) return null;
+        var vote = store.Find(ask.Run) is { Method: not null } root ? VoteOn(root, ask) : null;
+        if (vote is null && ask.IsRepeated) repairer.Mend(planner, bucket);
+        return vote;
+    }
+
+    private TermVote? VoteOn(WorkflowCells root, TermAsk ask)
+    {
+        using var holding = root.TakeInHand();
+        var copy = new RunCopy(root);
+        var term = InjectedBugs.Is(Mutant.HigherTermIgnored) ? ask.Tail.Term : copy.Term;
+        if (term.CompareTo(ask.Tail.Term) > 0) return new TermVote(ask.Run, term, 0, default, []);
+
+        var hasEntry = ask.Tail.Number > 0;
+        if (term != ask.Tail.Term || !copy.Has(hasEntry ? ask.Tail : default, ask.Writes)) return null;
+        return new TermVote(ask.Run, term, ask.Serial, copy.Head, hasEntry ? [] : copy.Writes(store.Writer));
+    }
+}

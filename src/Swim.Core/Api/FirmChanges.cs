@@ -1,0 +1,50 @@
+using Swim.Core.Agreement;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Acknowledges a signal or a cancel for a workflow method only when it is firm. Otherwise the next planner could time out an order whose
+/// approval was acknowledged.
+/// </summary>
+internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties duties, JournalAgreement agreement)
+{
+    private static readonly Refused Unconfirmed = new(
+        RefusalReason.Unavailable, "NOT_CONFIRMED", "Too few owners of the workflow have confirmed this in time. Repeat the request.");
+
+    /// <summary>Returns the open run of a workflow method to whose tree the workflow belongs, or null.</summary>
+    public static WorkflowCells? RunOf(WorkflowCells cells) =>
+        cells.MethodRoot is { IsOpen: true } root && !InjectedBugs.Is(Mutant.SignalAckedUnconfirmed) ? root : null;
+
+    public Refused? WhyNot(WorkflowCells? run) =>
+        run is null ? null : duties.Leads(run.Bucket) ? agreement.WhyNotChange(run) : OwnerRefusals.NotPlanner;
+
+    /// <summary>Goes on with <paramref name="then"/> once the change is firm, or at once where there is no such run.</summary>
+    public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then)
+    {
+        if (run is null) return then();
+        RewriteBeyondGaps(run);
+        agreement.Proposer.Confirm(run, isFirm => asker.Answer(call, isFirm ? then() : Unconfirmed));
+        return null;
+    }
+
+    // A repeated request may find what an earlier planner has written. Votes do not cover such a cell while it lies beyond a gap.
+    private void RewriteBeyondGaps(WorkflowCells run)
+    {
+        var seen = run.Home!.Context;
+        if (seen.Cloud.Count == 0) return;
+        var cells = run.OfKind(CellKind.Event).Concat(run.OfKind(CellKind.PhaseEntered))
+            .Where(cell => cell.Node != call.Self && cell.Dot.Seq > seen.SeenUpTo(cell.Dot.Writer));
+        foreach (var cell in cells.ToList().TakeWhile(_ => !run.Home.Budget.IsSpent)) writes.Write(cell.Key, PayloadOf(cell));
+    }
+
+    private static byte[] PayloadOf(Cell cell) => cell.Key.Kind == CellKind.Event
+        ? (CellPayloads.Read(cell, EventValue.Read) with { AtUnixMs = EventValue.TimeOf(cell) }).Encode()
+        : cell.PayloadBytes;
+}

@@ -1,0 +1,26 @@
+using MessagePack;
+
+namespace Swim.Core.Cells.Journals;
+
+/// <summary>Says that a quorum has confirmed an entry of a journal, and with it all before it.</summary>
+internal readonly record struct FirmEntry(EntryRank Rank, ulong Id)
+{
+    private const int Fields = 4;
+
+    public Subkey EntryKey => new((ulong)Rank.Number, Id);
+
+    public static FirmEntry Of(Cell cell) => CellPayloads.Read(cell, Read);
+
+    public static FirmEntry Read(ref MessagePackReader reader)
+    {
+        CellPayloads.Expect(reader.ReadArrayHeader() >= Fields);
+        return new FirmEntry(EntryRank.Read(ref reader), reader.ReadUInt64());
+    }
+
+    public static byte[] Encode(JournalEntry entry) => CellPayloads.Write((ref writer) =>
+    {
+        writer.WriteArrayHeader(Fields);
+        entry.Rank.Write(ref writer);
+        writer.Write(entry.Id);
+    });
+}

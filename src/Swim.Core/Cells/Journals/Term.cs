@@ -1,0 +1,44 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells.Journals;
+
+/// <summary>Names the planner that may decide for a run. The highest term counts, and the default is below all.</summary>
+internal readonly record struct Term(long Round, NodeId Planner) : IComparable<Term>
+{
+    public const long RoundMax = Packed.CountMax;
+
+    public Subkey Key => new((ulong)Round, Planner.Value);
+
+    public static Term Of(Subkey key) => new((long)key.A, new NodeId(key.B));
+
+    public static Term Max(Term one, Term other) => one.CompareTo(other) >= 0 ? one : other;
+
+    /// <summary>Reads two fields of the list around it.</summary>
+    public static Term Read(ref MessagePackReader reader) => new(reader.ReadCount(RoundMax), reader.ReadNode());
+
+    public void Write(ref MessagePackWriter writer)
+    {
+        writer.Write(Round);
+        writer.Write(Planner.Value);
+    }
+
+    public int CompareTo(Term other) => (Round, Planner.Value).CompareTo((other.Round, other.Planner.Value));
+}
+
+/// <summary>Orders the entries of a journal: by their terms, and then by their numbers. The default stands for an empty journal.</summary>
+internal readonly record struct EntryRank(Term Term, int Number) : IComparable<EntryRank>
+{
+    /// <summary>Reads three fields of the list around it.</summary>
+    public static EntryRank Read(ref MessagePackReader reader) => new(Term.Read(ref reader), reader.ReadIndex());
+
+    public void Write(ref MessagePackWriter writer)
+    {
+        Term.Write(ref writer);
+        writer.Write(Number);
+    }
+
+    public bool IsAtLeast(EntryRank other) => CompareTo(other) >= 0;
+
+    public int CompareTo(EntryRank other) => (Term, Number).CompareTo((other.Term, other.Number));
+}

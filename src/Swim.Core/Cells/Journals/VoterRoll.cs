@@ -1,0 +1,30 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells.Journals;
+
+/// <summary>Who may have voted on journals since this node last caught up with them. It is kept in the node's log, and not replicated.</summary>
+/// <param name="HasCaughtUp">False until the node has caught up in a cluster of several members.</param>
+/// <param name="Members">They are ascending, each with the fewest owners that a bucket had while it was a member.</param>
+internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int Owners)> Members)
+{
+    public static readonly VoterRoll Empty = new(false, []);
+
+    private const int Fields = 2;
+
+    public static VoterRoll Read(ref MessagePackReader reader) => reader.ReadFields(
+        Fields, static (ref from) => new VoterRoll(from.ReadBoolean(), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadIndex()))));
+
+    public void Write(ref MessagePackWriter writer)
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.Write(HasCaughtUp);
+        writer.WritePairs(Members, static (ref to, member) =>
+        {
+            to.Write(member.Id.Value);
+            to.Write(member.Owners);
+        });
+    }
+
+    public bool SameAs(VoterRoll other) => HasCaughtUp == other.HasCaughtUp && Members.SequenceEqual(other.Members);
+}

@@ -1,0 +1,81 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>Checks the answer of a workflow method against its journal, and makes the children of its calls. It serves one answer.</summary>
+internal sealed class AnswerCheck(CellStore store, WorkflowCells root, DecisionRequest request, DecisionAnswer answer)
+{
+    public const string Invalid = "INVALID_DECISION";
+    public const string TooLarge = "JOURNAL_TOO_LARGE";
+    public const string TooLargeRemedy = "Let the method end, and enqueue a new run from its last step.";
+
+    private readonly Journal _journal = root.Method!.Journal;
+    private readonly HashSet<int> _closed = [.. request.Inputs.Select(static input => input.Step)];
+    private readonly Dictionary<string, int> _newWaits = [];
+    private readonly byte[][] _children = [.. answer.Documents.Select(static _ => Array.Empty<byte>())];
+    private int _opened;
+
+    /// <summary>What is to be stored, once <see cref="FindFault"/> has found none.</summary>
+    public StoredDecision Stored => new(new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands), _children);
+
+    public TaskFailure? FindFault()
+    {
+        for (var at = 0; at < answer.Commands.Count; at++)
+        {
+            var command = answer.Commands[at];
+            var where = command.Source.Length > 0 ? $" at {command.Source}" : "";
+            if (command.OpensStep && command.Step > JournalLimits.StepsMax)
+                return new(TooLarge, $"The run would exceed {JournalLimits.StepsMax} calls and waits{where}. {TooLargeRemedy}", false);
+            if (FaultOf(command, isLast: at == answer.Commands.Count - 1) is { } fault)
+                return new(Invalid, $"The {EnumName.Lower(command.Kind)}{where} {fault}.", false);
+        }
+
+        return null;
+    }
+
+    private string? FaultOf(DecisionCommand command, bool isLast)
+    {
+        if (command.OpensStep && command.Step != _journal.Steps.Count + ++_opened) return $"must be step {_journal.Steps.Count + _opened}";
+        if (command.EndsRun && !isLast) return "must be the last command";
+        if (command.Kind == CommandKind.Cancel) _closed.Add(command.Step);
+        var bytesMax = command.Kind == CommandKind.Status ? JournalLimits.StatusBytesMax : WorkflowLimits.ResultBytesMax;
+        return command.Kind switch
+        {
+            _ when command.Json.Length > bytesMax => $"has {command.Json.Length} bytes, and {bytesMax} are allowed: pass large data by reference",
+            CommandKind.Call => FaultOfCall(command.Document),
+            CommandKind.Wait => FaultOfWait(command),
+            CommandKind.Return when command.Json.IsEmpty => "has no value",
+            CommandKind.Cancelled when !_journal.IsCancelled && request.Inputs.All(static input => input.Kind != InputKind.Cancelled) =>
+                "end is only for a run that was cancelled: throw TaskFailedException instead",
+            _ => null,
+        };
+    }
+
+    private string? FaultOfWait(DecisionCommand wait)
+    {
+        if (wait.Name.Length == 0) return null;
+        var earlier = _newWaits.TryGetValue(wait.Name, out var step) ? step : _journal.Inbox.WaitFor(wait.Name)?.Number;
+        _newWaits[wait.Name] = wait.Step;
+        return earlier is { } open && !_closed.Contains(open) ? $"is a second one for '{wait.Name}': keep the first, or cancel it" : null;
+    }
+
+    private string? FaultOfCall(int document)
+    {
+        if (document >= _children.Length) return "has no document";
+        if (_children[document].Length > 0) return null;
+        var task = root.Method!.Task;
+        var body = store.Read(answer.Documents[document]);
+        store.Budget.Spend(CallBudget.OfEvaluation);
+        if (ReturnedChildren.WhyNot(root, root, task, body) is { } why) return why;
+        if (body is not { Tasks: [{ IsControl: false, Flow: { When: null, Until: null } }] }) return "must run one tool";
+        var child = ChildStarts.Inherit(root, task.Index, ReturnedChildren.AsChildOf(task, body)) with { Name = body.Name };
+        _children[document] = CanonicalWorkflow.WriteChild(child, 1);
+        return store.Read(_children[document]) is null ? "has a document that cannot be run as a step" : null;
+    }
+}

@@ -1,0 +1,46 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Credits;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>Tries blocked runs again when the workers change, since a deployment may have corrected their code.</summary>
+internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offers, Agenda agenda)
+{
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+
+    private readonly SortedSet<WorkflowId> _runs = [];
+    private PoolDirectory? _workers;
+    private long _lookTicks;
+
+    /// <summary>Returns true if a blocked run is to be tried before its time. Otherwise it is looked at when the workers change.</summary>
+    public bool TryHasten(WorkflowCells root, MethodRun method, TaskStatus status)
+    {
+        // A method that ends its process changes the workers with each attempt.
+        if (method.Block is null or { Code: Losses.Poisoned } || status.Detail.RetryAtUnixMs <= call.Now.WallMs) return false;
+        var hasNewWorkers = method.TriedWith != offers.Directory;
+        method.TriedWith = offers.Directory;
+        _runs.Add(root.Id);
+        return hasNewWorkers;
+    }
+
+    public void Forget(WorkflowId run) => _runs.Remove(run);
+
+    public void Tend()
+    {
+        if (_runs.Count == 0 || _workers == offers.Directory || call.Now.Ticks < _lookTicks) return;
+        _workers = offers.Directory;
+        _lookTicks = call.Now.After(LookPeriod);
+        foreach (var id in _runs)
+        {
+            if (store.Find(id) is { Method: { } method } root) agenda.Soon(root, method.Task.Index);
+        }
+
+        _runs.Clear();
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>
+/// Finds what a workflow method has not been told yet. Inputs come in the order of their times, so that a race between a step, an event and
+/// a timer ends the same way after an outage.
+/// </summary>
+internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long wallMs)
+{
+    public static readonly TaskFailure Cancellation = new(ToolFailureCode.Cancelled, "The workflow was cancelled.", Retryable: false);
+
+    private const int CountMax = 1_000;
+    private const int BytesOfInput = 32;
+
+    /// <summary>The time that the method sees in its next decision.</summary>
+    public long TimeMs => Math.Max(wallMs, journal.TimeMs);
+
+    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || IsToCancel || DueTimers.Any()
+        || journal.Inbox.Deliverable.Any();
+
+    private bool IsToCancel => root.Phase != WorkflowPhase.Active && !journal.IsCancelled;
+
+    private IEnumerable<Step> DueTimers => journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs);
+
+    /// <summary>Returns the inputs of the next decision. The arguments are for the first one.</summary>
+    public List<DecisionInput> Take(ReadOnlyMemory<byte> arguments)
+    {
+        if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
+        var inputs = new List<DecisionInput>();
+        var bytes = 0;
+        foreach (var (_, make) in Candidates().OrderBy(static one => one.AtMs).Take(CountMax))
+        {
+            if (make() is not { } input) continue;
+            bytes += BytesOfInput + input.Json.Length + Encoding.UTF8.GetByteCount(input.Message);
+
+            // An earlier input could make the method cancel the wait, and the event would be lost with it.
+            if (inputs.Count > 0 && (input.Kind == InputKind.Event || bytes > JournalLimits.DecisionBytesMax)) break;
+            inputs.Add(input);
+        }
+
+        return inputs;
+    }
+
+    private static DecisionInput EventOf(Step wait, Cell cell)
+    {
+        var sent = CellPayloads.Read(cell, EventValue.Read);
+        return new DecisionInput(InputKind.Event, wait.Number) { Json = sent.Payload, EventId = sent.Id };
+    }
+
+    // Results may be large, so an input is made only when its turn has come.
+    private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
+    {
+        foreach (var (atMs, step) in journal.Work?.Ended.Take(CountMax) ?? []) yield return (atMs, () => EndOf(journal.FindStep(step)!));
+        foreach (var (wait, cell) in journal.Inbox.Deliverable.Take(CountMax).OrderBy(static one => one.Event.Timestamp))
+            yield return (EventValue.TimeOf(cell), () => EventOf(wait, cell));
+        foreach (var timer in DueTimers.Take(CountMax)) yield return (timer.DeadlineMs, () => DueOf(timer));
+        if (IsToCancel) yield return (root.Entered?.Timestamp.PhysicalMs ?? 0, CancelOf);
+    }
+
+    private DecisionInput? DueOf(Step timer) => journal.Inbox.HasEventFor(timer) ? null : new DecisionInput(InputKind.Due, timer.Number);
+
+    private DecisionInput CancelOf() => new(InputKind.Cancelled)
+    {
+        Code = root.Cause == StopCause.Timeout ? FlowCodes.Timeout : Cancellation.Code,
+        Message = (FlowWords.WhyStopped(root) ?? Cancellation).Message,
+    };
+
+    // A merge may have opened the child again.
+    private DecisionInput? EndOf(Step call)
+    {
+        if (root.Child(call.Child!.Value) is not { IsOpen: false } child)
+        {
+            journal.Work!.Touch(call);
+            return null;
+        }
+
+        if (child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result) return new(InputKind.Succeeded, call.Number) { Json = result };
+        var failure = child.StatusOf(0)?.Detail.Failure ?? Cancellation;
+        return new DecisionInput(InputKind.Failed, call.Number) { Code = failure.Code, Message = failure.Message };
+    }
+}

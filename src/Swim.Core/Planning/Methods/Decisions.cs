@@ -1,0 +1,97 @@
+using Swim.Core.Agreement;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.Credits;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>Makes the question for an attempt of a workflow method, and appends its answer to the journal.</summary>
+internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Offers offers)
+{
+    // This is about what the child of a call takes beside its values.
+    private const int BytesOfChild = HeldMemory.OfWorkflow + HeldMemory.OfRun + HeldMemory.OfTask + HeldMemory.OfStep + 1_500;
+
+    private readonly MethodStatuses _statuses = new(call, writes);
+
+    /// <summary>The arguments of every attempt. The method gets its own with the first input.</summary>
+    public static byte[] NoArguments => [.. "{}"u8];
+
+    /// <summary>The attempt has just been claimed, in an open term. Returns its dispatch with the question.</summary>
+    public Dispatch Ask(WorkflowCells root, Dispatch dispatch)
+    {
+        var method = root.Method!;
+        var inputs = new DecisionInputs(root, method.Journal, call.Now.WallMs);
+        var after = method.Journal.Decisions is [.., var last] ? last.Id : 0;
+        var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), after, inputs.TimeMs, inputs.Take(dispatch.Arguments));
+        method.Asked = new AskedDecision(dispatch.Attempt, proposer.FindOpen(root)?.Term ?? default, request);
+        method.TriedWith = offers.Directory;
+        var bytes = request.Inputs.Sum(static input => input.Json.Length);
+        root.Run!.LastArgumentBytes = bytes;
+        store.Budget.Spend(bytes);
+        return dispatch with { Arguments = NoArguments, ForWorker = dispatch.ForWorker! with { Decide = request } };
+    }
+
+    /// <summary>Only the planner that has asked stores an answer, and only in the same term. After any other, the method is asked again.</summary>
+    public void Commit(WorkflowCells root, AttemptEnded ended)
+    {
+        var method = root.Method!;
+        var attempt = ended.Attempt;
+        root.Run!.Touch(attempt.Task);
+        if (method.Asked is { } asked && (asked.Attempt == attempt || InjectedBugs.Is(Mutant.StaleAnswerCounts))
+            && proposer.FindOpen(root) is { TailSerial: null } lead && lead.Term == asked.Term)
+        {
+            method.Asked = null;
+            if (TryAppend(lead, asked.Request, ended.Outcome.Output) is { } fault) _statuses.Block(root, attempt.Generation, attempt.Attempt, fault);
+            else method.DecidedIn = attempt.Generation;
+        }
+        else if (method.DecidedIn != attempt.Generation && ClaimBook.StatusOf(root, attempt) is { } status)
+        {
+            _statuses.Repeat(root, status);
+        }
+    }
+
+    /// <summary>Ends a run that is stopped before its first decision. That needs no worker.</summary>
+    public void CancelUnbegun(Leadership lead)
+    {
+        var decision = new Decision(IdOf(writes.Tick().Value), call.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
+        proposer.Append(lead, decision.Id, Blob.Of(new StoredDecision(decision, []).Encode()));
+    }
+
+    private ulong IdOf(ulong token) => Math.Max(1, StableHash.Of(token, call.Self.Value));
+
+    private TaskFailure? TryAppend(Leadership lead, DecisionRequest request, ReadOnlyMemory<byte> output)
+    {
+        var root = lead.Root;
+        if (output.Length > JournalLimits.DecisionBytesMax)
+            return new(AnswerCheck.TooLarge, $"One decision exceeds {JournalLimits.DecisionBytesMax} bytes: start fewer calls at once.", false);
+        if (DecisionAnswer.Decode(output) is not { } answer)
+            return new(AnswerCheck.Invalid, $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
+        var check = new AnswerCheck(store, root, request, answer);
+        if (check.FindFault() is { } fault) return fault;
+        var body = check.Stored.Encode();
+        if (WhyNoRoom(root, check.Stored, body.Length) is { } full) return full;
+        proposer.Append(lead, request.Id, writes.WriteParts(root.Id, body));
+        return null;
+    }
+
+    // The last decision always has room, so that a run at a limit can be ended.
+    private TaskFailure? WhyNoRoom(WorkflowCells root, StoredDecision stored, int bytes)
+    {
+        var commands = stored.Decision.Commands;
+        if (bytes <= Blob.BytesMax && commands is [.., { EndsRun: true }]) return null;
+        if (bytes > Blob.BytesMax || root.Method!.Journal.Bytes + bytes > JournalLimits.BytesMax)
+            return new(AnswerCheck.TooLarge, $"The journal would exceed {JournalLimits.BytesMax >> 20} MiB. {AnswerCheck.TooLargeRemedy}", false);
+        var needed = bytes + commands.Where(static command => command.Kind == CommandKind.Call)
+            .Sum(command => (long)BytesOfChild + command.Json.Length + stored.Documents[command.Document].Length);
+
+        // A step without room for its result would fail, and the method would take that for the handler's answer.
+        return writes.Memory.FailureOfWorkflow(root, needed + WorkflowLimits.ResultBytesMax) ?? writes.Memory.FailureOf(root, needed);
+    }
+}

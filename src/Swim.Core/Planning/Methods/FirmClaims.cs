@@ -1,0 +1,46 @@
+using Swim.Core.Agreement;
+using Swim.Core.Cells;
+using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.Credits;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>Keeps the steps and undos of a workflow method from starting without a quorum.</summary>
+internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook credits)
+{
+    /// <summary>True for a claim of which every later planner has to know, or it would overlook an effect or repeat one.</summary>
+    public static bool MustBeFirm(WorkflowCells cells, TaskDefinition task) =>
+        (task.Compensation is not null || task.AtMostOnce || cells.IsUndo) && cells.MethodRoot is not null
+        && !InjectedBugs.Is(Mutant.ClaimLeavesUnconfirmed);
+
+    /// <summary>Returns true while the tasks of a child wait for this node's term. They are looked at when it has one.</summary>
+    public bool HoldsBack(WorkflowCells cells)
+    {
+        if (cells is not { Lineage: not null, MethodRoot: { IsOpen: true } root } || proposer.Lead(root) is not null) return false;
+        root.Method!.Held.Add(cells.Id);
+        return true;
+    }
+
+    /// <summary>Sends a dispatch once its claim is firm. A credit for the slot, if one is given, is set aside until then.</summary>
+    public void Dispatch(WorkflowCells cells, ClaimWatch claim, Dispatch dispatch, SlotSource? slot)
+    {
+        var held = slot is { } wanted && credits.TryHold(wanted) ? slot : null;
+        claim.AwaitsQuorum = true;
+        proposer.Confirm(cells.MethodRoot!, isFirm =>
+        {
+            claim.AwaitsQuorum = false;
+            if (held is not null) credits.Unhold(held.Value);
+            if (!isFirm || cells.Run!.Stops(cells.Definition!.Tasks[dispatch.Attempt.Task]) || claim.StopSent) return;
+            if (ClaimBook.StatusOf(cells, dispatch.Attempt) is null || claim.ExecutorEpoch != dispatch.ExecutorEpoch) return;
+            claim.Dispatch = held is null ? dispatch : dispatch with { CreditsUsed = credits.TryUse(held.Value) };
+            claim.SentTicks = call.Now.Ticks;
+            call.Send(claim.Executor, claim.Dispatch);
+        });
+    }
+}

@@ -1,0 +1,119 @@
+using Swim.Core.Agreement;
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Credits;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>
+/// The planner's part in workflow methods: carries out firm decisions, and says when the next is due. Each write makes the planner look
+/// again, so a look takes one step. Design: docs/internals/workflow-methods.md.
+/// </summary>
+internal sealed class MethodPlanner(
+    ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda, TaskEnds ends)
+{
+    private readonly MethodStatuses _statuses = new(call, writes);
+    private readonly StepChildren _children = new(store, writes, agenda);
+    private readonly BlockedRuns _blocked = new(call, store, offers, agenda);
+
+    /// <summary>Looks at a task of a run. Returns true if it is now to be planned as any other task is.</summary>
+    public bool Follow(WorkflowCells root, RunState run, TaskDefinition task)
+    {
+        // The delay before a method ends the run when it is cancelled, so that waits until the cancel is firm.
+        if (!task.IsReplayed) return run[task.Index].IsTerminal() || !run.Stops(task) || root.HasLostKey || proposer.Lead(root)?.IsIdle == true;
+
+        var method = run.Method!;
+        ReleaseHeld(root, method);
+        agenda.Drop(root.Id, Agenda.Timer);
+        if (!run[task.Index].IsTerminal() && NeedsAttempt(root, method, root.StatusOf(task.Index))) return true;
+        method.Asked = null;
+        return false;
+    }
+
+    /// <summary>Has the planner look at the runs that have got a term or a confirmation, and at their rivals.</summary>
+    public void Wake()
+    {
+        while (proposer.Woken.TryDequeue(out var id))
+        {
+            if (store.Find(id) is not { Definition: { } definition } root) continue;
+            foreach (var task in definition.Tasks) agenda.Soon(root, task.Index);
+            foreach (var rival in root.Rivals) agenda.Soon(rival.Id);
+        }
+    }
+
+    /// <summary>The workflow has ended, or is gone.</summary>
+    public void Forget(WorkflowId workflow)
+    {
+        proposer.Forget(workflow);
+        _blocked.Forget(workflow);
+    }
+
+    public void Tend()
+    {
+        proposer.Tend();
+        _blocked.Tend();
+    }
+
+    private void ReleaseHeld(WorkflowCells root, MethodRun method)
+    {
+        if (method.Held.Count == 0 || (root.IsOpen && proposer.Lead(root) is null)) return;
+        foreach (var id in method.Held)
+        {
+            root.Relative(id)?.Run!.TouchAll();
+            agenda.Soon(id);
+        }
+
+        method.Held.Clear();
+    }
+
+    private bool NeedsAttempt(WorkflowCells root, MethodRun method, TaskStatus? status)
+    {
+        var journal = method.Journal;
+        var isStopped = root.Phase != WorkflowPhase.Active;
+        if (root.HasLostKey && isStopped) ends.Cancel(root, method.Task.Index, status, null);
+        if (root.HasLostKey || journal.IsBehind || status?.State == TaskState.Succeeded) return false;
+        if (journal.Tail is null && !isStopped && !root.Run!.IsReady(method.Task)) return false;
+
+        var work = _children.Follow(root, journal);
+        if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
+        var isDue = journal.End is null
+            ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny
+            : work.Touched.Count + work.Stopping.Count == 0;
+        if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail)
+        {
+            if (journal.Timers.FirstOrDefault() is { } timer) agenda.After(timer.DeadlineMs - call.Now.WallMs, root.Id, Agenda.Timer);
+            return false;
+        }
+
+        // A new term may make further entries firm, which the next look carries out.
+        var tail = journal.Tail;
+        if (proposer.Lead(root) is not { TailSerial: null } lead || lead.Tail != tail) return false;
+        if (journal.Decisions.Count == 0 && isStopped) decisions.CancelUnbegun(lead);
+        else if (journal.End is null && MethodStatuses.IsAsking(method, status)) return MayGoOn(root, method, lead, status);
+        else if (isDue && journal.End is { } end) _statuses.End(root, end);
+        else if (isDue) _statuses.Ask(root);
+        else if (!MethodStatuses.IsWaiting(method, status)) _statuses.Wait(root);
+        return false;
+    }
+
+    // Nobody knows any more what an attempt of another term was told, so its answer could not be stored.
+    private bool MayGoOn(WorkflowCells root, MethodRun method, Leadership lead, TaskStatus? status)
+    {
+        if (status is null) return true;
+        var isOrphan = status.State is TaskState.Claimed or TaskState.Running
+            && (method.Asked?.Attempt, method.Asked?.Term) != (ClaimedAttempt.Of(root.Id, method.Task.Index, status), lead.Term)
+            && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
+        if (!isOrphan && !_blocked.TryHasten(root, method, status)) return true;
+        _statuses.Repeat(root, status);
+        return false;
+    }
+
+    // Such a loss is counted as usual, or a method that ends its planner's process would do so without a pause.
+    private bool HasDied(NodeId executor, ulong epoch) => call.Placement.EpochOf(executor) > epoch || call.Placement.IsDown(executor);
+}

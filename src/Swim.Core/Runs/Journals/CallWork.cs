@@ -1,0 +1,36 @@
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>What a planner has to do for the calls of a run, by their numbers. All of it can be made anew from the cells.</summary>
+internal sealed class CallWork
+{
+    private readonly Dictionary<int, long> _endedMs = [];
+    private readonly SortedSet<(long AtMs, int Step)> _ended = [];
+
+    public CallWork(IEnumerable<Step> steps)
+    {
+        foreach (var step in steps.Where(static step => step.State is StepState.Open or StepState.Stopped)) Touch(step);
+    }
+
+    /// <summary>The calls to look at, because they or their children have changed.</summary>
+    public SortedSet<int> Touched { get; } = [];
+
+    /// <summary>The calls that are closed, and whose children still run.</summary>
+    public HashSet<int> Stopping { get; } = [];
+
+    /// <summary>The open calls whose children have ended, the earliest first.</summary>
+    public IReadOnlyCollection<(long AtMs, int Step)> Ended => _ended;
+
+    public void Touch(Step step)
+    {
+        if (step.Child is null) return;
+        Touched.Add(step.Number);
+        Stopping.Remove(step.Number);
+        if (_endedMs.Remove(step.Number, out var atMs)) _ended.Remove((atMs, step.Number));
+    }
+
+    public void NoteEnd(Step step, long atMs)
+    {
+        _endedMs[step.Number] = atMs;
+        _ended.Add((atMs, step.Number));
+    }
+}

@@ -1,0 +1,81 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>The events of a run that its method has not received, and the waits for them. Names and IDs count by their hashes.</summary>
+internal sealed class EventInbox(WorkflowCells root)
+{
+    private readonly HashSet<(ulong Name, ulong Id)> _received = [];
+    private readonly Dictionary<(ulong Name, ulong Id), ulong> _stamps = [];
+    private readonly SortedDictionary<ulong, SortedSet<(ulong Stamp, ulong Id)>> _byName = [];
+    private readonly Dictionary<ulong, Step> _waits = [];
+
+    // These names have both an event and a wait.
+    private readonly SortedSet<ulong> _met = [];
+
+    public int UnreceivedCount => _stamps.Count;
+
+    public IEnumerable<Cell> Unreceived => _byName.SelectMany(named => named.Value.Select(sent => CellOf(named.Key, sent)));
+
+    /// <summary>Each wait that has an event from before its deadline, with the oldest one.</summary>
+    public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
+        _met.Where(IsInTime).Select(name => (_waits[name], CellOf(name, _byName[name].Min)));
+
+    public bool HasEventFor(Step wait) => wait.AwaitsEvent && StableHash.Of(wait.Name) is var name && _met.Contains(name) && IsInTime(name);
+
+    public Step? WaitFor(string name) => _waits.GetValueOrDefault(StableHash.Of(name));
+
+    /// <summary>An event has arrived. Of several copies with one ID, the earliest counts.</summary>
+    public void Add(Subkey key)
+    {
+        var (name, id, stamp) = key;
+        if (_received.Contains((name, id)) || (_stamps.TryGetValue((name, id), out var known) && known <= stamp)) return;
+        Remove(name, id);
+        _stamps[(name, id)] = stamp;
+        if (!_byName.TryGetValue(name, out var events)) _byName[name] = events = [];
+        events.Add((stamp, id));
+        Match(name);
+    }
+
+    public void Receive(string name, string id)
+    {
+        if (InjectedBugs.Is(Mutant.ReceivedEventStays)) return;
+        var sent = (Name: StableHash.Of(name), Id: StableHash.Of(id));
+        _received.Add(sent);
+        Remove(sent.Name, sent.Id);
+    }
+
+    public void Open(Step wait)
+    {
+        var name = StableHash.Of(wait.Name);
+        _waits[name] = wait;
+        Match(name);
+    }
+
+    public void Close(Step wait)
+    {
+        var name = StableHash.Of(wait.Name);
+        _waits.Remove(name);
+        Match(name);
+    }
+
+    private bool IsInTime(ulong name) =>
+        _waits[name].DeadlineMs == 0 || EventValue.TimeOf(CellOf(name, _byName[name].Min)) < _waits[name].DeadlineMs;
+
+    private Cell CellOf(ulong name, (ulong Stamp, ulong Id) sent) => root.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Stamp))!;
+
+    private void Remove(ulong name, ulong id)
+    {
+        if (!_stamps.Remove((name, id), out var stamp)) return;
+        _byName[name].Remove((stamp, id));
+        if (_byName[name].Count == 0) _byName.Remove(name);
+        Match(name);
+    }
+
+    private void Match(ulong name)
+    {
+        if (_waits.ContainsKey(name) && _byName.ContainsKey(name)) _met.Add(name);
+        else _met.Remove(name);
+    }
+}

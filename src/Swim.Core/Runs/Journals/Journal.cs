@@ -1,0 +1,177 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>
+/// What the firm decisions of a run come to: its steps, its status and its end. Each decision is read once. Design:
+/// docs/internals/workflow-methods.md.
+/// </summary>
+internal sealed class Journal
+{
+    private readonly WorkflowCells _root;
+    private readonly int _task;
+    private readonly List<JournalEntry> _decisions = [];
+    private readonly Dictionary<ulong, int> _positions = [];
+    private readonly List<Step> _steps = [];
+    private readonly SortedSet<int> _open = [];
+    private readonly SortedSet<(long DeadlineMs, int Step)> _timers = [];
+    private readonly Dictionary<ulong, int> _equalCalls = [];
+    private long _stepBytes;
+    private bool _hasNews = true;
+
+    public Journal(WorkflowCells root, int task)
+    {
+        _root = root;
+        _task = task;
+        Key = TaskKeys.Of(root, task, generation: 0);
+        Inbox = new EventInbox(root);
+        foreach (var cell in root.OfKind(CellKind.Event)) Inbox.Add(cell.Key.Subkey);
+    }
+
+    /// <summary>The idempotency key of the run.</summary>
+    public ulong Key { get; }
+
+    /// <summary>The last firm entry, or null.</summary>
+    public JournalEntry? Tail { get; private set; }
+
+    /// <summary>True while an entry is known to be firm, and has not arrived.</summary>
+    public bool IsBehind { get; private set; }
+
+    /// <summary>The firm entries without those that only open a term.</summary>
+    public IReadOnlyList<JournalEntry> Decisions => _decisions;
+
+    /// <summary>The size of all decisions.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The time of the last decision.</summary>
+    public long TimeMs { get; private set; }
+
+    public IReadOnlyList<Step> Steps => _steps;
+
+    public int OpenCount => _open.Count;
+
+    public IEnumerable<Step> OpenSteps => _open.Select(number => _steps[number - 1]);
+
+    /// <summary>The open waits that have a deadline, the earliest first.</summary>
+    public IEnumerable<Step> Timers => _timers.Select(timer => _steps[timer.Step - 1]);
+
+    public EventInbox Inbox { get; }
+
+    /// <summary>The JSON that the method has published last. It is empty until then.</summary>
+    public ReadOnlyMemory<byte> Status { get; private set; }
+
+    /// <summary>True once the method was told that its run is to end.</summary>
+    public bool IsCancelled { get; private set; }
+
+    /// <summary>The command with which the method has ended, or null.</summary>
+    public DecisionCommand? End { get; private set; }
+
+    /// <summary>What the planner has to do for the calls. It is null on other owners, and once another node may have planned.</summary>
+    public CallWork? Work { get; set; }
+
+    public long HeldBytes => _stepBytes + Status.Length + (End?.Json.Length ?? 0) + ((long)_root.EventCount * HeldMemory.OfJournalEvent);
+
+    public Step? FindStep(int number) => number > 0 && number <= _steps.Count ? _steps[number - 1] : null;
+
+    /// <summary>Returns how many decisions there are up to and including that one, or null if it is none of them.</summary>
+    public int? PositionOf(ulong decision) => _positions.TryGetValue(decision, out var position) ? position : null;
+
+    public void OnCell(in CellKey key)
+    {
+        if (key.Kind == CellKind.Event) Inbox.Add(key.Subkey);
+        _hasNews |= key.Kind == CellKind.FirmEntry;
+    }
+
+    /// <summary>Takes in the entries that have become firm. Returns another journal if they lie on another branch.</summary>
+    public Journal Refresh(EntryChain chain)
+    {
+        if (!_hasNews || _root.Find(CellKind.FirmEntry, default) is not { } cell) return this;
+        var entry = chain.Find(FirmEntry.Of(cell).EntryKey);
+        _hasNews = IsBehind = entry is null;
+        if (IsBehind) return this;
+
+        var entries = new Stack<JournalEntry>();
+        for (; entry is not null && entry.Number > (Tail?.Number ?? 0); entry = chain.Find(entry.PreviousKey)) entries.Push(entry);
+        if (entry != Tail) return new Journal(_root, _task).Refresh(chain);
+        foreach (var next in entries) Apply(next);
+        return this;
+    }
+
+    private void Apply(JournalEntry entry)
+    {
+        Tail = entry;
+        if (entry.Bytes == 0 || End is not null) return;
+        var decision = StoredDecision.Of(_root, entry).Decision;
+        _decisions.Add(entry);
+        _positions[entry.Id] = _decisions.Count;
+        Bytes += entry.Bytes;
+        TimeMs = Math.Max(TimeMs, decision.TimeMs);
+
+        // The method ignores the input of a step that it has cancelled earlier in this decision.
+        foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);
+        foreach (var input in decision.Inputs) Apply(entry, input);
+        for (var at = 0; at < decision.Commands.Count && End is null; at++) Apply(entry, decision.Commands[at], at);
+    }
+
+    private void Apply(JournalEntry entry, DecisionInput input)
+    {
+        IsCancelled |= input.Kind == InputKind.Cancelled;
+        if (FindStep(input.Step) is not { } step) return;
+        if (input.Kind == InputKind.Event) Inbox.Receive(step.Name, input.EventId);
+        if (step.State != StepState.Open) return;
+        if (input.Kind == InputKind.Succeeded) step.Result = (entry, Blob.FingerprintOf(input.Json.Span));
+        Close(step, input.Kind == InputKind.Failed ? StepState.Failed : StepState.Succeeded);
+    }
+
+    private void Apply(JournalEntry entry, DecisionCommand command, int index)
+    {
+        if (command.OpensStep && command.Step == _steps.Count + 1) Open(StepOf(entry, command, index));
+        if (command.Kind == CommandKind.Cancel) Stop(command.Step);
+        if (command.Kind == CommandKind.Status) Status = command.Json;
+        if (!command.EndsRun) return;
+        End = command;
+        while (_open.Count > 0) Stop(_open.Min);
+    }
+
+    // A key comes from what is called, and not from the step's number. So it is the same on every branch, and after a restore.
+    private Step StepOf(JournalEntry entry, DecisionCommand command, int index)
+    {
+        if (command.Kind == CommandKind.Wait) return new Step(command, entry, index);
+        var call = StableHash.Of(command.Json.Span, StableHash.Of(command.Name, Key));
+        var earlier = _equalCalls.GetValueOrDefault(call);
+        _equalCalls[call] = earlier + 1;
+        return new Step(command, entry, index)
+        {
+            Child = new WorkflowId(Lineage.PlaceOf(_root.Id, _task, command.Step), StableHash.Of(entry.Id, (ulong)command.Step)),
+            Key = StableHash.Of(call, (ulong)earlier),
+        };
+    }
+
+    private void Open(Step step)
+    {
+        _steps.Add(step);
+        _open.Add(step.Number);
+        _stepBytes += HeldMemory.OfStep + (sizeof(char) * (step.Name.Length + step.Source.Length));
+        if (step.DeadlineMs != 0) _timers.Add((step.DeadlineMs, step.Number));
+        if (step.AwaitsEvent) Inbox.Open(step);
+        Work?.Touch(step);
+    }
+
+    private void Stop(int number)
+    {
+        if (FindStep(number) is { State: StepState.Open } step) Close(step, StepState.Stopped);
+    }
+
+    private void Close(Step step, StepState state)
+    {
+        step.State = state;
+        _open.Remove(step.Number);
+        _timers.Remove((step.DeadlineMs, step.Number));
+        if (step.AwaitsEvent) Inbox.Close(step);
+        Work?.Touch(step);
+    }
+}

@@ -1,0 +1,63 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Sagas;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>Serves the reads of a journal. They show only what is firm.</summary>
+internal static class JournalViews
+{
+    private static readonly Refused NoMethod =
+        new(RefusalReason.FailedPrecondition, "NOT_A_METHOD", "This workflow is not the run of a workflow method, and so has no journal.");
+
+    private static readonly Refused Behind =
+        new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole journal yet. Try again.");
+
+    public static Reply PageOf(WorkflowCells root, ReadJournalCommand read)
+    {
+        if (root.Method?.Journal is not { } journal) return NoMethod;
+        if ((read.Until == 0 ? journal.Decisions.Count : journal.PositionOf(read.Until)) is not { } end) return Behind;
+        var first = journal.PositionOf(read.After) is { } known && known <= end ? known : 0;
+        var decisions = new List<Decision>();
+        for (var bytes = 0; first + decisions.Count < end && bytes < JournalLimits.PageBytes;)
+        {
+            var entry = journal.Decisions[first + decisions.Count];
+            decisions.Add(StoredDecision.Of(root, entry).Decision);
+            bytes += entry.Bytes;
+        }
+
+        return new JournalPage(decisions, FromStart: first == 0 && read.After != 0, HasMore: first + decisions.Count < end);
+    }
+
+    public static Reply StatusOf(WorkflowCells root, RunStatusCommand _)
+    {
+        if (root.Method is not { Journal: var journal, Block: var block }) return NoMethod;
+        if (journal.IsBehind) return Behind;
+        var events = journal.Inbox.Unreceived.Take(RunStatus.ListedMax).Select(static cell => CellPayloads.Read(cell, EventValue.Read));
+        return new RunStatus(
+            journal.Status,
+            journal.Steps.Count,
+            [.. journal.OpenSteps.Take(RunStatus.ListedMax).Select(static step => step.View)],
+            journal.OpenCount,
+            [.. events.Select(static sent => (sent.Name, sent.Id))],
+            journal.Inbox.UnreceivedCount,
+            [.. StrayEffectsOf(root).Take(RunStatus.ListedMax).Select(static stray => stray.Step.View)],
+            block?.Code ?? "",
+            block?.Message ?? "");
+    }
+
+    /// <summary>Returns the effects with an undo that a run has left behind although it succeeded: its method never saw their success.</summary>
+    public static IEnumerable<(Step Step, Effect Effect)> StrayEffectsOf(WorkflowCells root)
+    {
+        if (root is not { Definition.Method: not null, Run: { Outcome: WorkflowState.Succeeded, Effects: { } book } }) yield break;
+        foreach (var effect in book.Find(Saga.Whole)!.Effects.Where(static effect => effect is { IsDone: true, Standing: EffectStanding.Owed }))
+        {
+            var child = root.Relative(effect.Source!.Workflow);
+            while (child is { IsStep: false }) child = child.Parent;
+            if (child?.OwnStep is { State: StepState.Stopped or StepState.Failed } step) yield return (step, effect);
+        }
+    }
+}

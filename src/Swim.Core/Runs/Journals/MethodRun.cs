@@ -1,0 +1,59 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>What is derived for the run of a workflow method. Each part is made when somebody asks, since lists need none of them.</summary>
+internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
+{
+    private EntryChain? _chain;
+    private Journal? _journal;
+
+    public TaskDefinition Task => task;
+
+    public EntryChain Chain => (_chain ??= new EntryChain(root)).Refresh();
+
+    public Journal Journal => _journal = (_journal ?? new Journal(root, task.Index)).Refresh(Chain);
+
+    /// <summary>Why the last decision has failed, while the next attempt has not begun. It is null unless the run is blocked.</summary>
+    public TaskFailure? Block =>
+        root.StatusOf(task.Index) is { State: TaskState.RetryWait, Detail.Failure: { Code.Length: > 0 } failure } ? failure : null;
+
+    /// <summary>The decision that this node has asked for last, as the planner. It is null once that can no longer be stored.</summary>
+    public AskedDecision? Asked { get; set; }
+
+    /// <summary>The generation of the task in which this node has last stored a decision.</summary>
+    public int? DecidedIn { get; set; }
+
+    /// <summary>The workers that there were when this node last tried the method.</summary>
+    public PoolDirectory? TriedWith { get; set; }
+
+    /// <summary>The workflows of the tree whose tasks wait until this node has a term.</summary>
+    public SortedSet<WorkflowId> Held => field ??= [];
+
+    public long HeldBytes => (_chain?.HeldBytes ?? 0) + (_journal?.HeldBytes ?? 0);
+
+    /// <summary>Returns true for a cell that may give the planner something to do.</summary>
+    public bool OnCell(in CellKey key)
+    {
+        _chain?.OnCell(key);
+        _journal?.OnCell(key);
+        return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk or CellKind.Event;
+    }
+
+    public void OnChildEnded(int step)
+    {
+        if (_journal?.FindStep(step) is { } call) _journal.Work?.Touch(call);
+    }
+
+    /// <summary>Another node may have planned meanwhile.</summary>
+    public void Doubt() => _journal?.Work = null;
+}
+
+/// <summary>An attempt of a workflow method, the term in which it was claimed, and what it was told.</summary>
+internal sealed record AskedDecision(AttemptId Attempt, Term Term, DecisionRequest Request);

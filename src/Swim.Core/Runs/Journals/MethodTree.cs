@@ -1,0 +1,42 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>Where a workflow stands in the tree of a workflow method.</summary>
+internal static class MethodTree
+{
+    extension(WorkflowCells cells)
+    {
+        /// <summary>It is null unless this is the run of a workflow method.</summary>
+        public MethodRun? Method => cells.Definition?.Method is null ? null : cells.Run!.Method;
+
+        /// <summary>The run of the workflow method to whose tree it belongs, or null.</summary>
+        public WorkflowCells? MethodRoot => cells.Level >= JournalLimits.Level && cells.Root is { Definition.Method: not null } root ? root : null;
+
+        /// <summary>True for a child of a workflow method.</summary>
+        public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Method: not null };
+
+        /// <summary>The call that this child runs. It is null while no firm decision here names the child.</summary>
+        public Step? OwnStep =>
+            cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id ? step : null;
+
+        /// <summary>True for a run that can never begin, because a rival for its key has begun.</summary>
+        public bool HasLostKey =>
+            cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry && !InjectedBugs.Is(Mutant.RivalsDecideApart);
+
+        /// <summary>Returns the children of its calls that are here, in the order of the calls.</summary>
+        public IEnumerable<WorkflowCells> StepChildren() =>
+            cells.Method?.Journal.Steps.Select(step => step.Child is { } id ? cells.Child(id) : null).OfType<WorkflowCells>() ?? [];
+
+        /// <summary>Returns the result that the method has received from this child, if that is not the one with this fingerprint.</summary>
+        public ReadOnlyMemory<byte>? ReceivedResultUnless(ulong hash)
+        {
+            if (cells.OwnStep is not { Result: { } result } step || result.Hash == hash) return null;
+            return StoredDecision.Of(cells.Parent!, result.Entry).Decision.Inputs.FirstOrDefault(input => input.Step == step.Number)?.Json;
+        }
+    }
+}

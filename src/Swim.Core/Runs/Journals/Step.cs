@@ -1,0 +1,52 @@
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Runs.Journals;
+
+internal enum StepState : byte
+{
+    Open,
+
+    /// <summary>The method was told its result, its event or its deadline.</summary>
+    Succeeded,
+
+    /// <summary>The method was told its failure.</summary>
+    Failed,
+
+    /// <summary>The method has cancelled it, or has ended without it.</summary>
+    Stopped,
+}
+
+/// <summary>A call or a wait of a workflow method. Its values stay in the cells.</summary>
+internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int commandIndex)
+{
+    public int Number { get; } = command.Step;
+
+    /// <summary>The tool of a call, or the event of a wait. It is empty for a delay.</summary>
+    public string Name { get; } = command.Name;
+
+    public string Source { get; } = command.Source;
+
+    /// <summary>When a wait ends at the latest, or 0.</summary>
+    public long DeadlineMs { get; } = command.Kind == CommandKind.Wait ? command.DeadlineMs : 0;
+
+    public JournalEntry OpenedBy => openedBy;
+
+    public int CommandIndex => commandIndex;
+
+    /// <summary>The workflow that runs a call. It is null for a wait.</summary>
+    public WorkflowId? Child { get; init; }
+
+    /// <summary>The idempotency keys of its child are made from this.</summary>
+    public ulong Key { get; init; }
+
+    public StepState State { get; set; }
+
+    /// <summary>The entry in which the method has received the result of a call, and the fingerprint of that result.</summary>
+    public (JournalEntry Entry, ulong Hash)? Result { get; set; }
+
+    public bool AwaitsEvent => Child is null && Name.Length > 0;
+
+    public StepView View => new(Number, Name, Child, DeadlineMs, Source);
+}

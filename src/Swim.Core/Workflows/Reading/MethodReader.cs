@@ -1,0 +1,44 @@
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Workflows.Reading;
+
+/// <summary>Reads <c>replay</c>, which makes a task a workflow method, and refuses what cannot go with it.</summary>
+internal static class MethodReader
+{
+    private static readonly string[] Allowed =
+        ["id", "tool", "arguments", "depends_on", "timeout_ms", "priority", "fairness", "capabilities", "placement", "replay"];
+
+    public static bool ReadMark(ReadingContext context, ObjectFields task)
+    {
+        if (task.Boolean("replay") != true) return false;
+        context.Need(LanguageLevel.OfMethods);
+        task.Refuse(TaskReader.Fields.Except(Allowed), "does not go with 'replay': set it for the steps of the method, or remove it.");
+        return true;
+    }
+
+    /// <summary>Names the method of a document that has one. Its run is always a saga, because any step may have an undo.</summary>
+    public static WorkflowDefinition Complete(ReadingContext context, PlacedNode place, WorkflowDefinition body)
+    {
+        if (context.Level < LanguageLevel.OfMethods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;
+        if (FaultOf(body) is not { } fault) return body with { Method = body.Tasks[^1], IsInSaga = true };
+        context.Invalid(place, $"A task with 'replay' {fault}.");
+        return body;
+    }
+
+    private static string? FaultOf(WorkflowDefinition body)
+    {
+        if (body.Group is not null || !StandsAlone(body.Tasks)) return "must be the only task of a submitted document, apart from one delay before it";
+        if (!body.Tasks[^1].Need.IsForHandler) return "needs the name of a workflow method as its tool, such as workflows:checkout";
+        if (body.Consistency != WorkflowConsistency.Any || body.OnWinnerChange != WinnerChangePolicy.Accept)
+            return "has one history by itself: remove 'consistency' and 'on_winner_change'";
+        return body.Secrets.Count > 0 ? "cannot be given a secret, since its arguments are stored: read it in a handler" : null;
+    }
+
+    private static bool StandsAlone(IReadOnlyList<TaskDefinition> tasks) => tasks switch
+    {
+        [{ IsReplayed: true, Flow.Section: Section.Tasks }] => true,
+        [{ Tool: ControlTools.Wait, Flow: { Until: null, When: null } } delay, { IsReplayed: true, Flow.Section: Section.Tasks, DependsOn: [0] }] =>
+            !delay.Arguments.ContainsKey("event"),
+        _ => false,
+    };
+}
