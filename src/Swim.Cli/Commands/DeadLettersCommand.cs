@@ -30,9 +30,7 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         {
             if (parsed.GetValue(most) is < 1 or > LimitMax) throw new BadInputException($"--limit must be 1 to {LimitMax}.");
             var request = filter.Request(parsed, TimeProvider.System);
-            if (request.States.Count == 0) request.States.Add([WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled]);
-            var search = new DeadLettersCommand(run.Client, request.Namespace, parsed.GetValue(most));
-            run.Print(await run.AskAsync(search.FindAsync(request, patience)).ConfigureAwait(false), Write);
+            run.Print(await run.AskAsync(FindAllAsync(run.Client, request, parsed.GetValue(most), patience)).ConfigureAwait(false), Write);
             return ExitCode.Ok;
         }, cancel));
         return command;
@@ -45,6 +43,21 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         if (found.Letters.Count > 0) table.WriteTo(writer);
         writer.WriteLine(found.Letters.Count == 0 ? "No dead letters." : HowToReplay);
         if (found.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
+    }
+
+    // Stray effects are the only letters of runs that have succeeded. They are asked for by their code, since there may be millions of those runs.
+    private static async Task<DeadLetters> FindAllAsync(SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
+    {
+        if (request.States.Count > 0) return await SearchAsync(request).ConfigureAwait(false);
+        var failed = await SearchAsync(new(request) { States = { WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled } })
+            .ConfigureAwait(false);
+        var error = request.Error.Length > 0 ? request.Error : Core.Contract.RollbackView.StrayCode;
+        var stray = await SearchAsync(new(request) { States = { WorkflowState.Succeeded }, Error = error }).ConfigureAwait(false);
+        if (stray.Letters.Count == 0) return failed;
+        var letters = failed.Letters.Concat(stray.Letters).OrderByDescending(static letter => letter.FinishedUnixMs).ToList();
+        return new DeadLetters { Letters = { letters.Take(limit) }, Incomplete = failed.Incomplete || stray.Incomplete || letters.Count > limit };
+
+        Task<DeadLetters> SearchAsync(ListWorkflowsRequest asked) => new DeadLettersCommand(client, asked.Namespace, limit).FindAsync(asked, cancel);
     }
 
     private async Task<DeadLetters> FindAsync(ListWorkflowsRequest request, CancellationToken cancel)
@@ -62,7 +75,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
     }
 
     private static bool HasLetters(WorkflowSummary summary) =>
-        summary.TasksFailed > 0 || summary.State == WorkflowState.Failed || summary.Rollback is { Failed: > 0 } or { Unknown: > 0 };
+        summary.TasksFailed > 0 || summary.State == WorkflowState.Failed || summary.Rollback is { Failed: > 0 } or { Unknown: > 0 }
+        || summary is { State: WorkflowState.Succeeded, Rollback.Owed: > 0 };
 
     // False where it has no task that failed.
     private async Task<bool> AddAsync(WorkflowSummary top, string id, string path, CancellationToken cancel)

@@ -74,6 +74,7 @@ internal static class TaskSchema
         If(Lacks("rollback"), AnyOf(Lacks(Loops), Lacks("compensate"))),
         If(Member("tool", Exactly(ControlTools.Fail)), Lacks([.. SettingsSchema.OfTask.Select(static setting => setting.Name)])),
         If(Lacks("run"), Lacks("input")),
+        If(Has("replay", Exactly(true)), Has("tool").Rules(Lacks(NotWithReplay))),
         If(Lacks("until"), Lacks("every", "max_rounds")),
         If(Lacks("replicas"), Member("complete", Not(Words("majority")))),
         If(Lacks(Loops), AtMostOne("output", "aggregate")),
@@ -81,6 +82,12 @@ internal static class TaskSchema
         If(Lacks([.. Loops, "tasks"]), Lacks("max_concurrency", "complete", "aggregate", "fallback")),
         If(Lacks([.. Loops, "tasks"]), Member("output", Words("json").Or(Of("null")))),
         If(Lacks("tasks").Rules(Has("output", Words("json"))), ToolSchema.Is(ToolCatalog.Shell)),
+    ];
+
+    private static string[] NotWithReplay =>
+    [
+        .. Loops, "run_if", "when", "output", "until", "compensate", "retry", "at_most_once", "strict_fencing", "concurrency", "rate",
+        "circuit_breaker", "preemptible",
     ];
 
     private static JsonObject Id => Text("^[A-Za-z0-9_.-]+$").Length(WorkflowLimits.TaskIdLengthMax);

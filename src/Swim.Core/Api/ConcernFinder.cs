@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
@@ -6,6 +7,7 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
@@ -13,7 +15,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>Finds the <see cref="Concerns"/> of workflows, for the length of one call. Any owner finds the same.</summary>
-internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
+internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgreement agreement)
 {
     private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
 
@@ -38,6 +40,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers)
         Add(cells);
         if (run.Facts?.Rollback is not null) AddUndos(cells);
         if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
+        if (cells.Method is { } method && (method.Block is not null || agreement.WhyStalled(cells) is not null)) concerns |= Concerns.Stuck;
         var isHeld = cells.IsPaused || cells.Predecessor is not null;
         foreach (var work in _tree)
         {

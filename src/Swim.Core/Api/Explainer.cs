@@ -1,4 +1,5 @@
 using System.Globalization;
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -11,6 +12,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
@@ -22,7 +24,8 @@ namespace Swim.Core.Api;
 /// Says why tasks do not run, from what this node's planner itself goes by. What it cannot know, since it does not plan the workflow or
 /// is not ready, it says not to know.
 /// </summary>
-internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom memory, Planner planner, Duties duties)
+internal sealed partial class Explainer(
+    ReplicaCall call, CellStore store, MemoryRoom memory, Planner planner, Duties duties, JournalAgreement agreement)
 {
     private const int NamedMax = 16;
 
@@ -39,7 +42,8 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         }
 
         if (command.Task.Length == 0)
-            return WithUndos(cells, Answer(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))]));
+            return WithUndos(cells, WithSteps(cells, Answer(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))])));
+        if (MethodWords.FindStep(cells, command.Task) is { } step) return Answer(cells, cells, []) with { Tasks = [OfStep(cells, step)] };
         var search = new TaskSearch(cells, command.Task);
         return search.Only is { } found ? Answer(cells, found.Cells, [found.Task]) : search.Refusal();
     }
@@ -64,10 +68,14 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
     }
 
     private static bool IsWaiting(WorkflowCells cells, TaskDefinition task) =>
-        cells.Run![task.Index] is var state && state == TaskState.Running ? cells.StatusOf(task.Index)!.IsControl : !state.IsTerminal();
+        cells.Run![task.Index] is var state && state == TaskState.Running
+            ? task.IsReplayed || cells.StatusOf(task.Index)!.IsControl
+            : !state.IsTerminal();
 
     private static TaskExplanation Control(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        if (task.IsReplayed)
+            return Of(task, TaskState.Running, WaitReason.Dependencies, BetweenDecisions(cells.Method!.Journal), status.Detail.StartedUnixMs);
         var (progress, since) = (FlowWords.ProgressOf(cells, task, status).Message, status.Detail.StartedUnixMs);
         return cells.FollowedBy(task.Index, status) is FollowedWait wait
             ? Of(task, TaskState.Running, WaitReason.Event, $"It {progress}.", since, wait.DeadlineMs) with
@@ -95,6 +103,7 @@ internal sealed class Explainer(ReplicaCall call, CellStore store, MemoryRoom me
         var (current, status) = (run[task.Index], cells.StatusOf(task.Index));
         if (current == TaskState.Skipped) return Of(task, current, WaitReason.Ended, Skipped(cells, run, task));
         if (current.IsTerminal()) return Of(task, current, WaitReason.Ended, Ended(cells, task, status!), status!.Timestamp.PhysicalMs);
+        if (InMethod(cells, task, current) is { } held) return held;
         if (current == TaskState.Running) return status!.IsControl ? Control(cells, task, status!) : Running(cells, task, status!);
         // One that was handed back waits for a slot again.
         if (current == TaskState.Claimed && ahead is null) return Claimed(cells, task, status!);

@@ -23,7 +23,8 @@ internal sealed class FollowerLooks(ReplicaCall call, CellStore store)
     public bool TryLook(WorkflowId workflow, RunState run, bool isUrgent)
     {
         if (!_looks.TryGetValue(workflow, out var look)) (_looks[workflow], isUrgent) = (look = new Look(), true);
-        if (!isUrgent && call.Now.Since(look.Ticks) < run.Definition.Tasks.Count * LookPerTask) return false;
+        var tasks = run.Definition.Tasks.Count + (run.Method?.JournalIfRead?.OpenCount ?? 0);
+        if (!isUrgent && call.Now.Since(look.Ticks) < tasks * LookPerTask) return false;
         look.Ticks = call.Now.Ticks;
         return true;
     }

@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
 using Swim.Core.Primitives;
@@ -11,7 +12,7 @@ namespace Swim.Core.Api;
 /// Makes this owner's part of an overview. That takes a look at each workflow, so a part is kept for a time that grows with their
 /// number: however many pages are open, they take a small, fixed share of the loop.
 /// </summary>
-internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
+internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers, JournalAgreement agreement)
 {
     private const int KeptMax = 16;
     private static readonly TimeSpan LifePerWorkflow = TimeSpan.FromMicroseconds(20), LifePerTask = TimeSpan.FromMicroseconds(5);
@@ -29,7 +30,7 @@ internal sealed class Overviews(ReplicaCall call, RunTable runs, Offers offers)
     public (OverviewTally Tally, TimeSpan Life) Count(string @namespace, BucketSet served)
     {
         var tally = new OverviewTally(call.Now.WallMs);
-        var finder = new ConcernFinder(call, offers) { OnWaiting = tally.AddWaiting };
+        var finder = new ConcernFinder(call, offers, agreement) { OnWaiting = tally.AddWaiting };
         foreach (var (place, run) in runs.After(ListPlace.Start))
         {
             if (run.Cells.Lineage is not null || !served.Contains(run.Cells.Bucket) || run.Summary is not { } summary) continue;

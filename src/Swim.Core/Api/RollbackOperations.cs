@@ -5,6 +5,7 @@ using Swim.Core.Planning.Sagas;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows.Documents;
 
@@ -46,7 +47,8 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     public Reply Waive(string task)
     {
         if (_book is null) return NoCompensation;
-        var open = _book.DueEffects.Where(static effect => effect.Standing is not (EffectStanding.Undone or EffectStanding.Waived));
+        var open = _book.DueEffects.Where(static effect => effect.Standing is not (EffectStanding.Undone or EffectStanding.Waived))
+            .Union(JournalViews.StrayEffectsOf(root).Select(static stray => stray.Effect));
         var effects = open.Where(Named(task)).Take(EffectsMax).ToList();
         if (effects.Count == 0)
         {
@@ -98,7 +100,7 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     // By its key, or by the path of its task or of one around that. The children of the other side of a partition have the same paths.
     private Func<Effect, bool> Named(string task)
     {
-        if (task.Length == 0) return static _ => true;
+        if (task.Length == 0 || task == root.Method?.Task.Id) return static _ => true;
         var path = new TaskSearch(root, task).Only is var (cells, found)
             ? cells.IsUndo ? cells.Parent!.PathOf(cells.Lineage!.Task) : cells.PathOf(found.Index)
             : task;

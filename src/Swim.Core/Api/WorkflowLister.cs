@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Credits;
@@ -7,17 +8,19 @@ using Swim.Core.Replication.Push;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
 
 /// <summary>Lists what this replica has in memory: goes through its workflows from the newest on until the page is full.</summary>
-internal sealed class WorkflowLister(ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, Offers offers)
+internal sealed class WorkflowLister(
+    ReplicaCall call, CellStore store, ReplicationAcks acks, RunTable runs, Offers offers, JournalAgreement agreement)
 {
     /// <summary>The page of the buckets that are <paramref name="served"/> here.</summary>
     public Listed List(ListCommand list, BucketSet served, BucketSet missing)
     {
-        var (page, finder) = (new List<WorkflowSummary>(), new ConcernFinder(call, offers));
+        var (page, finder) = (new List<WorkflowSummary>(), new ConcernFinder(call, offers, agreement));
         foreach (var (place, run) in CandidatesOf(list))
         {
             if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) break;
@@ -46,6 +49,8 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
             if (!cell.Status.IsControl || cells.ChildOf((int)cell.Key.Subkey.A) is not { } child) continue;
             foreach (var error in ErrorsOf(child)) yield return error;
         }
+
+        foreach (var error in cells.StepChildren().SelectMany(ErrorsOf)) yield return error;
     }
 
     // The beginning of an ID names a bucket. That has the loaded workflows too, which the table lacks.
@@ -71,6 +76,7 @@ internal sealed class WorkflowLister(ReplicaCall call, CellStore store, Replicat
 
     private static bool HasError(RunSearch search, WorkflowCells cells, RunSummary run) =>
         (run.Outcome != WorkflowState.Succeeded && ErrorsOf(cells).Any(error => search.IsError(error.Code, error.Message)))
+        || (run.HasStrayEffects && search.Error.Equals(RollbackView.StrayCode, StringComparison.OrdinalIgnoreCase))
         || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells.Run!.Effects!, search));
 
     private static bool HasFailedUndo(EffectBook book, RunSearch search) =>

@@ -8,6 +8,9 @@ public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
     /// <summary>The error code of a workflow with an undo that has failed.</summary>
     public const string FailedCode = "ROLLBACK_FAILED";
 
+    /// <summary>The error code of an effect that a workflow method has left behind, although its run has succeeded.</summary>
+    internal const string StrayCode = "STRAY_EFFECT";
+
     /// <summary>Most of <see cref="Effects"/>.</summary>
     public const int EffectsMax = 200;
 

@@ -32,7 +32,8 @@ internal sealed class CommandParts
         Offenders = new Offenders(call, store, writes);
         Finder = new WorkflowFinder(call, store);
         Gets = new GetWaits(call, store, replicator.Acks, Finder);
-        Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties);
+        Explainer = new Explainer(call, store, writes.Memory, parts.Planner, parts.Duties, parts.Agreement);
+        Methods = new MethodWatch(call, store, parts.Runs, parts.Agreement);
         var firm = new FirmChanges(call, writes, parts.Duties, parts.Agreement);
         Changes = new WorkflowChanges(call, writes, Finder, _writesAwaited, parts.Due, parts.Duties, firm);
         Keys = new KeyCalls(call, store, writes, parts.Planner.Keys, parts.Duties, _writesAwaited, replicator.Cap);
@@ -52,8 +53,9 @@ internal sealed class CommandParts
             Keys = Keys,
         };
         var offers = parts.Planner.Waiting.Offers;
-        var held = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers);
-        _lister = new HistoryLister(call, store, held, new Overviews(call, parts.Runs, offers), replicator.Jobs, replicator.Loads);
+        var held = new WorkflowLister(call, store, replicator.Acks, parts.Runs, offers, parts.Agreement);
+        var overviews = new Overviews(call, parts.Runs, offers, parts.Agreement);
+        _lister = new HistoryLister(call, store, held, overviews, replicator.Jobs, replicator.Loads);
         _lists = new ListHandler(call, store, replicator.Readiness, replicator.InitialSync, List);
         _server = new CommandServer(call, store, replicator.Readiness, replicator.InitialSync, Offenders, history, Serve);
     }
@@ -67,6 +69,8 @@ internal sealed class CommandParts
     public GetWaits Gets { get; }
 
     public Explainer Explainer { get; }
+
+    public MethodWatch Methods { get; }
 
     public WorkflowChanges Changes { get; }
 
@@ -185,6 +189,7 @@ internal sealed class CommandParts
         if (!_call.IsDiskFull) System.Review();
         _lists.Tend();
         Backups.Tend();
+        Methods.Tend();
     }
 
     private Reply? Serve(Origin asker, BucketCommand command) => Calls.Serve(this, asker, command);

@@ -75,6 +75,6 @@ internal sealed class Outlook(ReplicaParts parts)
     private bool IsRetry(TaskRef due) => due.Task >= 0 && parts.Store.Find(due.Workflow)?.Run?[due.Task] == TaskState.RetryWait;
 
     private bool IsTimer(TaskRef due) => parts.Store.Find(due.Workflow) is { IsOpen: true, Run: { } run } && (Agenda.IsWhole(due)
-        ? Agenda.IsTimeout(due)
+        ? Agenda.IsTimeout(due) || due.Task == Agenda.Timer
         : run[due.Task] == TaskState.Running && run.Definition.Tasks[due.Task].Tool == ControlTools.Wait);
 }

@@ -2,6 +2,7 @@ using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Ownership;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
@@ -92,6 +93,9 @@ public abstract class ReplicaView
 
     /// <summary>How many tasks planned here wait for what no worker has served for five minutes.</summary>
     public int UnservedCount => Parts.Planner.Waiting.Unserved.Count;
+
+    /// <inheritdoc cref="MethodHealth"/>
+    internal MethodHealth Methods => Parts.Commands.Methods.Health;
 
     /// <summary>The limits of a namespace that this node owns, and that are in use.</summary>
     public IEnumerable<LimitLook> LimitsIn(string space) => Parts.Planner.Waiting.Limits.In(space);

@@ -4,6 +4,7 @@ using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Activities;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -53,6 +54,7 @@ internal sealed class OpenWork
     {
         var work = new OpenWork { _movedMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
         foreach (var task in run.Definition.Tasks) work.Take(cells, run, task);
+        foreach (var step in run.Method?.Journal.OpenSteps ?? []) work.Take(step);
         return work is { _children: null, _ready: null, WaitCount: 0, KeepsFailing: false } ? Nothing : work;
     }
 
@@ -71,17 +73,30 @@ internal sealed class OpenWork
         _dueMs = Math.Min(_dueMs, state == TaskState.RetryWait ? status!.Detail.RetryAtUnixMs : 0);
     }
 
+    private void Take(Step step)
+    {
+        if (step.Child is { } child) (_children ??= []).Add(child);
+        if (!step.AwaitsEvent) return;
+        var isApproval = AwaitedEvent.IsApproval(step.Name);
+        if (CountWait(isApproval)) (_waits ??= []).Add(new AwaitedEvent(MethodWords.PathOf(step.Number), step.Name) { NeedsApproval = isApproval });
+    }
+
+    // Returns true if the wait is among those that are listed.
+    private bool CountWait(bool isApproval)
+    {
+        AwaitsApproval |= isApproval;
+        WaitCount++;
+        return (isApproval ? ++_approvals : WaitCount - _approvals) <= RunDetails.WaitsMax;
+    }
+
     private void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, Followed followed)
     {
         if (followed is FollowedChild child) (_children ??= []).Add(child.Id);
         if (followed is not FollowedWait || task.Arguments["event"] is not { } written) return;
         var mark = WaitTerms.ApprovalMarkOf(task.Arguments);
         var isApproval = mark ?? AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
-        AwaitsApproval |= isApproval;
-        WaitCount++;
-        var number = isApproval ? ++_approvals : WaitCount - _approvals;
         // A name may be an expression, and a loop may have 100,000 of them.
-        if (number > RunDetails.WaitsMax || Events.NameOf(cells, task, status) is not { } name) return;
+        if (!CountWait(isApproval) || Events.NameOf(cells, task, status) is not { } name) return;
         var wait = new AwaitedEvent(cells.PathOf(task.Index), name) { NeedsApproval = mark ?? AwaitedEvent.IsApproval(name) };
         AwaitsApproval |= wait.NeedsApproval;
         (_waits ??= []).Add(wait);

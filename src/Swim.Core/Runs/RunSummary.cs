@@ -40,6 +40,9 @@ internal sealed record RunSummary(
 
     public bool HasUndos { get; private init; }
 
+    /// <summary>True if a workflow method has succeeded, and a step that it had given up has taken effect.</summary>
+    public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
+
     public AddedCount Added { get; private init; }
 
     /// <summary>When the delay of a job has ended. It is 0 until then, and for other workflows.</summary>
@@ -48,7 +51,7 @@ internal sealed record RunSummary(
     public static RunFacts? FactsOf(WorkflowCells cells, RunState run)
     {
         var isPaused = cells is { Lineage: null, IsPaused: true } && !run.Outcome.IsTerminal();
-        var rollback = RollbackViews.CountsOf(run);
+        var rollback = RollbackViews.CountsOf(cells, run);
         return isPaused || run.Definition.Labels.Count > 0 || cells.Lineage is not null || rollback is not null
             ? new RunFacts(run.Definition.Labels, isPaused, cells.Lineage?.Parent) { Rollback = rollback }
             : null;

@@ -24,6 +24,7 @@ internal sealed class RunTable
 
     private readonly SortedSet<Placed> _placed = [];
     private readonly SortedSet<WorkflowId> _open = [];
+    private readonly SortedSet<WorkflowId> _openMethods = [];
     private List<DerivedRun> _moved = [];
     private List<DerivedRun> _ended = [];
     private List<DerivedRun> _resting = [];
@@ -33,6 +34,9 @@ internal sealed class RunTable
 
     /// <summary>How many workflows are held.</summary>
     public int Count { get; private set; }
+
+    /// <summary>The open runs of workflow methods, ascending. They may be a second out of date.</summary>
+    public IReadOnlyCollection<WorkflowId> OpenMethods => _openMethods;
 
     /// <summary>A workflow is held from now on.</summary>
     public void Add(WorkflowCells cells)
@@ -102,6 +106,7 @@ internal sealed class RunTable
         if (run is not { IsAwake: true, Cells.Lineage: null, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
         if (state.HasMemory || MayPlan(state) || run.IsToReview) return;
         _open.Remove(run.Cells.Id);
+        _openMethods.Remove(run.Cells.Id);
         run.Rest();
         run.IsMoved = false;
     }
@@ -128,6 +133,7 @@ internal sealed class RunTable
         Count--;
         _placed.Remove(PlaceOf(run));
         _open.Remove(run.Cells.Id);
+        _openMethods.Remove(run.Cells.Id);
         _goneBytes += freedBytes;
         if (_goneBytes >= GoneBytesMin + (GoneBytesPerEntry * (_moved.Count + _ended.Count + _resting.Count))) ReleaseGone();
     }
@@ -171,7 +177,9 @@ internal sealed class RunTable
         if (run.State is not { } state) return;
         if (MayPlan(state) || run.IsToReview) _open.Add(run.Cells.Id);
         else _open.Remove(run.Cells.Id);
+        if (state.Method is not null) _openMethods.Add(run.Cells.Id);
         if (!state.Outcome.IsTerminal()) return;
+        _openMethods.Remove(run.Cells.Id);
         // Nobody but this table asked for it.
         if (wasAwake) _ended.Add(run);
         else run.Rest();

@@ -20,6 +20,7 @@ internal static class NodeHealth
             node.State.IsClusterPaused ? Paused : null,
             node.Membership.Discovery?.Problem is { } problem ? SettingNames.InPlaceOfFlags(problem) : null,
             node.State.WhyDegraded,
+            node.State.MethodTrouble,
         ];
         var text = string.Join(' ', problems.OfType<string>());
         return text.Length == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded(text);

@@ -64,6 +64,7 @@ internal sealed class StateLoop : IDisposable
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile string? _whyUnsettled;
     private volatile string? _whyDegraded;
+    private volatile string? _methodTrouble;
     private volatile bool _awaitsPartner;
     private volatile bool _isClockOff;
     private volatile bool _areStampsRefused;
@@ -177,6 +178,9 @@ internal sealed class StateLoop : IDisposable
 
     /// <inheritdoc cref="ReplicaView.WhyDegraded"/>
     public string? WhyDegraded => _whyDegraded;
+
+    /// <summary>Says which runs of workflow methods need an operator. It is null if none does.</summary>
+    public string? MethodTrouble => _methodTrouble;
 
     /// <inheritdoc cref="ReplicaView.AwaitsPartner"/>
     public bool AwaitsPartner => _awaitsPartner;
@@ -410,6 +414,7 @@ internal sealed class StateLoop : IDisposable
         _historyWatch.Tend(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);
         _whyDegraded = _replica.WhyDegraded;
+        _methodTrouble = _replica.Methods.Report;
         EndTurn(now);
     }
 

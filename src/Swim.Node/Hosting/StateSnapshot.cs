@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Execution;
 using Swim.Core.Kernel;
 using Swim.Core.Sealing;
@@ -56,6 +57,9 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
 
     /// <summary>Tasks planned here that wait for what no worker has served for five minutes.</summary>
     public int TasksUnserved { get; init; }
+
+    /// <inheritdoc cref="MethodHealth"/>
+    internal MethodHealth Methods { get; init; }
 
     /// <summary>Members that are up and said last that they have another ring.</summary>
     public int OnOtherRings { get; init; }
@@ -134,6 +138,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
         TasksWaiting = replica.WaitingCount,
         TasksQueued = replica.BacklogCount,
         TasksUnserved = replica.UnservedCount,
+        Methods = replica.Methods,
         WorkerAttempts = scheduler.WorkerAttempts,
         WorkerSlots = scheduler.WorkerGroups.Sum(static group => (long)group.Slots),
         OnOtherRings = replica.OnOtherRings.Count,

@@ -46,6 +46,8 @@ internal sealed class OwnActivity
             {
                 null => DueActivity.Running,
                 FollowedWait wait when !task.Arguments.ContainsKey("event") => new(RunActivity.Scheduled, wait.DeadlineMs),
+                FollowedSteps when run.Method!.Journal.Timers.FirstOrDefault(static timer => !timer.AwaitsEvent) is { } delay =>
+                    new(RunActivity.Scheduled, delay.DeadlineMs),
                 _ => DueActivity.Waiting,
             },
             _ when !run.IsReadyByOwnCells(task) => DueActivity.Waiting,

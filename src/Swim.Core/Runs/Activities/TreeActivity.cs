@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Runs.Sagas;
 
@@ -18,6 +19,12 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         found = found.With(cells, nowMs, isPaused);
         if (found.Due.Activity == RunActivity.Queued && cells.Predecessor is not null) return new(DueActivity.Waiting, cells);
         if (cells.Run!.Effects is not { } book) return found;
+        foreach (var step in cells.OpenStepChildren())
+        {
+            if (found.Due == DueActivity.Running) break;
+            found = found.With(step, nowMs, isPaused);
+        }
+
         foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started))
         {
             if (found.Due == DueActivity.Running) break;

@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 
@@ -45,6 +46,7 @@ internal static class FlowWords
     /// <summary>How far a running control task is.</summary>
     public static TaskProgress ProgressOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        if (task.IsReplayed) return MethodWords.ProgressOf(cells.Method!.Journal);
         if (cells.FollowedBy(task.Index, status) is FollowedWait wait)
             return new TaskProgress(0, CellPayloads.Clip(OfWait(cells, task, status, wait), TaskProgress.MessageBytesMax));
         if (cells.ChildOf(task.Index)?.Run!.Rules.Elements is not { Count: > 0, All: var all } elements)

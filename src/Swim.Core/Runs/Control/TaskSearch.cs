@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -47,8 +48,15 @@ internal sealed class TaskSearch
     {
         var cells = _top;
         foreach (var id in _path.Split('/')[..^1])
-            cells = cells?.Definition!.Find(id) is { } outer ? cells.ChildOf(outer.Index) ?? cells.UndoOf(outer.Index) : null;
-        return cells?.Definition!.Find(_id) is { } task ? new(cells, task) : null;
+            cells = Find(cells, id) is var (home, outer) ? home.ChildOf(outer.Index) ?? home.UndoOf(outer.Index) : null;
+        return Find(cells, _id);
+    }
+
+    private static FoundTask? Find(WorkflowCells? cells, string id)
+    {
+        if (cells is null) return null;
+        if (MethodWords.FindStep(cells, id)?.Child is { } step && cells.Child(step) is { } child) return new(child, child.Definition!.Tasks[0]);
+        return cells.Definition!.Find(id) is { } task ? new(cells, task) : null;
     }
 
     private IEnumerable<FoundTask> ById(WorkflowCells cells) =>
@@ -67,6 +75,7 @@ internal sealed class TaskSearch
 
     private string Advice()
     {
+        if (MethodWords.FindStep(_top, _path) is not null) return " That step is a wait, or has not started. 'swim explain' shows it.";
         var ids = _top.Definition!.AllTasks.Select(static task => task.Id);
         if (ids.Contains(_path)) return " The loop, group or stage around it has not started it.";
         return !ids.Contains(_id) && NearestName.Suggest(_id, ids) is [_, ..] meant ? meant : " 'swim history' shows the paths of tasks.";

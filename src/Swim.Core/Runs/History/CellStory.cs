@@ -1,10 +1,12 @@
 using System.Text;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Runs.History;
@@ -22,7 +24,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     // The stamp of the attempt's claim, where the cell has it; else 0.
     private ulong Token => cell.Key.Kind switch
     {
-        CellKind.Result => RunPayloads.Result(cell).Token,
+        CellKind.Result when !cells.Definition!.Tasks[Task].IsReplayed => RunPayloads.Result(cell).Token,
         CellKind.Status => cell.Status.State == TaskState.Claimed ? cell.Timestamp.Value : cell.Status.Detail.Token,
         _ => 0,
     };
@@ -30,6 +32,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     private bool HasEnd => cell.Key.Kind switch
     {
         CellKind.Definition or CellKind.Event or CellKind.Intervention => true,
+        CellKind.JournalEntry => cells.Method?.Journal.PositionOf(cell.Key.Subkey.B) is not null,
         CellKind.Phase => !cells.From(CellKind.PhaseEntered, default).Any(),
         CellKind.PhaseEntered => cell.Key.Subkey.B != (ulong)WorkflowPhase.Active,
         CellKind.Status =>
@@ -56,6 +59,8 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     private HistoryEntry? OfWorkflow() => cell.Key.Kind switch
     {
         CellKind.Definition when cells.IsUndo => Whole(HistoryKind.Submitted, $"undo {cells.Id} of key {cells.Lineage!.Key:x16}", null),
+        CellKind.Definition when cells.OwnStep is { } step =>
+            Whole(HistoryKind.Submitted, $"{step.Name}{MethodWords.Where(step)}, child {cells.Id}", null),
         CellKind.Definition when cells.Lineage is not null => Whole(HistoryKind.Submitted, $"child {cells.Id}", null),
         CellKind.Definition => Whole(HistoryKind.Submitted, cells.Definition!.Name, cells.Submitter?.Name),
         CellKind.PhaseEntered when cell.Key.Subkey.B == (ulong)WorkflowPhase.RollingBack =>
@@ -65,6 +70,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
         CellKind.Phase or CellKind.PhaseEntered => Whole(HistoryKind.Stopped, "CANCELLED", cells.Canceller?.Name),
         CellKind.Event when CellPayloads.Read(cell, EventValue.Read) is var sent =>
             Whole(HistoryKind.Event, $"{sent.Name}: {Encoding.UTF8.GetString(sent.Payload)}", sent.By),
+        CellKind.JournalEntry => OfDecision(StoredDecision.Of(cells, JournalEntry.Of(cell).Entry)),
         CellKind.Intervention when CellPayloads.Read(cell, Intervention.Read) is var done => Whole(done.Kind, done.Reason, done.By),
         _ => null,
     };
@@ -85,6 +91,9 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
         CellKind.ConditionFalse => Entry(HistoryKind.Skipped, $"'when' is false: {cells.Definition!.Tasks[Task].Flow.When}"),
         _ => OfReopening(cell.Key.Subkey),
     };
+
+    private HistoryEntry OfDecision(StoredDecision stored) =>
+        Entry(HistoryKind.Decided, MethodWords.Of(stored.Decision)) with { Task = cells.Method!.Task.Id };
 
     private HistoryEntry OfReopening(Subkey key)
     {
@@ -125,7 +134,7 @@ internal readonly struct CellStory(WorkflowCells cells, Cell cell)
     };
 
     private HistoryEntry Whole(HistoryKind kind, string text, string? by) =>
-        Entry(kind, text) with { By = by ?? "", Task = cells.Parent?.PathOf(cells.Lineage!.Task) ?? "" };
+        Entry(kind, text) with { By = by ?? "", Task = cells.IsStep ? cells.PathOf(0) : cells.Parent?.PathOf(cells.Lineage!.Task) ?? "" };
 
     // A token stays as it was when its cell is stamped anew.
     private HlcTimestamp Start => new(Math.Min(Token, cell.Timestamp.Value));

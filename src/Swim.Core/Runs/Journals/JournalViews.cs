@@ -53,11 +53,17 @@ internal static class JournalViews
     public static IEnumerable<(Step Step, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
         if (root is not { Definition.Method: not null, Run: { Outcome: WorkflowState.Succeeded, Effects: { } book } }) yield break;
-        foreach (var effect in book.Find(Saga.Whole)!.Effects.Where(static effect => effect is { IsDone: true, Standing: EffectStanding.Owed }))
+        var saga = book.Find(Saga.Whole)!;
+        if (saga.Debts.Owed == 0) yield break;
+        var givenUp = root.Method!.Journal.Steps.Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
+            .ToDictionary(static step => step.Child!.Value);
+        if (givenUp.Count == 0) yield break;
+        foreach (var effect in saga.Effects.Where(static effect => effect is { IsDone: true, Standing: EffectStanding.Owed }))
         {
-            var child = root.Relative(effect.Source!.Workflow);
-            while (child is { IsStep: false }) child = child.Parent;
-            if (child?.OwnStep is { State: StepState.Stopped or StepState.Failed } step) yield return (step, effect);
+            // A step's own effect is found without its child, which may arrive after the run's summary was made.
+            var id = effect.Source!.Workflow;
+            while (root.Home!.Find(id)?.Lineage?.Parent != root.Id && root.Relative(id)?.Parent is { } parent) id = parent.Id;
+            if (givenUp.TryGetValue(id, out var step)) yield return (step, effect);
         }
     }
 }

@@ -20,6 +20,9 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
 
     public Journal Journal => _journal = (_journal ?? new Journal(root, task.Index)).Refresh(Chain);
 
+    /// <summary>The journal, or null if nobody has needed it here yet.</summary>
+    public Journal? JournalIfRead => _journal is null ? null : Journal;
+
     /// <summary>Why the last decision has failed, while the next attempt has not begun. It is null unless the run is blocked.</summary>
     public TaskFailure? Block =>
         root.StatusOf(task.Index) is { State: TaskState.RetryWait, Detail.Failure: { Code.Length: > 0 } failure } ? failure : null;

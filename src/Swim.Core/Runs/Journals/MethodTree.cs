@@ -32,6 +32,10 @@ internal static class MethodTree
         public IEnumerable<WorkflowCells> StepChildren() =>
             cells.Method?.Journal.Steps.Select(step => step.Child is { } id ? cells.Child(id) : null).OfType<WorkflowCells>() ?? [];
 
+        /// <summary>Returns the children of its open calls that are here.</summary>
+        public IEnumerable<WorkflowCells> OpenStepChildren() =>
+            cells.Method?.Journal.OpenSteps.Select(step => step.Child is { } id ? cells.Child(id) : null).OfType<WorkflowCells>() ?? [];
+
         /// <summary>Returns the result that the method has received from this child, if that is not the one with this fingerprint.</summary>
         public ReadOnlyMemory<byte>? ReceivedResultUnless(ulong hash)
         {

@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Runs.Sagas;
 
@@ -9,19 +10,30 @@ internal static class RollbackViews
 {
     private const int MessageBytesMax = 1_024;
 
-    /// <summary>Null where no saga with an effect is due.</summary>
-    public static RollbackView? CountsOf(RunState run) => run.Effects?.Debts is { } debts && debts != default
-        ? new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown)
-        : null;
+    /// <summary>Null where no saga with an effect is due. The stray effects of a workflow method count as owed.</summary>
+    public static RollbackView? CountsOf(WorkflowCells root, RunState run)
+    {
+        if (run.Effects?.Debts is { } debts && debts != default) return new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown);
+        return run.Method is not null && JournalViews.StrayEffectsOf(root).Count() is > 0 and var strays ? new(0, strays, 0, 0) : null;
+    }
 
     /// <summary>Whoever follows a workflow is shown it at each change, so all effects are looked at only at its end.</summary>
     public static RollbackView WithEffects(RollbackView counts, WorkflowCells root, RunState run)
     {
         var book = run.Effects!;
+        if (book.Debts == default)
+            return counts with { Effects = [.. JournalViews.StrayEffectsOf(root).Take(RollbackView.EffectsMax).Select(OfStray)] };
         var effects = run.Outcome.IsTerminal()
             ? book.DueEffects.OrderBy(static effect => effect.Standing).ThenByDescending(static effect => effect.FirstClaim)
             : book.Failed.Where(id => book.IsDue(book.Find(id.Saga)!)).Select(id => book.Find(id)!);
         return counts with { Effects = [.. effects.Take(RollbackView.EffectsMax).Select(effect => Of(root, effect))] };
+    }
+
+    private static EffectView OfStray((Step Step, Effect Effect) stray)
+    {
+        var (step, effect) = stray;
+        var message = $"{step.Name}{MethodWords.Where(step)} succeeded after the method had given it up. Settle it by hand, and use 'swim waive'.";
+        return new EffectView(MethodWords.PathOf(step.Number), effect.Id.Key, effect.Standing, default, RollbackView.StrayCode, message);
     }
 
     private static EffectView Of(WorkflowCells root, Effect effect)

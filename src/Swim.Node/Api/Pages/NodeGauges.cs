@@ -78,10 +78,20 @@ internal sealed class NodeGauges
         OfState(meter, "swim_log_bytes", static look => look.LogBytes, "Size of the log.");
         OfState(meter, "swim_checkpoint_bytes", static look => look.CheckpointBytes, "Size of the newest checkpoint.");
         AddHistory(meter);
+        AddMethods(meter);
     }
 
     /// <summary>Looks into both loops for the scrape to come.</summary>
     public Task LookAsync() => Task.WhenAll(_membership.LookAsync(), _look.RefreshAsync());
+
+    private void AddMethods(Meter meter)
+    {
+        OfState(meter, "swim_methods_without_quorum", static look => look.Methods.WithoutQuorum,
+            "Runs of workflow methods planned here that wait for a quorum.");
+        OfState(meter, "swim_methods_blocked", static look => look.Methods.Blocked, "Runs of workflow methods planned here that are blocked.");
+        OfState(meter, "swim_methods_near_limit", static look => look.Methods.NearLimit,
+            "Runs of workflow methods planned here whose journals are past half of a limit.");
+    }
 
     private void AddHistory(Meter meter)
     {

@@ -57,6 +57,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     {
         if (run is { State: WorkflowState.RollingBack, Rollback: { } rollback })
             return $"Rolls back: {Texts.Count(rollback.Undone, "effect")} undone, {Texts.Number(rollback.Owed)} to go.";
+        if (steps is [{ Executor: "", ChildId: "", Progress: { } method }]) return $"Runs: {method.Message}.";
         if (steps is [{ Id: Jobs.TaskId, State: TaskState.Running or TaskState.Claimed } job])
             return $"Attempt {job.Attempt} runs on {visit.NameOf(job.Executor)}.";
         var running = steps.Where(static task => task.State is TaskState.Running or TaskState.Claimed)

@@ -1,0 +1,80 @@
+using Swim.Core.Agreement;
+using Swim.Core.Cells;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Api;
+
+/// <summary>Notices the runs of workflow methods that need an operator, among those that this node plans.</summary>
+internal sealed class MethodWatch(ReplicaCall call, CellStore store, RunTable runs, JournalAgreement agreement)
+{
+    private const int CauseBytesMax = 512;
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NoticePeriod = TimeSpan.FromHours(1);
+
+    // The period grows with the number of runs, so that looking takes a fixed share of the time.
+    private static readonly TimeSpan PeriodPerRun = TimeSpan.FromMilliseconds(0.5);
+
+    private readonly Dictionary<string, long> _noticeTicks = [];
+    private Dictionary<WorkflowId, (int Generation, TaskFailure Why)> _failing = [];
+    private long _lookTicks = long.MinValue;
+
+    public MethodHealth Health { get; private set; }
+
+    /// <summary>Time has passed.</summary>
+    public void Tend()
+    {
+        if (call.Now.Ticks < _lookTicks || (runs.OpenMethods.Count == 0 && _failing.Count == 0 && Health == default)) return;
+        _lookTicks = call.Now.After(LookPeriod + (runs.OpenMethods.Count * PeriodPerRun));
+        var planned = runs.OpenMethods.Select(store.Find).OfType<WorkflowCells>().Where(root => root.IsOpen && call.Plans(root)).ToList();
+        var stalled = agreement.Stalled.Where(static root => root.IsOpen).ToList();
+        var blocked = FindBlocked(planned);
+        var large = planned.FindAll(static root => root.Method!.JournalIfRead is { } journal && MethodWords.IsLarge(journal));
+        string?[] reports =
+        [
+            Report("wait for a quorum", stalled, agreement.WhyStalled),
+            Report("are blocked", blocked, root => CauseOf(_failing[root.Id].Why)),
+            Report("are past half of a limit", large, static root => MethodWords.OfSize(root.Method!.Journal)),
+        ];
+        var text = string.Join(' ', reports.OfType<string>());
+        Health = new MethodHealth(stalled.Count, blocked.Count, large.Count, text.Length == 0 ? null : text);
+    }
+
+    private static string CauseOf(TaskFailure block) =>
+        MethodWords.OfBlock(block with { Message = CellPayloads.Clip(block.Message, CauseBytesMax).ReplaceLineEndings(" ") });
+
+    // A run counts from the second look at the same failing decision, and goes on counting while that is tried again.
+    private List<WorkflowCells> FindBlocked(List<WorkflowCells> planned)
+    {
+        var blocked = new List<WorkflowCells>();
+        var before = _failing;
+        _failing = [];
+        foreach (var root in planned)
+        {
+            var generation = root.StatusOf(root.Method!.Task.Index)?.Generation ?? 0;
+            var earlier = before.TryGetValue(root.Id, out var seen) && seen.Generation == generation ? seen.Why : null;
+            if ((root.Method!.Block ?? earlier) is { } why) _failing[root.Id] = (generation, why);
+            if (earlier is not null) blocked.Add(root);
+        }
+
+        return blocked;
+    }
+
+    private string? Report(string trouble, List<WorkflowCells> found, Func<WorkflowCells, string?> why)
+    {
+        if (found is not [var first, ..])
+        {
+            _noticeTicks.Remove(trouble);
+            return null;
+        }
+
+        var text = $"Runs of workflow methods {trouble}: {found.Count}, such as {first.Id} of {first.Method!.Task.Tool}. {why(first)}";
+        if (_noticeTicks.TryGetValue(trouble, out var dueTicks) && call.Now.Ticks < dueTicks) return text;
+        _noticeTicks[trouble] = call.Now.After(NoticePeriod);
+        call.Outbox.Notify(new MethodTrouble(text));
+        return text;
+    }
+}

@@ -1,0 +1,87 @@
+using System.Globalization;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>What people are told of a workflow method's run. No text costs more for a longer journal.</summary>
+internal static class MethodWords
+{
+    private const string StepPrefix = "step-";
+    private const int OpenNamedMax = 3;
+    private const int DecidedNamedMax = 8;
+
+    /// <summary>Returns the name by which commands take a step as their task.</summary>
+    public static string PathOf(int step) => FormattableString.Invariant($"{StepPrefix}{step}");
+
+    /// <summary>Returns the step of a run that has this path, or null.</summary>
+    public static Step? FindStep(WorkflowCells root, string path) =>
+        path.StartsWith(StepPrefix, StringComparison.Ordinal)
+        && int.TryParse(path.AsSpan(StepPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? root.Method?.Journal.FindStep(number)
+            : null;
+
+    /// <summary>The fraction stays 0, since nobody knows how many steps are to come.</summary>
+    public static TaskProgress ProgressOf(Journal journal)
+    {
+        var ended = $"{journal.Steps.Count - journal.OpenCount} of {journal.Steps.Count} steps ended";
+        var text = journal switch
+        {
+            { End: not null } => "the method has ended; waits for its last steps to stop",
+            { OpenCount: 0 } => ended,
+            _ => $"{ended}; waits for {Some(journal.OpenSteps.Select(Awaited), journal.OpenCount, OpenNamedMax)}",
+        };
+        return new TaskProgress(0, CellPayloads.Clip(text, TaskProgress.MessageBytesMax));
+    }
+
+    /// <summary>Returns what completes "waits for".</summary>
+    public static string Awaited(Step step) => step.Child is null ? OfWait(step.Name, step.DeadlineMs) : step.Name;
+
+    public static string Where(Step step) => step.Source.Length == 0 ? "" : $" ({step.Source})";
+
+    public static string OfBlock(TaskFailure block) =>
+        $"{block.Code}: {block.Message.TrimEnd('.')}. Nothing is lost: correct the cause, and the run continues when the workers change.";
+
+    /// <summary>Returns a warning for a run past half of a limit, or null.</summary>
+    public static string? OfSize(Journal journal) => !IsLarge(journal)
+        ? null
+        : $"It has used {journal.Steps.Count} of {JournalLimits.StepsMax} steps and {journal.Bytes >> 20} of {JournalLimits.BytesMax >> 20} MiB "
+            + "of journal, and is blocked at either limit. Let the method end, and enqueue a new run from its last step.";
+
+    public static bool IsLarge(Journal journal) => journal.Steps.Count > JournalLimits.StepsMax / 2 || journal.Bytes > JournalLimits.BytesMax / 2;
+
+    /// <summary>Returns the line that a decision has in the history.</summary>
+    public static string Of(Decision decision)
+    {
+        var (inputs, commands) = (decision.Inputs, decision.Commands);
+        var done = commands.Count == 0 ? "goes on waiting" : Some(commands.Select(Of), commands.Count, DecidedNamedMax);
+        return inputs.Count == 0 ? done : $"on {Some(inputs.Select(Of), inputs.Count, DecidedNamedMax)}: {done}";
+    }
+
+    private static string Of(DecisionInput input) => input.Kind switch
+    {
+        InputKind.Started => "its start",
+        InputKind.Cancelled => input.Code,
+        _ => $"{PathOf(input.Step)} ({EnumName.Lower(input.Kind)})",
+    };
+
+    private static string Of(DecisionCommand command) => command.Kind switch
+    {
+        CommandKind.Call => $"calls {command.Name} as {PathOf(command.Step)}",
+        CommandKind.Wait => $"waits for {OfWait(command.Name, command.DeadlineMs)} as {PathOf(command.Step)}",
+        CommandKind.Cancel => $"cancels {PathOf(command.Step)}",
+        CommandKind.Status => "sets its status",
+        CommandKind.Return => "returns",
+        CommandKind.Fail => $"fails with {command.Code}",
+        _ => "ends as cancelled",
+    };
+
+    private static string OfWait(string name, long deadlineMs) =>
+        (name.Length == 0 ? "a delay" : $"the event '{name}'") + (deadlineMs == 0 ? "" : $" until {MomentText.Of(deadlineMs)}");
+
+    private static string Some(IEnumerable<string> texts, int count, int most) =>
+        string.Join(", ", texts.Take(most)) + (count > most ? $" and {count - most} more" : "");
+}
