@@ -9,6 +9,7 @@ using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Client.Handlers;
 using Swim.Client.Jobs;
+using Swim.Client.Workflows.Serving;
 using Swim.Core.Primitives;
 using Swim.Node;
 using Swim.Node.Api.Local;
@@ -99,6 +100,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var (handlers, schedules) = (_services.GetRequiredService<HandlerTable>(), _services.GetRequiredService<DeclaredSchedules>());
+        _services.GetRequiredService<WorkflowRunner>().ChecksReplay = true;
         await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
         await Driver.BeginChoresAsync(_services).ConfigureAwait(false);
     }

@@ -26,6 +26,10 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
     private WorkerStream _stream = null!;
     private WorkerSecrets _secrets = null!;
 
+    private SimulatedApi Api => field ??= new(setting.Services.GetRequiredService<TestNodes>(), node.Index);
+
+    private WorkerDecisions Decisions => field ??= new(Api, null);
+
     public void Connect()
     {
         var handlers = setting.Services.GetRequiredService<HandlerTable>();
@@ -53,12 +57,14 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
                 After(ConnectPause, () => Open(hello));
                 break;
             case AssignToWorker assign:
+                Decisions.OnOutput(assign);
                 Queue(assign.Token, WorkerMapping.ToProto(assign, _name).Assignment);
                 break;
             case CancelAtWorker cancel:
                 _attempts.GetValueOrDefault(cancel.Token)?.Stop();
                 break;
             case ReleaseWorker release when _attempts.Remove(release.Token, out var turn):
+                Decisions.OnOutput(release);
                 turn.Stop();
                 break;
         }
@@ -73,7 +79,10 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
 
     private void Queue(string token, V1.Assignment task)
     {
-        var outbox = new AttemptOutbox(token, static _ => { });
+        var outbox = new AttemptOutbox(token, static _ => { })
+        {
+            Journal = async read => (await Decisions.ReadJournalAsync(token, read, CancellationToken.None).ConfigureAwait(false)).Journal,
+        };
         turns.Add(_attempts[token] = new Turn($"The handler of {task.Tool}", stop => RunAsync(token, task, outbox, stop))
         {
             OnWaiting = () => SendNotes(outbox),
@@ -85,15 +94,21 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
     {
         var end = await setting.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);
         end.Token = token;
-        var api = new SimulatedApi(setting.Services.GetRequiredService<TestNodes>(), node.Index);
-        var result = end.Workflow is { } child
-            ? await new ReturnedWorkflows(api, null).ReadAsync(token, child, CancellationToken.None).ConfigureAwait(false)
-            : (ResultInput)WorkerMapping.FromProto(end)!;
+        var result = await ResultOfAsync(end).ConfigureAwait(false);
         return () => OnReturned(task, outbox, result);
     }
 
+    private Task<ResultInput> ResultOfAsync(V1.WorkerMessage end) => end switch
+    {
+        { Workflow: { } child } => new ReturnedWorkflows(Api, null).ReadAsync(end.Token, child, CancellationToken.None),
+        { Decided: { } answer } => Decisions.ReadAsync(end.Token, answer, CancellationToken.None),
+        _ => Task.FromResult((ResultInput)WorkerMapping.FromProto(end)!),
+    };
+
     private void OnReturned(V1.Assignment task, AttemptOutbox outbox, ResultInput result)
     {
+        if (task.Decide is not null && result is { Kind: AttemptOutcomeKind.Failed, Failure: { Retryable: false } why })
+            throw new InvalidOperationException($"The run {task.WorkflowId} of {task.Tool} is blocked with {why.Code}: {why.Message}");
         if (_life.IsOver) return;
         SendNotes(outbox);
         After(_prng.Between(TimeSpan.Zero, ResultDelayMax), () => _stream.Send(_secrets.Guard(result)));
