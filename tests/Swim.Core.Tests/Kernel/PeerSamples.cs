@@ -1,8 +1,11 @@
+using Swim.Core.Agreement;
 using Swim.Core.Api;
 using Swim.Core.Backups;
 using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Health;
@@ -30,7 +33,31 @@ internal static class PeerSamples
 
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
-        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour());
+        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour())
+            .Concat(OfMethods());
+
+    private static IEnumerable<PeerMessage> OfMethods()
+    {
+        var json = "{}"u8.ToArray();
+        var rank = new EntryRank(new Term(2, new NodeId(7)), 3);
+        var input = new DecisionInput(InputKind.Event, 1) { Json = json, Code = "A", Message = "b", EventId = "c", Seed = 4 };
+        var call = new DecisionCommand(CommandKind.Call, 2) { Name = "a:b", Document = 1, Json = json, Source = "A.cs:1" };
+        var failure = new DecisionCommand(CommandKind.Fail, 2) { DeadlineMs = 5, Code = "A", Message = "b" };
+        StepView[] steps = [new(1, "a:b", Workflow, 0, "A.cs:1"), new(2, "", null, 5, "")];
+        return
+        [
+            new TermAsks(77, [new TermAsk(Workflow, rank, 4, [new Dot(5, 6)], IsRepeated: true)]),
+            new TermVotes(77, HasCaughtUp: true, [new TermVote(Workflow, rank.Term, 4, rank, [new Dot(5, 6)])]),
+            new Dispatch(Attempt, 1, 2, 3, "a:b", json, TimeSpan.Zero)
+            {
+                ForWorker = new(7, "", "default", "", default) { Decide = new DecisionRequest(2, 1, 5, [input]) },
+            },
+            new Forward(1, new ReadJournalCommand("default", Workflow, 1, 2)),
+            new ForwardAnswer(1, new JournalPage([new Decision(2, 5, [input], [call, failure])], FromStart: true, HasMore: true)),
+            new Forward(1, new RunStatusCommand("default", Workflow)),
+            new ForwardAnswer(1, new RunStatus(json, 2, steps, 2, [("go", "1")], 1, steps, "A", "b")),
+        ];
+    }
 
     private static IEnumerable<PeerMessage> OfLevelZero()
     {

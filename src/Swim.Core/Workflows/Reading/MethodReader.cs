@@ -31,6 +31,8 @@ internal static class MethodReader
         if (!body.Tasks[^1].Need.IsForHandler) return "needs the name of a workflow method as its tool, such as workflows:checkout";
         if (body.Consistency != WorkflowConsistency.Any || body.OnWinnerChange != WinnerChangePolicy.Accept)
             return "has one history by itself: remove 'consistency' and 'on_winner_change'";
+        if (body.Tasks[^1] is { AtMostOnce: true } or { Scheduling.Limits.Count: > 0 } or { Scheduling.Breaker: not null })
+            return "takes no limit, breaker or 'at_most_once' from 'defaults' or 'error_handling': remove them";
         return body.Secrets.Count > 0 ? "cannot be given a secret, since its arguments are stored: read it in a handler" : null;
     }
 
