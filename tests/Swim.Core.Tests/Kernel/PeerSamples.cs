@@ -33,8 +33,7 @@ internal static class PeerSamples
 
     /// <summary>At least one of every message.</summary>
     public static IEnumerable<PeerMessage> All() =>
-        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour())
-            .Concat(OfMethods());
+        OfLevelZero().Concat(OfWorkers()).Concat(OfOperations()).Concat(OfLevelThree()).Concat(OfLevelFour());
 
     private static IEnumerable<PeerMessage> OfMethods()
     {
@@ -216,6 +215,7 @@ internal static class PeerSamples
             new ForwardAnswer(1, new BackupPage(default, DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: true) { LeftOut = 3 }),
             late,
             late with { IsFromWorker = true },
+            .. OfMethods(),
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },
             new Forward(1, new SubmitCommand(Workflow, "default", "k", headers, default, AckLevel.K)
             {

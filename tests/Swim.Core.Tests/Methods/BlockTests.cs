@@ -71,7 +71,7 @@ public sealed class BlockTests
     [InlineData("""{"tasks":[{"id":"m","tool":"a:b","replay":true}],"defaults":{"concurrency":"k"}}""", "'defaults'")]
     [InlineData("""{"tasks":[{"id":"m","tool":"a:b","replay":true},{"id":"n","tool":"a:b"}]}""", "must be the only task")]
     [InlineData("""{"tasks":[{"id":"g","tasks":[{"id":"m","tool":"a:b","replay":true}]}]}""", "must be the only task")]
-    [InlineData("""{"tasks":[{"id":"m","tool":"builtin:echo","replay":true}]}""", "name of a workflow method")]
+    [InlineData("""{"tasks":[{"id":"m","tool":"builtin:delay","arguments":{"ms":1},"replay":true}]}""", "name of a workflow method")]
     [InlineData("""{"tasks":[{"id":"m","tool":"a:b","replay":true}],"consistency":"majority"}""", "one history")]
     [InlineData("""{"tasks":[{"id":"m","tool":"a:b","replay":true,"arguments":{"a":"$SECRET[x]"}}]}""", "secret")]
     public void A_document_is_refused_for_what_a_method_cannot_have(string document, string why)
