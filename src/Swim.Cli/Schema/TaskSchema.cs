@@ -74,7 +74,7 @@ internal static class TaskSchema
         If(Lacks("rollback"), AnyOf(Lacks(Loops), Lacks("compensate"))),
         If(Member("tool", Exactly(ControlTools.Fail)), Lacks([.. SettingsSchema.OfTask.Select(static setting => setting.Name)])),
         If(Lacks("run"), Lacks("input")),
-        If(Has("replay", Exactly(true)), Has("tool").Rules(Lacks(NotWithReplay))),
+        If(Has("replay", Of("boolean").With("const", true)), Has("tool").Rules(Lacks(NotWithReplay))),
         If(Lacks("until"), Lacks("every", "max_rounds")),
         If(Lacks("replicas"), Member("complete", Not(Words("majority")))),
         If(Lacks(Loops), AtMostOne("output", "aggregate")),
