@@ -56,6 +56,11 @@ internal sealed class Outlook(ReplicaParts parts)
             .Concat(parts.Planner.Claims.Workflows).Select(RootOf).Contains(RootOf(workflow));
     }
 
+    /// <summary>Says why the run of a workflow method is blocked. Returns null if it is not.</summary>
+    public string? WhyBlocked(WorkflowId workflow) => parts.Store.Find(workflow)?.Run?.Method is { Block: { } block } method
+        ? $"The run {workflow} of {method.Task.Tool} is blocked with {block.Code}: {block.Message}"
+        : null;
+
     /// <summary>True: many jumps follow, and deleting what has expired may wait for some of them.</summary>
     public void ExpectJumps(bool areMany) => parts.Replicator.SweepsRarely = areMany;
 

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Swim.Client;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
+using Swim.Core.Planning;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
@@ -15,6 +17,9 @@ namespace Swim.Testing.Engine;
 /// <summary>The simulated nodes and their network, and what a test can do to them.</summary>
 internal sealed class Machines
 {
+    // A decision that ends with one of these has met a kill or a partition, and no bug.
+    private static readonly string[] CodesOfFaults = [SwimErrorCodes.Lost, Losses.WorkerLost, Losses.Stopped, Losses.Unbegun, Losses.Poisoned];
+
     private readonly SimCluster _cluster;
     private readonly long[] _startsUntil;
 
@@ -40,6 +45,7 @@ internal sealed class Machines
             PassesTimers = setting.Test.RetriesPassTimers,
         };
         LogTo(setting.Services.GetRequiredService<ILoggerFactory>());
+        _cluster.Notices.Watch += FailIfBlocked;
     }
 
     public event Action<int>? Killed;
@@ -134,6 +140,13 @@ internal sealed class Machines
     {
         Pace.KeepRunning(after + _settling);
         _cluster.Post(EventKind.Fault, -1, after, act);
+    }
+
+    // The exception ends the driver, which gives it to whoever waits for the cluster.
+    private void FailIfBlocked(int node, Notice notice)
+    {
+        if (notice is not TaskMoved { State: TaskState.RetryWait } moved || CodesOfFaults.Contains(moved.ErrorCode)) return;
+        if (Nodes[node].Replica?.Outlook.WhyBlocked(moved.Workflow) is { } why) throw new InvalidOperationException(why);
     }
 
     // Each jump looks like a pause to the nodes, and what they say of that would only mislead.

@@ -107,8 +107,6 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
 
     private void OnReturned(V1.Assignment task, AttemptOutbox outbox, ResultInput result)
     {
-        if (task.Decide is not null && result is { Kind: AttemptOutcomeKind.Failed, Failure: { Retryable: false } why })
-            throw new InvalidOperationException($"The run {task.WorkflowId} of {task.Tool} is blocked with {why.Code}: {why.Message}");
         if (_life.IsOver) return;
         SendNotes(outbox);
         After(_prng.Between(TimeSpan.Zero, ResultDelayMax), () => _stream.Send(_secrets.Guard(result)));
