@@ -8,7 +8,7 @@ using Swim.Node.Secrets;
 using Swim.Node.Serving;
 using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
-using Swim.Simulation.Workers;
+using WorkerStream = Swim.Simulation.Workers.WorkerStream;
 
 namespace Swim.Testing.Engine;
 

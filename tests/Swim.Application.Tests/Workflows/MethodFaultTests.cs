@@ -48,7 +48,7 @@ public sealed class MethodFaultTests
             var run = await cluster.RunAsync(ChargeAsync);
 
             Assert.Equal(WorkflowState.Succeeded, await run.StateAsync());
-            Assert.Equal([await run.ResultAsync<string>()], cluster.Effects().Done);
+            Assert.Equal(await run.ResultAsync<string>(), Assert.Single(cluster.Effects().Done));
         });
 
     [Fact, Trait("Speed", "Slow")]
@@ -81,7 +81,7 @@ public sealed class MethodFaultTests
         Assert.Empty(cluster.Effects().Done);
         await cluster.HealAsync();
 
-        Assert.Equal([await run.ResultAsync<string>()], cluster.Effects().Done);
+        Assert.Equal(await run.ResultAsync<string>(), Assert.Single(cluster.Effects().Done));
     }
 
     private static async Task<string> ChargeAsync(WorkflowContext wf)
