@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using Swim.Client.Workflows.Replay;
@@ -5,6 +6,7 @@ using Swim.Client.Workflows.Replay;
 namespace Swim.Client.Workflows;
 
 /// <content>The calls of handlers, for each kind of result that a handler and its undo can have.</content>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in the types of their lambdas, and the place is optional.")]
 public sealed partial class WorkflowContext
 {
     /// <summary>Runs a handler as a step, as in <c>(Bank b) => b.ChargeAsync(id)</c>, and returns its result.</summary>

@@ -15,6 +15,9 @@ internal readonly record struct RunKey(string Namespace, string WorkflowId);
 /// <summary>One run of a workflow method in memory, as far as the decisions that were applied to it.</summary>
 internal sealed class WorkflowInstance
 {
+    // A large fan-out on a busy machine must not look like an endless loop.
+    private static readonly TimeSpan StepAllowance = TimeSpan.FromMilliseconds(2);
+
     private readonly WorkflowProgram _program;
     private Task? _running;
     private ulong _seed;
@@ -51,8 +54,10 @@ internal sealed class WorkflowInstance
 
     public long JournalBytes { get; private set; }
 
-    /// <summary>How long the current decision has taken. Any thread may read it.</summary>
-    public TimeSpan BusyTime => Volatile.Read(ref _busySince) is not 0 and var since ? Stopwatch.GetElapsedTime(since) : TimeSpan.Zero;
+    /// <summary>How long the current decision has taken, less an allowance for its steps. Any thread may read it.</summary>
+    public TimeSpan BusyTime => Volatile.Read(ref _busySince) is not 0 and var since
+        ? Stopwatch.GetElapsedTime(since) - (Steps.Draft.Opened.Count * StepAllowance)
+        : TimeSpan.Zero;
 
     public DateTimeOffset Now { get; private set; }
 

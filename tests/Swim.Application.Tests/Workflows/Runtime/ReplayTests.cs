@@ -9,7 +9,7 @@ namespace Swim.Application.Tests.Workflows.Runtime;
 
 public sealed class ReplayTests
 {
-    [Fact]
+    [Fact, Trait("Speed", "Slow")]
     public async Task A_replay_answers_as_the_cached_instance_does_in_any_order_of_inputs()
     {
         var orders = new HashSet<string>();
