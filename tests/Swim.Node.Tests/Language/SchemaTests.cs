@@ -25,6 +25,7 @@ public sealed partial class SchemaTests
         "'run' names another", "The matrix has no list", "'retention' must be more", "is less than 'backoff_ms'", "another spelling",
         "'at_most_once' forbids", "when the fallback applies", "its parent's consistency", "References are not replaced",
         "not an expression",
+        "A task with 'replay'",
     ];
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class TwoNodes : IAsyncLifetime, ILoggerProvider, ILogger
 
     public int HttpPort => _nodes[1].HttpPort;
 
-    private string Server => $"127.0.0.1:{_nodes[0].GrpcPort}";
+    public string Server => $"127.0.0.1:{_nodes[0].GrpcPort}";
 
     public async Task InitializeAsync()
     {
