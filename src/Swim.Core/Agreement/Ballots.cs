@@ -21,6 +21,9 @@ internal sealed class Ballots(ReplicaCall call, CellStore store, CatchUp catchUp
         lead.RepeatTicks = call.Now.Ticks + Math.Clamp(call.Now.Since(lead.ProgressTicks).Ticks / 2, RepeatMin.Ticks, RepeatMax.Ticks);
     }
 
+    /// <summary>As <see cref="Ask"/>, but the next repetition keeps its time.</summary>
+    public void AskAgain(Leadership lead) => _toAsk[lead.Root.Id] = lead;
+
     /// <summary>Sends the questions. They have to follow the push of the turn's record.</summary>
     public void Send()
     {

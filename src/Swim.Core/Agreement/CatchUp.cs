@@ -51,8 +51,10 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
 
         if (IsDone) return;
 
-        // A node with a damaged disk may have lost its votes, so each other member may have the only copy.
-        var members = store.Roll.Members.Concat(PresentMembers(isStart && store.IsDamaged ? 1 : Owners));
+        // A node whose disk was damaged or emptied may have lost its votes, so each other member may have the only copy.
+        var mayHaveLostVotes = (isStart && store.IsDamaged) || (!store.Roll.HasCaughtUp && call.Placement.Epoch > 1);
+        var unseen = store.Roll.HasCaughtUp ? call.Placement.LeftMembers.Except(store.Roll.Former) : [];
+        var members = store.Roll.Members.Concat(call.Placement.OtherHolders.Concat(unseen).Select(id => (Id: id, mayHaveLostVotes ? 1 : Owners)));
         store.Keep(store.Roll with { Members = [.. members.Order().DistinctBy(static member => member.Id)] });
         Judge();
     }
@@ -72,7 +74,14 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
         foreach (var peer in Missing.Where(peer => !call.Placement.IsDown(peer))) repairer.Open(peer);
     }
 
-    private IEnumerable<(NodeId Id, int Owners)> PresentMembers(int owners) => call.Placement.OtherHolders.Order().Select(id => (id, owners));
+    private VoterRoll NewRoll()
+    {
+        var placement = call.Placement;
+        var leavers = placement.OtherHolders.Where(id => placement.Find(id)!.Meta.IsLeaving && _copied.Contains(id))
+            .Except(placement.Map.Members.ToArray().Select(static member => member.Id)).ToList();
+        var members = placement.OtherHolders.Except(leavers).Order().Select(id => (id, Owners));
+        return new VoterRoll(placement.OtherHolders.Any(), [.. members], [.. placement.LeftMembers.Concat(leavers).Order()]);
+    }
 
     private bool IsAwaited(NodeId member) => call.Placement.Find(member) is null
         ? store.System.Removals.Find(member) is null && call.Now.Since(_startedTicks) < StrangerPatience
@@ -85,6 +94,6 @@ internal sealed class CatchUp(ReplicaCall call, CellStore store, Repairer repair
         var missing = InjectedBugs.Is(Mutant.VotesBeforeCatchingUp) ? [] : uncopied.FindAll(member => IsAwaited(member.Id));
         MayVote = missing.TrueForAll(member => 2 * uncopied.Count < member.Owners);
         IsDone = missing.Count == 0 || (MayVote && store.Roll.HasCaughtUp);
-        if (IsDone) store.Keep(new VoterRoll(call.Placement.OtherHolders.Any(), [.. PresentMembers(Owners)]));
+        if (IsDone) store.Keep(NewRoll());
     }
 }

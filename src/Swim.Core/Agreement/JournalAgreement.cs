@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Repair;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Agreement;
 
@@ -42,7 +43,7 @@ internal sealed class JournalAgreement
     public Proposer Proposer { get; }
 
     /// <summary>The runs of this planner that have something to do, and wait for a quorum.</summary>
-    public IEnumerable<WorkflowCells> Stalled => Proposer.Busy.Values.Where(IsStalled).Select(static lead => lead.Root);
+    public IEnumerable<WorkflowCells> Stalled => Proposer.Busy.Where(IsStalled).Select(static lead => lead.Root);
 
     /// <summary>Says for whom a run has to wait, and what can be done. Returns null unless it lacks a quorum.</summary>
     public string? WhyStalled(WorkflowCells root)
@@ -50,7 +51,9 @@ internal sealed class JournalAgreement
         var placement = _call.Placement;
         if (!_quorums.IsReachable(root.Bucket))
             return OfDown("A workflow method needs most of its owners", [.. placement.Map.HomeOwners(root.Bucket).ToArray().Where(placement.IsDown)]);
-        if (!Proposer.Busy.TryGetValue(root.Id, out var lead) || !IsStalled(lead)) return null;
+        if (Proposer.FindBusy(root.Id) is not { } lead || !IsStalled(lead)) return null;
+        if (root.Method!.Journal.IsBehind)
+            return "A firm decision of this run is on no owner that answers. Bring back the owners that are down, or restore a backup.";
         return placement.OtherHolders.Where(placement.IsDown).ToList() is [_, ..] down
             ? OfDown("After a start or a change of members, a workflow method needs every member that may have its last decision", down)
             : $"A workflow method needs most of its owners. Not confirmed yet by: {NamesOf(_ballots.Unconfirmed(lead))}. "
@@ -77,7 +80,7 @@ internal sealed class JournalAgreement
     public void OnAcked(int bucket)
     {
         if (!_call.Gossips(bucket)) return;
-        foreach (var lead in Proposer.Busy.Values.Where(lead => lead.Root.Bucket == bucket)) _ballots.Ask(lead);
+        foreach (var lead in Proposer.BusyIn(bucket)) _ballots.AskAgain(lead);
     }
 
     /// <summary>Takes the messages that concern it, and passes over any other.</summary>
@@ -85,14 +88,13 @@ internal sealed class JournalAgreement
     {
         if (message is TermAsks asks) _voter.OnAsks(from, asks);
         else if (message is TermVotes votes) Proposer.OnVotes(from, votes);
-        else if (message is RepairOpen) _quorums.OnRepairOpened(from);
+        else if (message is RepairOpen { IsOfDrainingPartner: false }) _quorums.OnRepairOpened(from);
     }
 
     /// <summary>The turn's record has been made and pushed.</summary>
     public void EndTurn() => _ballots.Send();
 
-    private bool IsStalled(Leadership lead) => !_quorums.IsReachable(lead.Root.Bucket)
-        || (_call.Now.Since(lead.ProgressTicks) >= Patience && new RunCopy(lead.Root).Candidate == lead.Root);
+    private bool IsStalled(Leadership lead) => !_quorums.IsReachable(lead.Root.Bucket) || _call.Now.Since(lead.ProgressTicks) >= Patience;
 
     private string OfDown(string need, List<NodeId> down) => down is [var first, ..]
         ? $"{need}. Down or cut off: {NamesOf(down)}. Bring {_call.Placement.NameOf(first)} back, or remove it with "

@@ -29,8 +29,8 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>Its term. While it is waiting, this is the highest that it has heard of.</summary>
     public Term Term { get; set; }
 
-    /// <summary>The <see cref="CatchUp.RingCount"/> when it took the term.</summary>
-    public int RingCount { get; set; }
+    /// <summary>The <see cref="CatchUp.RingCount"/> and the writer ID when it took the term. A change of either ends the term.</summary>
+    public (int RingCount, ulong Writer) Basis { get; set; }
 
     /// <summary>Its last entry in this term, or null.</summary>
     public JournalEntry? Tail { get; set; }

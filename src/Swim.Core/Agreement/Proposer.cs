@@ -14,13 +14,17 @@ internal sealed class Proposer(
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<WorkflowId, Leadership> _all = [];
-    private readonly SortedDictionary<WorkflowId, Leadership> _busy = [];
+    private readonly SortedSet<WorkflowId> _busy = [];
 
     /// <summary>The runs that can go on, and that the planner has yet to look at.</summary>
     public Queue<WorkflowId> Woken { get; } = [];
 
     /// <summary>The runs that wait for a term or a confirmation.</summary>
-    public IReadOnlyDictionary<WorkflowId, Leadership> Busy => _busy;
+    public IEnumerable<Leadership> Busy => _busy.Select(id => _all[id]);
+
+    public IEnumerable<Leadership> BusyIn(int bucket) => _busy.InBucket(bucket).Select(id => _all[id]);
+
+    public Leadership? FindBusy(WorkflowId run) => _busy.Contains(run) ? _all[run] : null;
 
     /// <summary>Returns the open term of this node for a run. Otherwise it begins to take one, and the run is woken when it has it.</summary>
     public Leadership? Lead(WorkflowCells root)
@@ -69,7 +73,7 @@ internal sealed class Proposer(
         if (votes.Ring != call.Placement.Map.Fingerprint) return;
         foreach (var vote in votes.Votes)
         {
-            if (!_busy.TryGetValue(vote.Run, out var lead) || lead.Stage == LeadershipStage.Waiting) continue;
+            if (FindBusy(vote.Run) is not { Stage: not LeadershipStage.Waiting } lead) continue;
             var isNews = vote.Serial <= lead.Serial && !(lead.Votes.TryGetValue(owner, out var known) && known.Vote.Serial > vote.Serial);
             if (vote.Term.CompareTo(lead.Term) > 0) GiveWay(lead, vote.Term);
             else if (vote.Term == lead.Term && isNews) lead.Votes[owner] = (vote, votes.HasCaughtUp);
@@ -82,14 +86,14 @@ internal sealed class Proposer(
     public void OnDutiesChanged()
     {
         foreach (var lead in _all.Values.Where(IsOver).OrderBy(static lead => lead.Root.Id).ToList()) Drop(lead);
-        foreach (var lead in _busy.Values) lead.RepeatTicks = call.Now.Ticks;
+        foreach (var lead in Busy) lead.RepeatTicks = call.Now.Ticks;
     }
 
     /// <summary>Time has passed.</summary>
     public void Tend()
     {
         if (_busy.Count == 0) return;
-        foreach (var lead in _busy.Values.Where(lead => lead.RepeatTicks <= call.Now.Ticks).ToList())
+        foreach (var lead in Busy.Where(lead => lead.RepeatTicks <= call.Now.Ticks).ToList())
         {
             if (store.Budget.IsSpentOnInputs) return;
             while (lead.Waiters.TryPeek(out var waiter) && waiter.UntilTicks <= call.Now.Ticks) lead.Waiters.Dequeue().Then(false);
@@ -102,13 +106,14 @@ internal sealed class Proposer(
     private bool IsOver(Leadership lead) => store.Find(lead.Root.Id) != lead.Root || !call.Plans(lead.Root);
 
     private bool HasTerm(Leadership lead) =>
-        lead.RingCount == catchUp.RingCount && (new RunCopy(lead.Root).Term == lead.Term || InjectedBugs.Is(Mutant.HigherTermIgnored));
+        lead.Basis == (catchUp.RingCount, store.Writer)
+        && (new RunCopy(lead.Root).Term == lead.Term || InjectedBugs.Is(Mutant.HigherTermIgnored));
 
     private Leadership Engage(WorkflowCells root)
     {
         if (_all.TryGetValue(root.Id, out var lead) && lead.Root != root) Drop(lead);
         if (lead?.Root != root) _all[root.Id] = lead = new Leadership(root);
-        if (_busy.TryAdd(root.Id, lead)) lead.ProgressTicks = call.Now.Ticks;
+        if (_busy.Add(root.Id)) lead.ProgressTicks = call.Now.Ticks;
         return lead;
     }
 
@@ -148,25 +153,27 @@ internal sealed class Proposer(
     {
         var copy = new RunCopy(lead.Root);
         var round = Term.Max(lead.Term, copy.Term).Round;
-        if (call.Now.Ticks < lead.PausedUntilTicks || copy.Candidate != lead.Root || round == Term.RoundMax) return;
+        if (call.Now.Ticks < lead.PausedUntilTicks || copy.IsOutranked || round == Term.RoundMax) return;
         lead.Stage = LeadershipStage.Preparing;
         lead.Term = new Term(round + 1, call.Self);
-        lead.RingCount = catchUp.RingCount;
+        lead.Basis = (catchUp.RingCount, store.Writer);
         writes.Write(new CellKey(lead.Root.Id, CellKind.Term, lead.Term.Key), CellPayloads.Empty);
         Request(lead);
     }
 
     // The head may be firm without anybody knowing. An entry of this term behind it makes it so, and outranks whatever is still hidden.
+    // Without a head, such an entry is needed only to settle which rival keeps the key.
     private void OpenTerm(Leadership lead)
     {
         var method = lead.Root.Method!;
+        var copy = new RunCopy(lead.Root);
         if (ballots.Count(lead) == 0 || method.Journal.IsBehind) ballots.Fetch(lead);
-        else if (new RunCopy(lead.Root).Candidate != lead.Root) lead.Resign(lead.Term);
-        else if (method.Chain.Head is not { } head) lead.Stage = LeadershipStage.Open;
+        else if (copy.IsOutranked) lead.Resign(lead.Term);
+        else if (method.Chain.Head is null && !copy.HasRivals) lead.Stage = LeadershipStage.Open;
         else
         {
             lead.Stage = LeadershipStage.Opening;
-            Write(lead, head, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
+            Write(lead, method.Chain.Head, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
         }
     }
 

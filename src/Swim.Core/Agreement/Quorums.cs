@@ -9,8 +9,6 @@ internal sealed class Quorums(ReplicaCall call)
     // This node has all that this member may have decided alone, and the member has had no reason to go on alone since.
     private NodeId? _repairedPartner;
 
-    private bool IsDraining => call.Placement.Find(call.Self)?.Meta.IsDraining == true;
-
     private bool IsAlone => call.Placement.Partner is { } partner
         && (_repairedPartner == partner || InjectedBugs.Is(Mutant.AloneUnrepaired))
         && (call.Placement.WasStopped(partner, call.Placement.EpochOf(partner))
@@ -28,12 +26,12 @@ internal sealed class Quorums(ReplicaCall call)
     /// <summary>A node that drains looks stopped to its partner as soon as the two are cut off from each other.</summary>
     public void OnPlacement()
     {
-        if (IsDraining || call.Placement.Partner != _repairedPartner) _repairedPartner = null;
+        if (call.Placement.IsDraining || call.Placement.Partner != _repairedPartner) _repairedPartner = null;
     }
 
     public void OnCopied(NodeId peer)
     {
-        if (peer == call.Placement.Partner && !IsDraining && !call.Placement.IsDown(peer)) _repairedPartner = peer;
+        if (peer == call.Placement.Partner && !call.Placement.IsDraining && !call.Placement.IsDown(peer)) _repairedPartner = peer;
     }
 
     /// <summary>A partner that has returned takes the answer to its repair for all that this node has decided alone.</summary>

@@ -19,10 +19,10 @@ internal readonly struct RunCopy(WorkflowCells root)
 
     public EntryRank Head => _contenders.Max(HeadOf);
 
-    /// <summary>The run that may take a term: the one with the head, or else the one with the lowest ID.</summary>
-    public WorkflowCells Candidate => _contenders is [var only]
-        ? only
-        : _contenders.OrderByDescending(static one => (one.HasFirmEntry, one.IsOpen, HeadOf(one))).ThenBy(static one => one.Id).First();
+    public bool HasRivals => _contenders.Length > 1;
+
+    /// <summary>True if a rival has the head. That may be firm, so only the rival may go on.</summary>
+    public bool IsOutranked => !HeadOf(root).IsAtLeast(_contenders.Max(static one => one.IsOpen || one.HasFirmEntry ? HeadOf(one) : default));
 
     public static void Write(ref MessagePackWriter writer, IReadOnlyList<Dot> writes) => writer.WritePairs(writes, static (ref to, write) =>
     {

@@ -25,23 +25,16 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
     public Refused? WhyNot(WorkflowCells? run) =>
         run is null ? null : duties.Leads(run.Bucket) ? agreement.WhyNotChange(run) : OwnerRefusals.NotPlanner;
 
-    /// <summary>Goes on with <paramref name="then"/> once the change is firm, or at once where there is no such run.</summary>
-    public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then)
+    /// <summary>Goes on with <paramref name="then"/> once the event, or else the phase, is firm. Without such a run it goes on at once.</summary>
+    public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then, EventValue? sent = null)
     {
         if (run is null) return then();
-        RewriteBeyondGaps(run);
+
+        // A repeated request may find what an earlier planner has written. Votes do not cover such a cell while it lies beyond a gap.
+        var cell = sent is null ? run.OfKind(CellKind.PhaseEntered).LastOrDefault() : run.From(CellKind.Event, sent.KeyAt(default)).FirstOrDefault();
+        if (cell is not null && cell.Dot.Seq > run.Home!.Context.SeenUpTo(cell.Dot.Writer)) writes.Write(cell.Key, PayloadOf(cell));
         agreement.Proposer.Confirm(run, isFirm => asker.Answer(call, isFirm ? then() : Unconfirmed));
         return null;
-    }
-
-    // A repeated request may find what an earlier planner has written. Votes do not cover such a cell while it lies beyond a gap.
-    private void RewriteBeyondGaps(WorkflowCells run)
-    {
-        var seen = run.Home!.Context;
-        if (seen.Cloud.Count == 0) return;
-        var cells = run.OfKind(CellKind.Event).Concat(run.OfKind(CellKind.PhaseEntered))
-            .Where(cell => cell.Node != call.Self && cell.Dot.Seq > seen.SeenUpTo(cell.Dot.Writer));
-        foreach (var cell in cells.ToList().TakeWhile(_ => !run.Home.Budget.IsSpent)) writes.Write(cell.Key, PayloadOf(cell));
     }
 
     private static byte[] PayloadOf(Cell cell) => cell.Key.Kind == CellKind.Event

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Api;
@@ -37,7 +38,7 @@ internal sealed class WorkflowChanges(
         var isKnown = Signals.IsKnown(cells.Root!, sent);
         if (!isKnown && Signals.TryStore(writes, cells.Root!, sent) is { } unstored) return unstored;
         var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
-        return firm.Await(asker, run, () => waits.Add(wait));
+        return firm.Await(asker, run, () => waits.Add(wait), sent);
     }
 
     public Reply? Operate(Origin asker, OperateCommand command)
@@ -46,7 +47,7 @@ internal sealed class WorkflowChanges(
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
         // Another owner may not have seen yet that the task has started.
         if (command is RescheduleCommand && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
-        var run = command is RollbackCommand or KeepEffectsCommand ? FirmChanges.RunOf(cells) : null;
+        var run = command is RollbackCommand or KeepEffectsCommand ? cells.MethodRoot : null;
         var reply = WhyNotChange(cells) ?? firm.WhyNot(run) ?? new Operations(call, writes, cells).Carry(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         if (command is DeleteCommand) return AwaitDeletion(asker, command);

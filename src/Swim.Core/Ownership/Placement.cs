@@ -96,6 +96,9 @@ public sealed class Placement
     /// <summary>True when this node leaves: it owns nothing and hands over what it holds.</summary>
     public bool IsLeaving => _byId.TryGetValue(Self, out var self) && self.Meta.IsLeaving;
 
+    /// <summary>True when this node has announced that it takes no more tasks.</summary>
+    internal bool IsDraining => Find(Self)?.Meta.IsDraining == true;
+
     /// <summary>The same, but for members whose clocks are off: they hold what they own and act for nothing.</summary>
     public Placement WithOff(IEnumerable<NodeId> off)
     {

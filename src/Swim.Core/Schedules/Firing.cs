@@ -28,6 +28,7 @@ internal sealed class Firing(
     private long _version = schedule.Cells.Version;
     private WorkflowId _last = schedule.Progress.Run;
     private WorkflowId? _cancelled;
+    private HashSet<WorkflowId>? _holders;
 
     /// <summary>False for a tool that needs a worker and has none.</summary>
     public required Predicate<string> IsServed { get; init; }
@@ -83,9 +84,12 @@ internal sealed class Firing(
         else if (reply is Refused { Reason: not RefusalReason.NotFound } refusal && (run.Place == _last.Place || call.IsDiskFull))
             done($"The last run cannot be seen. {refusal.Message}");
         else if (reply is Shown { View: var view } shown && !view.State.IsTerminal()) OnOpen(run, shown);
-        else if (reply is Shown { View.SupersededBy: { } holder } && holder < run) LookAt(holder);
+        else if (reply is Shown { View.SupersededBy: { } holder } && (holder < run || MayFollowUp(run, holder))) LookAt(holder);
         else PassOver(run, reply);
     }
+
+    // A workflow method that has begun keeps its key against a lower ID. Each is followed once, so that the search ends.
+    private bool MayFollowUp(WorkflowId run, WorkflowId holder) => holder.Place == run.Place && (_holders ??= []).Add(holder);
 
     // Only workflows that have ended are in history files.
     private static bool IsUnreadable(Reply reply) =>

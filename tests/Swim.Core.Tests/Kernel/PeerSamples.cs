@@ -45,6 +45,7 @@ internal static class PeerSamples
         StepView[] steps = [new(1, "a:b", Workflow, 0, "A.cs:1"), new(2, "", null, 5, "")];
         return
         [
+            new RepairOpen(1, 5) { IsOfDrainingPartner = true },
             new TermAsks(77, [new TermAsk(Workflow, rank, 4, [new Dot(5, 6)], IsRepeated: true)]),
             new TermVotes(77, HasCaughtUp: true, [new TermVote(Workflow, rank.Term, 4, rank, [new Dot(5, 6)])]),
             new Dispatch(Attempt, 1, 2, 3, "a:b", json, TimeSpan.Zero)

@@ -45,6 +45,35 @@ public sealed class MethodEndTests
     }
 
     [Fact]
+    public void A_cancel_does_not_start_the_step_that_a_pause_has_held_back()
+    {
+        var run = new HandRun();
+        var first = run.Take("method");
+        run.Cluster.Ask(1, new PauseCommand("default", run.Id, IsPaused: true));
+        run.Decide(first, Call(1));
+
+        run.Cluster.Ask(1, new CancelCommand("default", run.Id));
+        run.Decide(new DecisionCommand(CommandKind.Cancelled));
+
+        Assert.Null(run.TryTake("step"));
+        Assert.Equal(WorkflowState.Cancelled, run.View.State);
+    }
+
+    [Fact]
+    public void A_cancel_overtakes_the_input_on_which_a_run_is_blocked()
+    {
+        var run = new HandRun();
+        run.Decide(Call(1));
+        run.Succeed(run.Take("step"), "7");
+        for (var attempt = 0; attempt < 5; attempt++) run.Fail(run.Take("method"), "BUG");
+
+        run.Cluster.Ask(1, new CancelCommand("default", run.Id));
+
+        Assert.Equal("Cancelled 0 CANCELLED", run.Decide(new DecisionCommand(CommandKind.Cancelled)));
+        Assert.Equal(WorkflowState.Cancelled, run.View.State);
+    }
+
+    [Fact]
     public void A_run_ends_after_its_open_steps_and_lists_the_effect_that_came_too_late()
     {
         var run = new HandRun();

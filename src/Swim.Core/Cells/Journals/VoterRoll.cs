@@ -6,14 +6,17 @@ namespace Swim.Core.Cells.Journals;
 /// <summary>Who may have voted on journals since this node last caught up with them. It is kept in the node's log, and not replicated.</summary>
 /// <param name="HasCaughtUp">False until the node has caught up in a cluster of several members.</param>
 /// <param name="Members">They are ascending, each with the fewest owners that a bucket had while it was a member.</param>
-internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int Owners)> Members)
+/// <param name="Former">Those that had stopped voting for good by then. Any other member that has left may have voted since.</param>
+internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int Owners)> Members, IReadOnlyList<NodeId> Former)
 {
-    public static readonly VoterRoll Empty = new(false, []);
+    public static readonly VoterRoll Empty = new(false, [], []);
 
-    private const int Fields = 2;
+    private const int Fields = 3;
 
     public static VoterRoll Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields, static (ref from) => new VoterRoll(from.ReadBoolean(), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadIndex()))));
+        Fields,
+        static (ref from) => new VoterRoll(
+            from.ReadBoolean(), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadIndex())), from.ReadList(Packed.ReadNode)));
 
     public void Write(ref MessagePackWriter writer)
     {
@@ -24,7 +27,9 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
             to.Write(member.Id.Value);
             to.Write(member.Owners);
         });
+        writer.WriteList(Former, static (ref to, member) => to.Write(member.Value));
     }
 
-    public bool SameAs(VoterRoll other) => HasCaughtUp == other.HasCaughtUp && Members.SequenceEqual(other.Members);
+    public bool SameAs(VoterRoll other) =>
+        HasCaughtUp == other.HasCaughtUp && Members.SequenceEqual(other.Members) && Former.SequenceEqual(other.Former);
 }

@@ -9,7 +9,7 @@ using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Planning.Methods;
 
-/// <summary>Tries blocked runs again when the workers change, since a deployment may have corrected their code.</summary>
+/// <summary>Tries blocked runs again after a cancel, and when the workers change: a deployment may have corrected their code.</summary>
 internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offers, Agenda agenda)
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
@@ -21,12 +21,17 @@ internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offe
     /// <summary>Returns true if a blocked run is to be tried before its time. Otherwise it is looked at when the workers change.</summary>
     public bool TryHasten(WorkflowCells root, MethodRun method, TaskStatus status)
     {
+        if (method.Block is not { } block) return false;
+        var hasNewCancel = method.IsCancelPending && method.CancelBlockedIn != status.Generation;
+        if (hasNewCancel) method.CancelBlockedIn = status.Generation;
+        if (status.Detail.RetryAtUnixMs <= call.Now.WallMs) return false;
+
         // A method that ends its process changes the workers with each attempt.
-        if (method.Block is null or { Code: Losses.Poisoned } || status.Detail.RetryAtUnixMs <= call.Now.WallMs) return false;
-        var hasNewWorkers = method.TriedWith != offers.Directory;
+        if (block.Code == Losses.Poisoned) return false;
+        var hasNewWorkers = method.TriedWith?.Catalogs != offers.Directory.Catalogs;
         method.TriedWith = offers.Directory;
         _runs.Add(root.Id);
-        return hasNewWorkers;
+        return hasNewWorkers || hasNewCancel;
     }
 
     public void Forget(WorkflowId run) => _runs.Remove(run);

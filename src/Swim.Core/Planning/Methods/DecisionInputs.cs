@@ -24,17 +24,17 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     /// <summary>The time that the method sees in its next decision.</summary>
     public long TimeMs => Math.Max(wallMs, journal.TimeMs);
 
-    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || IsToCancel || DueTimers.Any()
+    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending || DueTimers.Any()
         || journal.Inbox.Deliverable.Any();
-
-    private bool IsToCancel => root.Phase != WorkflowPhase.Active && !journal.IsCancelled;
 
     private IEnumerable<Step> DueTimers => journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs);
 
     /// <summary>Returns the inputs of the next decision. The arguments are for the first one.</summary>
-    public List<DecisionInput> Take(ReadOnlyMemory<byte> arguments)
+    public List<DecisionInput> Take(int generation, ReadOnlyMemory<byte> arguments)
     {
         if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
+        // A cancel overtakes the input on which the run is blocked, or it would never arrive.
+        if (root.Method is { IsCancelPending: true } method && method.CancelBlockedIn == generation) return [CancelOf()];
         var inputs = new List<DecisionInput>();
         var bytes = 0;
         foreach (var (_, make) in Candidates().OrderBy(static one => one.AtMs).Take(CountMax))
@@ -60,10 +60,9 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
     {
         foreach (var (atMs, step) in journal.Work?.Ended.Take(CountMax) ?? []) yield return (atMs, () => EndOf(journal.FindStep(step)!));
-        foreach (var (wait, cell) in journal.Inbox.Deliverable.Take(CountMax).OrderBy(static one => one.Event.Timestamp))
-            yield return (EventValue.TimeOf(cell), () => EventOf(wait, cell));
+        foreach (var (wait, cell) in journal.Inbox.Deliverable.Take(2)) yield return (EventValue.TimeOf(cell), () => EventOf(wait, cell));
         foreach (var timer in DueTimers.Take(CountMax)) yield return (timer.DeadlineMs, () => DueOf(timer));
-        if (IsToCancel) yield return (root.Entered?.Timestamp.PhysicalMs ?? 0, CancelOf);
+        if (root.Method!.IsCancelPending) yield return (root.Entered?.Timestamp.PhysicalMs ?? 0, CancelOf);
     }
 
     private DecisionInput? DueOf(Step timer) => journal.Inbox.HasEventFor(timer) ? null : new DecisionInput(InputKind.Due, timer.Number);

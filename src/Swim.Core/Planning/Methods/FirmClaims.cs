@@ -19,10 +19,11 @@ internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook
         (task.Compensation is not null || task.AtMostOnce || cells.IsUndo) && cells.MethodRoot is not null
         && !InjectedBugs.Is(Mutant.ClaimLeavesUnconfirmed);
 
-    /// <summary>Returns true while the tasks of a child wait for this node's term. They are looked at when it has one.</summary>
+    /// <summary>Returns true while the tasks of a child wait for this node's term, or for the method's answer to a cancel.</summary>
     public bool HoldsBack(WorkflowCells cells)
     {
-        if (cells is not { Lineage: not null, MethodRoot: { IsOpen: true } root } || proposer.Lead(root) is not null) return false;
+        if (cells is not { Lineage: not null, MethodRoot: { IsOpen: true } root }) return false;
+        if (!root.Method!.IsCancelPending && proposer.Lead(root) is not null) return false;
         root.Method!.Held.Add(cells.Id);
         return true;
     }
@@ -31,12 +32,18 @@ internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook
     public void Dispatch(WorkflowCells cells, ClaimWatch claim, Dispatch dispatch, SlotSource? slot)
     {
         var held = slot is { } wanted && credits.TryHold(wanted) ? slot : null;
+        var root = cells.MethodRoot!;
+        var task = cells.Definition!.Tasks[dispatch.Attempt.Task];
+        var term = proposer.FindOpen(root)?.Term;
         claim.AwaitsQuorum = true;
-        proposer.Confirm(cells.MethodRoot!, isFirm =>
+        proposer.Confirm(root, isFirm =>
         {
             claim.AwaitsQuorum = false;
             if (held is not null) credits.Unhold(held.Value);
-            if (!isFirm || cells.Run!.Stops(cells.Definition!.Tasks[dispatch.Attempt.Task]) || claim.StopSent) return;
+            if (!isFirm || cells.Run!.Stops(task) || claim.StopSent || cells.OwnStep is { State: not StepState.Open }) return;
+
+            // Another planner may have sent its own claim in a term between, which this one has then replaced.
+            if (task.AtMostOnce && proposer.FindOpen(root)?.Term != term) return;
             if (ClaimBook.StatusOf(cells, dispatch.Attempt) is null || claim.ExecutorEpoch != dispatch.ExecutorEpoch) return;
             claim.Dispatch = held is null ? dispatch : dispatch with { CreditsUsed = credits.TryUse(held.Value) };
             claim.SentTicks = call.Now.Ticks;

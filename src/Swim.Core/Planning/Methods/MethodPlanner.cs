@@ -62,7 +62,7 @@ internal sealed class MethodPlanner(
 
     private void ReleaseHeld(WorkflowCells root, MethodRun method)
     {
-        if (method.Held.Count == 0 || (root.IsOpen && proposer.Lead(root) is null)) return;
+        if (method.Held.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.Lead(root) is null))) return;
         foreach (var id in method.Held)
         {
             root.Relative(id)?.Run!.TouchAll();
@@ -77,8 +77,11 @@ internal sealed class MethodPlanner(
         var journal = method.Journal;
         var isStopped = root.Phase != WorkflowPhase.Active;
         if (root.HasLostKey && isStopped) ends.Cancel(root, method.Task.Index, status, null);
+
+        // Taking a term fetches the entries that are missing.
+        if (journal.IsBehind) proposer.Lead(root);
         if (root.HasLostKey || journal.IsBehind || status?.State == TaskState.Succeeded) return false;
-        if (journal.Tail is null && !isStopped && !root.Run!.IsReady(method.Task)) return false;
+        if (journal.Decisions.Count == 0 && method.Chain.Head == journal.Tail && !isStopped && !root.Run!.IsReady(method.Task)) return false;
 
         var work = _children.Follow(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);

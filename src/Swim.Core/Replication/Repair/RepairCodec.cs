@@ -43,7 +43,12 @@ internal static class RepairCodec
                 0,
                 static open => open.Groups is not null,
                 static (ref to, open) => to.WriteOptional(open.Groups, WriteGroupNumbers),
-                static (ref from, open) => open with { Groups = from.ReadOptional(ReadGroupNumbers) }));
+                static (ref from, open) => open with { Groups = from.ReadOptional(ReadGroupNumbers) })
+            .Then(
+                LanguageLevel.OfMethods,
+                static open => open.IsOfDrainingPartner,
+                static (ref to, open) => to.Write(open.IsOfDrainingPartner),
+                static (ref from, open) => open with { IsOfDrainingPartner = from.ReadBoolean() }));
 
         table.Add(MessageType.RepairGroups, new WireForm<RepairGroups>(
             4,

@@ -15,6 +15,9 @@ public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 
     /// <summary>Ascending, the groups of buckets that differ, whose digests are asked for; null at first.</summary>
     public IReadOnlyCollection<int>? Groups { get; init; }
+
+    /// <summary>True if the opener is one of two members, and drains. The message may then arrive after the news of its stop.</summary>
+    internal bool IsOfDrainingPartner { get; init; }
 }
 
 /// <summary>

@@ -121,7 +121,12 @@ internal sealed class Repairer(
     }
 
     private void SendOpen(NodeId peer, RepairExchange exchange) =>
-        call.Send(peer, new RepairOpen(exchange.Number, exchange.Root) { Asked = exchange.Asked, Groups = exchange.Groups });
+        call.Send(peer, new RepairOpen(exchange.Number, exchange.Root)
+        {
+            Asked = exchange.Asked,
+            Groups = exchange.Groups,
+            IsOfDrainingPartner = call.Placement is { IsDraining: true, Partner: not null },
+        });
 
     public void OnGroups(NodeId from, RepairGroups groups)
     {

@@ -11,18 +11,19 @@ internal sealed class EventInbox(WorkflowCells root)
     private readonly SortedDictionary<ulong, SortedSet<(ulong Stamp, ulong Id)>> _byName = [];
     private readonly Dictionary<ulong, Step> _waits = [];
 
-    // These names have both an event and a wait.
-    private readonly SortedSet<ulong> _met = [];
+    // These names have a wait, and an event from before its deadline. Each stands with the stamp of its oldest event.
+    private readonly Dictionary<ulong, ulong> _met = [];
+    private readonly SortedSet<(ulong Stamp, ulong Name)> _metInOrder = [];
 
     public int UnreceivedCount => _stamps.Count;
 
     public IEnumerable<Cell> Unreceived => _byName.SelectMany(named => named.Value.Select(sent => CellOf(named.Key, sent)));
 
-    /// <summary>Each wait that has an event from before its deadline, with the oldest one.</summary>
+    /// <summary>Each wait that has an event from before its deadline, with that event, the oldest first.</summary>
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
-        _met.Where(IsInTime).Select(name => (_waits[name], CellOf(name, _byName[name].Min)));
+        _metInOrder.Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
 
-    public bool HasEventFor(Step wait) => wait.AwaitsEvent && StableHash.Of(wait.Name) is var name && _met.Contains(name) && IsInTime(name);
+    public bool HasEventFor(Step wait) => wait.AwaitsEvent && _met.ContainsKey(StableHash.Of(wait.Name));
 
     public Step? WaitFor(string name) => _waits.GetValueOrDefault(StableHash.Of(name));
 
@@ -60,9 +61,6 @@ internal sealed class EventInbox(WorkflowCells root)
         Match(name);
     }
 
-    private bool IsInTime(ulong name) =>
-        _waits[name].DeadlineMs == 0 || EventValue.TimeOf(CellOf(name, _byName[name].Min)) < _waits[name].DeadlineMs;
-
     private Cell CellOf(ulong name, (ulong Stamp, ulong Id) sent) => root.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Stamp))!;
 
     private void Remove(ulong name, ulong id)
@@ -75,7 +73,10 @@ internal sealed class EventInbox(WorkflowCells root)
 
     private void Match(ulong name)
     {
-        if (_waits.ContainsKey(name) && _byName.ContainsKey(name)) _met.Add(name);
-        else _met.Remove(name);
+        if (_met.Remove(name, out var stamp)) _metInOrder.Remove((stamp, name));
+        if (!_waits.TryGetValue(name, out var wait) || !_byName.TryGetValue(name, out var events)) return;
+        if (wait.DeadlineMs != 0 && EventValue.TimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs) return;
+        _met[name] = events.Min.Stamp;
+        _metInOrder.Add((events.Min.Stamp, name));
     }
 }

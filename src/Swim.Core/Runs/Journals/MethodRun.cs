@@ -27,16 +27,22 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     public TaskFailure? Block =>
         root.StatusOf(task.Index) is { State: TaskState.RetryWait, Detail.Failure: { Code.Length: > 0 } failure } ? failure : null;
 
+    /// <summary>True from a cancel or the run's timeout until the method has been told of it.</summary>
+    public bool IsCancelPending => root.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, End: null };
+
     /// <summary>The decision that this node has asked for last, as the planner. It is null once that can no longer be stored.</summary>
     public AskedDecision? Asked { get; set; }
 
     /// <summary>The generation of the task in which this node has last stored a decision.</summary>
     public int? DecidedIn { get; set; }
 
+    /// <summary>The generation in which this node has found the run blocked while a cancel was pending.</summary>
+    public int? CancelBlockedIn { get; set; }
+
     /// <summary>The workers that there were when this node last tried the method.</summary>
     public PoolDirectory? TriedWith { get; set; }
 
-    /// <summary>The workflows of the tree whose tasks wait until this node has a term.</summary>
+    /// <summary>The workflows of the tree whose tasks wait until this node has a term, or the method knows of a cancel.</summary>
     public SortedSet<WorkflowId> Held => field ??= [];
 
     public long HeldBytes => (_chain?.HeldBytes ?? 0) + (_journal?.HeldBytes ?? 0);
