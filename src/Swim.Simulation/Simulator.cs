@@ -60,6 +60,9 @@ public sealed class Simulator : SimCluster
     /// <summary>The workers outside the nodes.</summary>
     internal List<SimWorker> Workers { get; } = [];
 
+    /// <summary>The workers that serve workflow methods and their steps.</summary>
+    internal List<SimWorker> MethodWorkers { get; } = [];
+
     /// <summary>Who must hold what: one for all checkers, since a ring takes long to make.</summary>
     internal Owners Owners { get; }
 

@@ -2,8 +2,10 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs;
 using Swim.Simulation.Backups;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Methods;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Checkers;
@@ -59,6 +61,16 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         return _violation;
     }
 
+    private static string? FindOpenMethod(Simulator cluster) =>
+    (
+        from node in cluster.UpNodes
+        from cells in node.Replica!.Held.SelectMany(static bucket => bucket.Workflows)
+        where cells is { IsOpen: true, Definition.Tasks: [.., { Tool: MethodDocuments.Method }] }
+
+        // A run may wait behind a paused one with the same reusable key.
+        where !cells.Home!.Workflows.Any(static other => other is { IsOpen: true, IsPaused: true })
+        select $"the method {cells.Id} has not ended on the new n{node.Index}").FirstOrDefault();
+
     private string? WhyNotEnded(Simulator cluster, Submission run)
     {
         // Nobody sends events to the restored cluster or resumes its workflows, and it has no workers.
@@ -94,6 +106,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var kept = work.Acked.Where(run => !_deleted.Contains(run.Id)).ToList();
         var promised = kept.Where(run => run.Acked >= AckLevel.K && run.AckedTicks <= promisedTicks).ToList();
         foreach (var node in cluster.Nodes) cluster.StartNode(node.Index, node.Index == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, Paused / 3));
+        var methods = new MethodLedger(cluster, old.MethodWorkers.Count);
         cluster.RunFor(Paused);
         if (promised.Find(run => cluster.Owners.Of(run.Id)
             .Any(owner => Owners.State(owner, run.Id) is null && !owner.Replica!.HasTombstone(run.Id))) is { } lost)
@@ -106,12 +119,16 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         }
 
         if (restored.Started is [var early, ..]) return $"{early.Attempt} began while the restored cluster was paused";
+        if (methods.Executions is [var step, ..]) return $"{step} ran while the restored cluster was paused";
         if (restored.Ask(new ResumeClusterCommand(), prng.Next(cluster.Nodes.Count)) is var reply && reply is not ClusterResumed { WasPaused: true })
             return $"the resume was answered with {reply}";
 
         promised.RemoveAll(run => cluster.UpNodes.Any(node => node.Replica!.HasTombstone(run.Id)));
         string? Open() => promised.Select(run => WhyNotEnded(cluster, run)).FirstOrDefault(static why => why is not null);
         if (!cluster.RunUntil(() => Open() is null, Within)) return Open();
+
+        // Timers that began on a wrong clock may be an hour late.
+        if (old.Skew < Within / 2 && !cluster.RunUntil(() => FindOpenMethod(cluster) is null, Within)) return FindOpenMethod(cluster);
         var again = restored.Started.Find(
             task => _succeededTicks.GetValueOrDefault((task.Attempt.Workflow, task.Attempt.Task), long.MaxValue) <= backup.BegunTicks);
         return again is null ? null : $"{again.Attempt} ran again, although it had succeeded before the backup";

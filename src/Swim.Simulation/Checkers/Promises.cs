@@ -1,7 +1,9 @@
 using Swim.Simulation.Checkers.Flow;
+using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Checkers.Schedules;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Methods;
 using Swim.Simulation.Sagas;
 using Swim.Simulation.Schedules;
 using Swim.Simulation.Workloads;
@@ -138,6 +140,13 @@ internal static class Promises
             new BalancedOrReportedChecker(work, bank),
         ];
     }
+
+    /// <summary>Those of workflow methods.</summary>
+    public static IReadOnlyList<IChecker> OfMethods(MethodLedger ledger) =>
+    [
+        new RunsEndChecker(ledger), new OneHistoryChecker(ledger), new OneHeadChecker(ledger), new JournalsReplayChecker(ledger),
+        new EventsCountOnceChecker(ledger), new StepHasOneKeyChecker(ledger), new RunsBalancedOrReportedChecker(ledger),
+    ];
 
     /// <summary>Those of the schedules in a ledger.</summary>
     public static IReadOnlyList<IChecker> OfSchedules(ScheduleLedger ledger)

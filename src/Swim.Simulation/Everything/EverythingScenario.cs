@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Methods;
 using Swim.Simulation.Outside;
 using Swim.Simulation.Scenarios;
 using Swim.Simulation.Workloads;
@@ -10,6 +11,7 @@ namespace Swim.Simulation.Everything;
 internal static class EverythingScenario
 {
     private const int Keys = 3;
+    private const int MethodKeys = 4;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WorkFrom = 3 * Second;
 
@@ -62,6 +64,7 @@ internal static class EverythingScenario
             new EffectKeysChecker(transcript), new MoneyChecker(transcript), new GoneStaysGoneChecker(transcript),
         ];
         model.AddRange(StartJobClients(recipe, work.Cluster, transcript));
+        if (recipe.Has(Feature.Methods)) model.AddRange(StartMethods(recipe, work.Cluster, transcript));
         if (recipe.Has(Feature.Schedules)) model.Add(application.KeepSchedule(WorkFrom));
         if (recipe.Has(Feature.SmallMemory)) application.Fill(recipe.Draw("fill").Between(WorkFrom, recipe.HealAt - (15 * Second)));
         if (recipe.Has(Feature.ClockStep)) application.SetAlarm(WorkFrom);
@@ -77,6 +80,19 @@ internal static class EverythingScenario
         }
 
         return model;
+    }
+
+    private static IReadOnlyList<IChecker> StartMethods(Recipe recipe, Simulator cluster, Transcript transcript)
+    {
+        var ledger = new MethodLedger(cluster, workers: 2);
+        var workload = new MethodWorkload(ledger, "order", WorkFrom, recipe.HealAt - (4 * Second))
+        {
+            BucketCount = recipe.Draw("buckets of methods").Next(3),
+            Transcript = transcript,
+            Features = recipe.Features,
+        };
+        workload.Start(MethodKeys);
+        return Promises.OfMethods(ledger);
     }
 
     private static List<IChecker> StartJobClients(Recipe recipe, Simulator cluster, Transcript transcript)

@@ -22,6 +22,7 @@ internal enum Feature
     ReusableKeys,
     FollowUps,
     Moves,
+    Methods,
 
     // These are things that people do.
     Cancel,

@@ -33,7 +33,7 @@ internal sealed class Recipe
         // Each of two clusters has its own voters and keys, and may have a single copy.
         if (nodes == 1 || LosesDisk || _features.Overlaps([Feature.Ephemeral, Feature.Majority, Feature.Leave]))
             _features.Remove(Feature.SeparateStart);
-        if (Has(Feature.SeparateStart)) _features.ExceptWith([Feature.Keys, Feature.ReusableKeys]);
+        if (Has(Feature.SeparateStart)) _features.ExceptWith([Feature.Keys, Feature.ReusableKeys, Feature.Methods]);
 
         // A frame that has outlived its workflow is like an old copy of a directory, which must not return during a join.
         if (Has(Feature.SeparateStart) && Has(Feature.ShortRetention)) _features.Remove(Feature.LateFrames);
@@ -94,7 +94,7 @@ internal sealed class Recipe
     private static int PerMille(Feature feature) => feature switch
     {
         Feature.FaultMix => 650,
-        Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete => 500,
+        Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete or Feature.Methods => 500,
         Feature.SmallMemory => 250,
         Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop => 150,
         Feature.Backup or Feature.ShortDisk => 80,

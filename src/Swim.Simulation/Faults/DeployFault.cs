@@ -5,7 +5,8 @@ namespace Swim.Simulation.Faults;
 /// <summary>A node drains for so long, stops in order with whatever still runs, and starts again.</summary>
 internal sealed record DeployFault(int Node, TimeSpan Drain) : Fault
 {
-    private static readonly TimeSpan StartTime = TimeSpan.FromMilliseconds(400);
+    /// <summary>How long it stays down.</summary>
+    public TimeSpan Down { get; init; } = TimeSpan.FromMilliseconds(400);
 
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
@@ -18,7 +19,7 @@ internal sealed record DeployFault(int Node, TimeSpan Drain) : Fault
         {
             process.Membership.Stop();
             node.Crash(losesPower: false);
-            cluster.StartNode(Node, StartTime);
+            cluster.StartNode(Node, Down);
         }));
     }
 }

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Simulation.Time;
 
@@ -31,6 +32,8 @@ internal sealed class Onlookers(Simulator cluster, Liar liar, TimeSpan until)
         yield return new HistoryCommand(Namespace, id, default, 100);
         yield return new ExplainCommand(Namespace, id, _prng.Chance(500) ? task : "");
         yield return new InputCommand(Namespace, id, task, 0);
+        yield return new RunStatusCommand(Namespace, id);
+        yield return new ReadJournalCommand(Namespace, id, 0, 0);
         yield return new LogsCommand(Namespace, id, task, 0, 0);
         if (_prng.Chance(100)) yield return new ListCommand(Namespace, ListPlace.Start, 50, 0, "", "", BucketSet.All());
         if (_prng.Chance(100)) yield return new OverviewCommand(Namespace, BucketSet.All());

@@ -90,6 +90,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     public void OnFinished(SimAttempt attempt)
     {
         var given = attempt.Assignment.Dispatch;
+        if (given.ForWorker!.Decide is not null) return;
         if (given.Tool == SimPool.FailureHandler && SimPool.FailedIdIn(JsonNode.Parse(given.Arguments.Span)!) is { } failed)
             Reports.Add(new FailureReport(failed, given.ForWorker!.Headers));
         OnEnded(attempt.End!.Kind, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, given.Arguments);

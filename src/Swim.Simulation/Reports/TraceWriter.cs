@@ -2,11 +2,13 @@ using System.Globalization;
 using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
 using Swim.Simulation.Faults;
+using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Reports;
 
@@ -34,6 +36,15 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
     public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome) => Write(node, $"ended {task.Attempt} {outcome.Kind} {outcome.Failure.Code}");
 
     /// <inheritdoc/>
+    public void OnAssigned(SimAttempt attempt) =>
+        Write(-1, $"worker starts {attempt.Id} {attempt.Assignment.Dispatch.Tool} {Describe(attempt.Assignment.Dispatch.ForWorker!.Decide)}");
+
+    public void OnFinished(SimAttempt attempt)
+    {
+        var commands = DecisionAnswer.Decode(attempt.End!.Output)?.Commands.Select(static command => $"{command.Kind} {command.Step}");
+        Write(-1, $"worker ended {attempt.Id} {attempt.End.Kind} {string.Join(", ", commands ?? [])}");
+    }
+
     public void OnSent(int from, int to, PeerMessage message) => Write(from, $"to n{to}: {Describe(message)}");
 
     /// <inheritdoc/>
@@ -57,6 +68,10 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
         AttemptsRunning running => $"{nameof(AttemptsRunning)} {string.Join(", ", running.Attempts)}",
         _ => message.ToString(),
     };
+
+    private static string Describe(DecisionRequest? request) => request is null
+        ? ""
+        : $"{request.Id:x} after {request.After:x}: {string.Join(", ", request.Inputs.Select(static input => $"{input.Kind} {input.Step}"))}";
 
     private static string Describe(Reply reply) => reply switch
     {

@@ -1,16 +1,18 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Lies;
+using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Lies;
+using Swim.Simulation.Methods;
 using Swim.Simulation.Sagas;
 using Swim.Simulation.Workloads;
 
 namespace Swim.Simulation.Scenarios;
 
 /// <summary>
-/// One member sends false cells about schedules, and workflows with control flow and sagas. Nothing is promised of those, only of the
+/// One member sends false cells about schedules, control flow, sagas and workflow methods. Nothing is promised of those, only of the
 /// nodes and of later work.
 /// </summary>
 internal static class LiarScenario
@@ -68,6 +70,9 @@ internal static class LiarScenario
     {
         var liar = new Liar(work.Cluster, SilentFrom);
         new Onlookers(work.Cluster, liar, HealAt).Start();
+        var methods = new MethodLedger(work.Cluster, workers: 2);
+        new MethodWorkload(methods, "order", 4 * Second, SilentFrom - (4 * Second)) { BucketCount = BucketCount }.Start(keys: 5);
+        new MethodWorkload(methods, "later", SilentFrom, SilentFrom + (5 * Second)) { BucketCount = BucketCount }.Start(keys: 2);
         return
         [
             new LiesAreMergedChecker(liar),
@@ -77,6 +82,7 @@ internal static class LiarScenario
             new FullViewChecker(),
             new EqualViewsChecker(),
             new AllPlanChecker(),
+            new RunsEndChecker(methods, "later"),
         ];
     }
 }

@@ -1,5 +1,6 @@
 using Swim.Core.Primitives;
 using Swim.Simulation.Everything;
+using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Scenarios;
 
@@ -57,6 +58,7 @@ public sealed record Scenario(string Name, string Summary, Func<Prng, int, Scena
         .. FlowScenarios.All,
         .. SagaScenarios.All,
         .. ScheduleScenarios.All,
+        MethodsScenario.Scenario,
         LiarScenario.Scenario,
         WorkersScenario.Moves,
         MixedScenario.Scenario,

@@ -1,10 +1,12 @@
 using System.Text;
 using Swim.Core.Contract;
 using Swim.Core.Execution.Workers;
+using Swim.Core.Planning;
 using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Tools;
 using Swim.Simulation.Flows;
+using Swim.Simulation.Methods;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Workers;
@@ -25,6 +27,7 @@ internal sealed class SimWorker
     private readonly Simulator _cluster;
     private readonly int _index;
     private readonly Prng _prng;
+    private readonly MethodHandlers? _methods;
     private readonly SortedDictionary<string, SimAttempt> _attempts = new(StringComparer.Ordinal);
     private readonly List<SimAttempt> _stubborn = [];
     private WorkerStream? _stream;
@@ -34,8 +37,10 @@ internal sealed class SimWorker
     private TimeSpan _givesUpAt;
     private TimeSpan _awayUntil;
 
-    public SimWorker(Simulator cluster, int index)
+    /// <summary>With <paramref name="methods"/>, it serves workflow methods and their steps instead of <see cref="SimPool"/>.</summary>
+    public SimWorker(Simulator cluster, int index, MethodHandlers? methods = null)
     {
+        _methods = methods;
         (_cluster, _index, _node, _prng) = (cluster, index, index, cluster.Draw($"worker {index}"));
         After(_prng.Between(TimeSpan.Zero, Step), OnTick);
     }
@@ -83,7 +88,7 @@ internal sealed class SimWorker
         _stream = new WorkerStream(
             _cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
         _givesUpAt = _cluster.Elapsed + Silence;
-        _stream.Send(SimPool.Hello(_index, Id, _attempts.Keys));
+        _stream.Send(_methods is null ? SimPool.Hello(_index, Id, _attempts.Keys) : MethodHandlers.Hello(Id, _attempts.Keys));
         foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) Report(attempt);
     }
 
@@ -112,17 +117,29 @@ internal sealed class SimWorker
         }
     }
 
-    private void Begin(AssignToWorker assignment)
+    private void CheckFit(Dispatch dispatch)
     {
-        var (hello, dispatch) = (SimPool.Hello(_index, Id, []), assignment.Dispatch);
+        var hello = SimPool.Hello(_index, Id, []);
         Invariant.Holds(hello.Pools[0].Handlers.Any(handler => handler.Tool == dispatch.Tool), "a worker gets only tasks that it has");
         Invariant.Holds(dispatch.ForWorker!.Capabilities.Length == 0 || hello.Capabilities.Count > 0, "a worker has what its task needs");
         Invariant.Holds(Running.Except(_stubborn).Count() < hello.Pools[0].Slots, "a worker gets no more tasks than it has slots");
+    }
+
+    private void Begin(AssignToWorker assignment)
+    {
+        var dispatch = assignment.Dispatch;
+        if (_methods is null) CheckFit(dispatch);
         var attempt = new SimAttempt(assignment);
         if (!_attempts.TryAdd(assignment.Token, attempt)) return;
         _cluster.World.Observers.OnAssigned(attempt);
         if (dispatch.Arguments.Span.IndexOf(Encoding.UTF8.GetBytes(IgnoresToken)) >= 0) _stubborn.Add(attempt);
         if (dispatch.Arguments.Span.IndexOf(Encoding.UTF8.GetBytes(EndsProcess)) >= 0) After(Step, () => CrashUnder(attempt));
+        if (_methods is not null)
+        {
+            _methods.Run(attempt, _cluster.Nodes[_node % _cluster.Nodes.Count], end => After(end?.Delay ?? Tick, () => End(attempt, end)));
+            return;
+        }
+
         var outcome = SimPool.Run(dispatch);
         After(outcome.Delay, () => End(attempt, outcome));
         OnStep(attempt);
@@ -156,11 +173,14 @@ internal sealed class SimWorker
             : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded
             : AttemptOutcomeKind.Failed;
         var output = outcome?.OutputJson ?? default;
-        if (kind == AttemptOutcomeKind.Succeeded && ReturningTool.OutputOf(attempt.Assignment.Dispatch) is { } workflow) output = workflow;
+        if (kind == AttemptOutcomeKind.Succeeded && BinaryOutputOf(attempt, outcome!) is { } binary) output = binary;
         attempt.End = new ResultInput(attempt.Assignment.Token, kind, output, outcome?.Failure ?? TaskFailure.None);
         _cluster.World.Observers.OnFinished(attempt);
         Report(attempt);
     }
+
+    private byte[]? BinaryOutputOf(SimAttempt attempt, ToolOutcome outcome) =>
+        _methods is null ? ReturningTool.OutputOf(attempt.Assignment.Dispatch) : MethodHandlers.AnswerIn(outcome);
 
     private void Report(SimAttempt attempt)
     {

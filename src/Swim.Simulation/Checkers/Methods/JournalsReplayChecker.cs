@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Workflows.Documents;
+using Swim.Simulation.Methods;
+
+namespace Swim.Simulation.Checkers.Methods;
+
+/// <summary>Each journal replays to its stored commands. Each input is for an open step, and tells what has happened to that step.</summary>
+internal sealed class JournalsReplayChecker(MethodLedger ledger) : MethodChecker(ledger)
+{
+    public override string Name => "JournalsReplay";
+
+    public override void Look(Simulator cluster)
+    {
+        base.Look(cluster);
+        foreach (var (run, why) in Ledger.ReplayFaults) Note(run, run, $"is blocked on a worker: {why}");
+    }
+
+    protected override string? OfDecision(MadeDecision made) =>
+        made.Received.Where(input => !IsTrue(made, input))
+            .Select(static input => $"has a false {input.Kind} for step {input.Step}").FirstOrDefault();
+
+    protected override string? OfRun(MethodRun run)
+    {
+        try
+        {
+            var instance = new MethodInstance();
+            foreach (var stored in run.Journal!) instance.Replay(stored);
+            return null;
+        }
+        catch (InvalidDataException fault)
+        {
+            return $"does not replay: {fault.Message}";
+        }
+    }
+
+    private bool IsTrue(MadeDecision made, DecisionInput input)
+    {
+        var opening = made.OpeningOf(input.Step);
+        return input.Kind switch
+        {
+            InputKind.Succeeded => Ledger.SourceOf(input) is { } source && JsonNode.DeepEquals(source.Arguments, MethodJson.Read(opening.Json)),
+            InputKind.Failed => opening.Kind == CommandKind.Call,
+            InputKind.Due => opening.DeadlineMs > 0 && opening.DeadlineMs <= made.Request.TimeMs,
+            _ => opening.Name == MethodDocuments.Approval && input.Json.Span.SequenceEqual(CanonicalJson.Write(input.EventId)),
+        };
+    }
+}

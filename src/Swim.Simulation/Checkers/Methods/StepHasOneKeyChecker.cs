@@ -1,0 +1,28 @@
+using Swim.Core.Contract.Journals;
+using Swim.Simulation.Methods;
+
+namespace Swim.Simulation.Checkers.Methods;
+
+/// <summary>Each call and undo has one key of its own. An <c>at_most_once</c> step begins once, and a retracted one never.</summary>
+internal sealed class StepHasOneKeyChecker(MethodLedger ledger) : MethodChecker(ledger)
+{
+    private readonly Dictionary<(MadeDecision History, string Tool, string Number), StepExecution> _byCall = [];
+    private readonly Dictionary<ulong, StepExecution> _byKey = [];
+    private readonly HashSet<(MadeDecision History, ulong Key)> _received = [];
+
+    public override string Name => "StepHasOneKey";
+
+    protected override string? OfExecution(StepExecution execution, MadeDecision made)
+    {
+        if (execution.Manner == MethodHandlers.Retracted) return "was cancelled by the decision that made it";
+        var call = (made.First, execution.Tool, $"{execution.Call["number"]}");
+        if (_byCall.TryAdd(call, execution)) return _byKey.TryAdd(execution.Key, execution) ? null : $"has the key of {_byKey[execution.Key]}";
+        return _byCall[call].Key != execution.Key || execution.Tool == MethodDocuments.Ship ? $"repeats {_byCall[call]}" : null;
+    }
+
+    // Calls with equal arguments can be told apart only by the steps that get their results.
+    protected override string? OfDecision(MadeDecision made) => First(
+        from input in made.Received
+        where input.Kind == InputKind.Succeeded && Ledger.SourceOf(input) is { } source && !_received.Add((made.First, source.Key))
+        select $"has a result for step {input.Step} that was made under the key of an earlier step");
+}

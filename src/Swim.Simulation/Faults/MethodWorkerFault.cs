@@ -1,0 +1,11 @@
+namespace Swim.Simulation.Faults;
+
+/// <summary>A worker of workflow methods is killed, or its stream goes silent. It connects again after <paramref name="Away"/>.</summary>
+internal sealed record MethodWorkerFault(int Worker, bool IsKilled, TimeSpan Away) : Fault
+{
+    internal override void Befall(Simulator cluster)
+    {
+        if (IsKilled) cluster.MethodWorkers[Worker].Crash(Away);
+        else cluster.MethodWorkers[Worker].Cut(Away);
+    }
+}

@@ -1,0 +1,35 @@
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>An answer that a worker has given, whether or not a node has stored it.</summary>
+internal sealed class MadeDecision(WorkflowId run, DecisionRequest request, MadeDecision? before, TimeSpan at)
+{
+    public WorkflowId Run => run;
+
+    public DecisionRequest Request => request;
+
+    public MadeDecision? Before => before;
+
+    /// <summary>The first decision of its history. It tells the uses of a key apart.</summary>
+    public MadeDecision First => before?.First ?? this;
+
+    public TimeSpan At => at;
+
+    public required IReadOnlyList<DecisionCommand> Commands { get; init; }
+
+    /// <summary>The ends of steps that the code has seen.</summary>
+    public required IReadOnlyList<DecisionInput> Received { get; init; }
+
+    /// <summary>True once a worker or a client has seen something that follows from it.</summary>
+    public bool IsCarriedOut { get; set; }
+
+    /// <summary>Its history from the first decision up to itself.</summary>
+    public IEnumerable<MadeDecision> Chain => before?.Chain.Append(this) ?? [this];
+
+    public DecisionCommand OpeningOf(int step) =>
+        Chain.SelectMany(static made => made.Commands).First(command => command.OpensStep && command.Step == step);
+
+    public override string ToString() => $"decision {request.Id:x} of {run}, made at {at.TotalSeconds:0.000} s,";
+}

@@ -1,0 +1,111 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Tools;
+using Swim.Simulation.Everything;
+using Swim.Simulation.Flows;
+using Swim.Simulation.Nodes;
+using Swim.Simulation.Time;
+using Swim.Simulation.Workers;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>What one worker does with decisions and steps. It often forgets an instance, so that journals are read and replayed.</summary>
+internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
+{
+    /// <summary>These are manners of a call: its handler always fails, or must never begin.</summary>
+    public const string Fails = "fails", Retracted = "retracted";
+
+    private const int Slots = 16;
+
+    private readonly Dictionary<WorkflowId, MethodInstance> _cache = [];
+
+    public static WorkerHello Hello(string id, IEnumerable<string> tokens) => new(
+        id,
+        [
+            Pool("steps", MethodDocuments.Charge, MethodDocuments.Refund, MethodDocuments.Ship, MethodDocuments.Work),
+            Pool("workflows", MethodDocuments.Method),
+        ],
+        [],
+        [.. tokens]);
+
+    /// <summary>Returns the answer of a decision, which its outcome carries as text. It is null for a step.</summary>
+    public static byte[]? AnswerIn(ToolOutcome outcome) => outcome.Output is JsonValue text ? Convert.FromBase64String($"{text}") : null;
+
+    /// <summary>Runs an attempt. The outcome is null if it is to be reported as stopped.</summary>
+    public void Run(SimAttempt attempt, SimNode node, Action<ToolOutcome?> end)
+    {
+        if (attempt.Assignment.Dispatch.ForWorker!.Decide is not { } request)
+        {
+            end(RunStep(attempt));
+            return;
+        }
+
+        ledger.OnCarriedOut(request.After);
+        var isCached = _cache.Remove(attempt.Id.Workflow, out var cached) && request.After != 0 && prng.Chance(800);
+        CatchUp(new Asked(attempt.Id.Workflow, request, node, end), isCached ? cached! : new MethodInstance(), []);
+    }
+
+    private static ServedPool Pool(string name, params string[] tools) =>
+        new(name, Slots, [.. tools.Select(static tool => new HandlerOffer(tool, Timeout: TimeSpan.FromMinutes(5)))]);
+
+    private ToolOutcome RunStep(SimAttempt attempt)
+    {
+        var execution = ledger.OnStep(attempt, prng.NextUInt64());
+        if (execution.Manner == Fails || (execution.Tool == MethodDocuments.Work && prng.Chance(80)))
+            return ToolOutcome.Failed("OUT_OF_STOCK", "It is not there.", retryable: true);
+        var ms = int.TryParse($"{execution.Call["ms"]}", out var given) ? given : 0;
+        return ToolOutcome.Succeeded(Formula.Fields(("receipt", $"{execution.Receipt:x}")), TimeSpan.FromMilliseconds(ms));
+    }
+
+    private void CatchUp(Asked asked, MethodInstance instance, IReadOnlyList<Decision> page)
+    {
+        try
+        {
+            foreach (var stored in page) instance.Replay(stored);
+            if (instance.DecisionId == asked.Request.After) asked.End(Decide(asked, instance));
+            else Read(asked, instance);
+        }
+        catch (InvalidDataException fault)
+        {
+            Block(asked, fault.Message);
+        }
+    }
+
+    private void Block(Asked asked, string why)
+    {
+        ledger.ReplayFaults.Add((asked.Run, why));
+        asked.End(ToolOutcome.Failed("REPLAY_MISMATCH", why));
+    }
+
+    private void Read(Asked asked, MethodInstance instance)
+    {
+        var isOver = false;
+        var read = new ReadJournalCommand(Caller.Namespace, asked.Run, instance.DecisionId, asked.Request.After);
+        if (asked.Node.Serves) asked.Node.Ask(read, reply => After(TimeSpan.FromMilliseconds(1), reply));
+        After(TimeSpan.FromSeconds(3), null);
+
+        void After(TimeSpan delay, Reply? reply) => ledger.Cluster.Post(EventKind.Worker, -1, delay, () =>
+        {
+            if (isOver) return;
+            isOver = true;
+            if (reply is not JournalPage page) asked.End(null);
+            else if (page.Decisions is not [.., var last] || page.HasMore == (last.Id == read.Until)) Block(asked, "a page ends elsewhere");
+            else CatchUp(asked, page.FromStart ? new MethodInstance() : instance, page.Decisions);
+        });
+    }
+
+    private ToolOutcome Decide(Asked asked, MethodInstance instance)
+    {
+        var answer = instance.Decide(asked.Request.Id, asked.Request.TimeMs, asked.Request.Inputs);
+        if (instance.HasMetBug && !ledger.IsBugFixed(asked.Run)) return ToolOutcome.Failed("EXCEPTION", "The code has a bug.");
+        ledger.OnDecided(asked.Run, asked.Request, answer.Commands, instance.Received);
+        _cache[asked.Run] = instance;
+        var takes = TimeSpan.FromMilliseconds(prng.Next(prng.Chance(100) ? 1_500 : 5));
+        return ToolOutcome.Succeeded(Convert.ToBase64String(answer.Encode()), takes);
+    }
+
+    private sealed record Asked(WorkflowId Run, DecisionRequest Request, SimNode Node, Action<ToolOutcome?> End);
+}

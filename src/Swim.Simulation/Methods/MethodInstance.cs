@@ -1,0 +1,123 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Workflows.Documents;
+using Swim.Simulation.Flows;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>A workflow method in a worker's memory. It turns inputs into commands, and throws on an input that cannot be right.</summary>
+internal sealed class MethodInstance
+{
+    private readonly SortedSet<int> _open = [];
+    private readonly HashSet<int> _givenUp = [];
+    private readonly Dictionary<int, DecisionInput> _ends = [];
+    private List<DecisionCommand> _commands = [];
+    private List<byte[]> _documents = [];
+    private MethodProgram? _program;
+    private IEnumerator<Func<bool>>? _code;
+    private int _steps;
+    private bool _isCancelled;
+    private bool _hasEnded;
+
+    /// <summary>The ID of the decision that it makes, or has made last.</summary>
+    public ulong DecisionId { get; private set; }
+
+    public long NowMs { get; private set; }
+
+    /// <summary>True if the last decision has passed a <see cref="Statement.Throw"/>.</summary>
+    public bool HasMetBug { get; set; }
+
+    /// <summary>The ends of steps that the code has seen in the last decision.</summary>
+    public List<DecisionInput> Received { get; private set; } = [];
+
+    /// <exception cref="InvalidDataException">The inputs do not fit what the method has done.</exception>
+    public DecisionAnswer Decide(ulong id, long timeMs, IReadOnlyList<DecisionInput> inputs)
+    {
+        Require(!_hasEnded, "a decision follows the end");
+        Require(timeMs >= NowMs, "the time goes back");
+        Require(inputs.Skip(1).All(static input => input.Kind != InputKind.Event), "an event is not the first input");
+        DecisionId = id;
+        NowMs = timeMs;
+        HasMetBug = false;
+        Received = [];
+        _commands = [];
+        _documents = [];
+        _givenUp.Clear();
+        foreach (var input in inputs.TakeWhile(_ => !_hasEnded)) Take(input);
+        return new DecisionAnswer(_documents, _commands);
+    }
+
+    /// <exception cref="InvalidDataException">The code makes other commands than are stored.</exception>
+    public void Replay(Decision stored)
+    {
+        var made = Decide(stored.Id, stored.TimeMs, stored.Inputs).Commands;
+        Require(made.Select(TextOf).SequenceEqual(stored.Commands.Select(TextOf)), $"decision {stored.Id:x} replays to other commands");
+    }
+
+    public int Call(string tool, JsonObject arguments)
+    {
+        var document = MethodDocuments.OfStep(tool);
+        if (!_documents.Contains(document)) _documents.Add(document);
+        var json = CanonicalJson.Write(Formula.Fields(("call", arguments)));
+        return Open(new DecisionCommand(CommandKind.Call) { Name = tool, Document = _documents.IndexOf(document), Json = json });
+    }
+
+    /// <summary>Waits for an event unless the name is empty, and for a time unless that is zero.</summary>
+    public int Wait(string name, int ms) => Open(new DecisionCommand(CommandKind.Wait) { Name = name, DeadlineMs = ms == 0 ? 0 : NowMs + ms });
+
+    public void Cancel(int step)
+    {
+        if (_open.Remove(step)) _givenUp.Add(step);
+        _commands.Add(new DecisionCommand(CommandKind.Cancel, step));
+    }
+
+    public void Give(DecisionCommand command)
+    {
+        _commands.Add(command);
+        _hasEnded = command.EndsRun;
+    }
+
+    /// <summary>Returns null while the code has not seen the step end.</summary>
+    public DecisionInput? EndOf(int step) => _ends.GetValueOrDefault(step);
+
+    private static string TextOf(DecisionCommand command) =>
+        $"{command.Kind} {command.Step} {command.Name} {Encoding.UTF8.GetString(command.Json.Span)} {command.DeadlineMs} {command.Code}";
+
+    private static void Require(bool holds, string otherwise)
+    {
+        if (!holds) throw new InvalidDataException(otherwise);
+    }
+
+    private int Open(DecisionCommand command)
+    {
+        _open.Add(++_steps);
+        _commands.Add(command with { Step = _steps });
+        return _steps;
+    }
+
+    private void Take(DecisionInput input)
+    {
+        Require(_program is null == (input.Kind == InputKind.Started), "the start is not the first input alone");
+        if (input.Kind == InputKind.Started)
+        {
+            _program = MethodProgram.Read(this, input.Json);
+            _code = _program.Run().GetEnumerator();
+        }
+        else if (input.Kind == InputKind.Cancelled)
+        {
+            Require(!_isCancelled, "the cancel arrives twice");
+            _isCancelled = true;
+            foreach (var step in _open.ToList()) Cancel(step);
+            _code = _program!.CleanUp().GetEnumerator();
+        }
+        else if (!_givenUp.Contains(input.Step))
+        {
+            Require(_open.Remove(input.Step), $"step {input.Step} is not open, and gets {input.Kind}");
+            _ends[input.Step] = input;
+            Received.Add(input);
+        }
+
+        while (!_hasEnded && _code!.Current?.Invoke() != false) _code.MoveNext();
+    }
+}

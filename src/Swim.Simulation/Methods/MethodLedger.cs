@@ -1,0 +1,93 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Simulation.Workers;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>What workers and clients have seen of workflow methods. Of the nodes it knows only when they delete a run.</summary>
+internal sealed class MethodLedger : IObserver
+{
+    // The other workers have lower numbers.
+    private const int FirstWorker = 100;
+    private static readonly TimeSpan BugLife = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<ulong, MadeDecision> _decisions = [];
+    private readonly Dictionary<WorkflowId, TimeSpan> _bugsMet = [];
+    private readonly Dictionary<WorkflowId, TimeSpan> _deleted = [];
+
+    /// <summary>Starts so many workers, which report to it.</summary>
+    public MethodLedger(Simulator cluster, int workers)
+    {
+        Cluster = cluster;
+        Losses = new QuorumLosses(cluster);
+        cluster.World.Observers.Add(this);
+        cluster.World.Observers.Add(Losses);
+        foreach (var index in Enumerable.Range(FirstWorker, workers))
+            cluster.MethodWorkers.Add(new SimWorker(cluster, index, new MethodHandlers(this, cluster.Draw($"handlers {index}"))));
+    }
+
+    public Simulator Cluster { get; }
+
+    public QuorumLosses Losses { get; }
+
+    public List<MethodRun> Runs { get; } = [];
+
+    /// <summary>The runs that have ended, were read after the heal, and were never deleted.</summary>
+    public IEnumerable<MethodRun> Ended =>
+        Runs.Where(run => run is { HasEnded: true, Status: not null, Journal: not null } && !WasDeleted(run.Id));
+
+    /// <summary>The decisions that were carried out, each after its predecessor.</summary>
+    public List<MadeDecision> CarriedOut { get; } = [];
+
+    public List<StepExecution> Executions { get; } = [];
+
+    /// <summary>The journals and inputs that workers could not apply.</summary>
+    public List<(WorkflowId Run, string Why)> ReplayFaults { get; } = [];
+
+    public MadeDecision? HeadOf(MethodRun run) => CarriedOut.FindLast(made => made.Run == run.Id);
+
+    /// <summary>Finds the execution that has returned this result.</summary>
+    public StepExecution? SourceOf(DecisionInput result)
+    {
+        var receipt = MethodJson.Hex(MethodJson.Read(result.Json)["receipt"]);
+        return Executions.Find(execution => execution.Receipt == receipt);
+    }
+
+    public bool WasDeleted(WorkflowId run, TimeSpan since = default) => _deleted.TryGetValue(run, out var at) && at >= since;
+
+    /// <summary>A bug is fixed soon after a run has first met it.</summary>
+    public bool IsBugFixed(WorkflowId run) => !_bugsMet.TryAdd(run, Cluster.Elapsed) && Cluster.Elapsed - _bugsMet[run] > BugLife;
+
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Tombstone) _deleted[cell.Key.Workflow] = Cluster.Elapsed;
+    }
+
+    public void OnDecided(
+        WorkflowId run, DecisionRequest request, IReadOnlyList<DecisionCommand> commands, IReadOnlyList<DecisionInput> received)
+    {
+        var before = _decisions.GetValueOrDefault(request.After);
+        _decisions.TryAdd(request.Id, new MadeDecision(run, request, before, Cluster.Elapsed) { Commands = commands, Received = received });
+    }
+
+    public StepExecution OnStep(SimAttempt attempt, ulong receipt)
+    {
+        var execution = new StepExecution(attempt, MethodJson.Read(attempt.Assignment.Dispatch.Arguments), receipt, Cluster.Elapsed);
+        var decision = MethodJson.Hex(execution.Call["decision"]);
+        OnCarriedOut(decision);
+        Executions.Add(execution with { MadeBy = _decisions.GetValueOrDefault(decision) });
+        return execution;
+    }
+
+    /// <summary>A client was shown this status or result.</summary>
+    public void OnShown(ReadOnlyMemory<byte> json) => OnCarriedOut(MethodJson.Hex(MethodJson.Read(json)["decision"]));
+
+    public void OnCarriedOut(ulong decision)
+    {
+        if (_decisions.GetValueOrDefault(decision) is not { IsCarriedOut: false } made) return;
+        made.IsCarriedOut = true;
+        OnCarriedOut(made.Request.After);
+        CarriedOut.Add(made);
+    }
+}

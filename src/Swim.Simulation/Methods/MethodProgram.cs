@@ -1,0 +1,129 @@
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows.Documents;
+using Swim.Simulation.Flows;
+using Swim.Simulation.Lies;
+using Swim.Simulation.Workers;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>
+/// The code of a generated method. Each <c>yield</c> awaits a condition. Calls, statuses and ends name the decision that has made them,
+/// so whoever sees one knows that this decision was carried out.
+/// </summary>
+internal sealed class MethodProgram(MethodInstance instance, string order, IReadOnlyList<Statement> statements)
+{
+    private readonly Prng _prng = new(StableHash.Of(order));
+    private int _calls;
+    private ulong _memory;
+
+    private string Mark => $"{instance.DecisionId:x}";
+
+    /// <summary>Draws a program that ends whether or not events arrive.</summary>
+    public static List<Statement> Draw(Prng prng)
+    {
+        Statement[] common = [Statement.Charge, Statement.Charge, Statement.Listen, Statement.Listen, Statement.Sleep];
+        Statement[] all = [.. Enum.GetValues<Statement>().Except([Statement.AwaitApproval, Statement.Reject]), .. common];
+        var program = Enumerable.Range(0, 2 + prng.Next(6)).Select(_ => prng.Pick(all)).ToList();
+        if (prng.Chance(250)) program.Add(Statement.Reject);
+        return program;
+    }
+
+    public static MethodProgram Read(MethodInstance instance, ReadOnlyMemory<byte> arguments)
+    {
+        var fields = MethodJson.Read(arguments);
+        var statements = $"{fields["program"]}".Split(' ').Select(static word =>
+            Enum.TryParse<Statement>(word, out var statement) ? statement : throw new InvalidDataException("the arguments are no program"));
+        return new MethodProgram(instance, $"{fields["order"]}", [.. statements]);
+    }
+
+    public IEnumerable<Func<bool>> Run()
+    {
+        foreach (var statement in statements)
+        {
+            foreach (var condition in Run(statement)) yield return condition;
+            instance.Give(Marked(CommandKind.Status));
+        }
+
+        yield return End(Marked(CommandKind.Return));
+    }
+
+    /// <summary>Runs after a cancel. Some methods swallow it, and succeed.</summary>
+    public IEnumerable<Func<bool>> CleanUp()
+    {
+        if (_prng.Chance(600)) yield return All(Call(MethodDocuments.Work));
+        yield return End(_prng.Chance(150) ? Marked(CommandKind.Return) : new DecisionCommand(CommandKind.Cancelled));
+    }
+
+    private IEnumerable<Func<bool>> Run(Statement statement) => statement switch
+    {
+        Statement.Charge => Charge(),
+        Statement.Race => Race(Call(MethodDocuments.Charge, msMax: 2_000), instance.Wait("", 1 + _prng.Next(1_500))),
+        Statement.Abandon => AtOnce(() => Call(MethodDocuments.Charge, msMax: 3_000)),
+        Statement.Ship => [All(Call(MethodDocuments.Ship, msMax: 1_500))],
+        Statement.FanOut => [All([.. Enumerable.Range(0, 2 + _prng.Next(4)).Select(_ => Call(AnyTool()))])],
+        Statement.Repeat => Enumerable.Range(0, 2).Select(_ => All(instance.Call(MethodDocuments.Work, Formula.Fields(("order", order))))),
+        Statement.Listen => [All(instance.Wait(MethodDocuments.Approval, 1 + _prng.Next(8_000)))],
+        Statement.ListenBriefly => Race(instance.Wait(MethodDocuments.Approval, 0), Call(MethodDocuments.Work, msMax: 2_000)),
+        Statement.AwaitApproval => [All(instance.Wait(MethodDocuments.Approval, 0))],
+        Statement.Sleep => [All(instance.Wait("", 1 + _prng.Next(4_000)))],
+        Statement.Catch => [All(Call(MethodDocuments.Work, MethodHandlers.Fails))],
+        Statement.Retract => AtOnce(() => instance.Cancel(Call(MethodDocuments.Charge, MethodHandlers.Retracted))),
+        Statement.Throw => AtOnce(() => instance.HasMetBug = true),
+        _ => [Fail(0)],
+    };
+
+    private static Func<bool>[] AtOnce(Action act)
+    {
+        act();
+        return [];
+    }
+
+    private string AnyTool() => _prng.Chance(300) ? MethodDocuments.Charge : MethodDocuments.Work;
+
+    private IEnumerable<Func<bool>> Charge()
+    {
+        yield return All(Call(MethodDocuments.Work));
+        var charge = Call(MethodDocuments.Charge);
+        yield return All(charge);
+        if (instance.EndOf(charge)!.Kind == InputKind.Failed) yield return Fail(charge);
+    }
+
+    private IEnumerable<Func<bool>> Race(int one, int other)
+    {
+        yield return () => HasEnded(one) || HasEnded(other);
+        instance.Cancel(one);
+        instance.Cancel(other);
+    }
+
+    private Func<bool> All(params int[] steps) => () => Array.TrueForAll(steps, HasEnded);
+
+    // Whatever the code has seen goes into the arguments of its later calls.
+    private bool HasEnded(int step)
+    {
+        if (instance.EndOf(step) is not { } end) return false;
+        _memory = StableHash.Of(end.Json.Span, _memory + (ulong)step);
+        return true;
+    }
+
+    private int Call(string tool, string manner = "", int msMax = 400) => instance.Call(
+        tool,
+        Formula.Fields(
+            ("order", order),
+            ("number", ++_calls),
+            ("decision", Mark),
+            ("now", instance.NowMs),
+            ("seen", $"{_memory:x}"),
+            ("ms", _prng.Chance(300) ? 0 : _prng.Next(msMax)),
+            ("manner", manner.Length == 0 && _prng.Chance(300) ? SimWorker.IgnoresToken : manner)));
+
+    private DecisionCommand Marked(CommandKind kind) => new(kind) { Json = CanonicalJson.Write(Formula.Fields(("decision", Mark))) };
+
+    private Func<bool> Fail(int step) => End(new DecisionCommand(CommandKind.Fail, step) { Code = "DECLINED", Message = Mark });
+
+    private Func<bool> End(DecisionCommand end)
+    {
+        instance.Give(end);
+        return static () => false;
+    }
+}

@@ -1,0 +1,108 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Simulation.Everything;
+using Swim.Simulation.Lies;
+using Swim.Simulation.Outside;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>Draws runs of workflow methods, and what clients do to them.</summary>
+internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan from, TimeSpan until)
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly Caller _caller = new(ledger.Cluster, name);
+    private int _keys;
+
+    /// <summary>Unless it is zero, all runs lie in so many buckets, the first ones.</summary>
+    public int BucketCount { get; init; }
+
+    /// <summary>The outside model that follows these runs too, or null. Only its operators resume a paused run.</summary>
+    public Transcript? Transcript { get; init; }
+
+    /// <summary>What clients do beside submitting, signalling and cancelling.</summary>
+    public IReadOnlyCollection<Feature> Features { get; init; } = [];
+
+    private Prng Chance => _caller.Prng;
+
+    public void Start(int keys)
+    {
+        for (var left = keys; left > 0; left--)
+        {
+            var key = NextKey();
+            var at = Chance.Between(from, until);
+            Plan(at, Draw(key));
+            if (Chance.Chance(250)) Plan(at + Within(Chance.Chance(500) ? 0.01 : 5), Draw(key));
+        }
+
+        if (Features.Contains(Feature.ReusableKeys)) PlanKeyRules(NextKey());
+        if (Features.Contains(Feature.Keys)) PlanReuse(Draw(NextKey()));
+    }
+
+    private TimeSpan Within(double seconds) => Chance.Between(TimeSpan.Zero, seconds * Second);
+
+    private string NextKey()
+    {
+        while (true)
+        {
+            var key = $"{name}-{_keys++}";
+            if (BucketCount == 0 || Buckets.BucketOf(WorkflowId.PlaceOf(Caller.Namespace, key)) < BucketCount) return key;
+        }
+    }
+
+    private SubmitCommand Draw(string key)
+    {
+        var document = MethodDocuments.OfRun(Chance.Chance(200) ? Chance.Next(4_000) : 0, Chance.Chance(150) ? 1_000 + Chance.Next(9_000) : 0);
+        return MethodDocuments.Submission(key, $"{Chance.NextUInt64():x}", MethodProgram.Draw(Chance), document);
+    }
+
+    private MethodClient PlanSubmission(TimeSpan at, SubmitCommand submit)
+    {
+        var client = new MethodClient(ledger, new MethodRun(submit));
+        Transcript?.Expect(submit.Id, new ExpectedRun(submit.Definition.ToArray(), []));
+        BeforeHeal(at, client.Submit);
+        return client;
+    }
+
+    private void Plan(TimeSpan at, SubmitCommand submit)
+    {
+        var client = PlanSubmission(at, submit);
+        for (var left = Chance.Next(5); left > 0; left--) BeforeHeal(at + Within(8), () => client.Signal());
+        if (Chance.Chance(250)) BeforeHeal(at + Within(8), client.Cancel);
+        if (Chance.Chance(400)) Send(at + Within(10), submit);
+        if (Features.Contains(Feature.Delete) && Chance.Chance(300)) Send(at + Within(20), new DeleteCommand(Caller.Namespace, submit.Id));
+        if (Features.Contains(Feature.Pause) && Chance.Chance(250))
+            Send(at + Within(5), new PauseCommand(Caller.Namespace, submit.Id, IsPaused: true) { RequestId = "pause" });
+    }
+
+    private void PlanKeyRules(string key)
+    {
+        var first = Chance.Between(from, until);
+        for (var left = 3; left > 0; left--)
+        {
+            var at = first + Within(6);
+            var call = new CallId((ledger.Cluster.TrueMs + (long)at.TotalMilliseconds) * CallId.UsPerMs, Chance.NextUInt64());
+            var policy = Chance.Pick([KeyPolicy.SkipWhileOpen, KeyPolicy.SkipUntilStarted, KeyPolicy.Replace]);
+            var terms = new JobTerms { Policy = policy, Call = call };
+            var plain = Draw(key);
+            if (Chance.Chance(200)) Send(at, new CancelKeyCommand(Caller.Namespace, key, call));
+            else Plan(at, plain with { Id = terms.Place(plain.Id), Terms = terms });
+        }
+    }
+
+    // Once the run has expired or was deleted, the same ID begins a new history.
+    private void PlanReuse(SubmitCommand submit)
+    {
+        PlanSubmission(from, submit);
+        for (var at = from + Second; at < until; at += Within(4))
+            Send(at, Features.Contains(Feature.Delete) && Chance.Chance(300) ? new DeleteCommand(Caller.Namespace, submit.Id) : submit);
+    }
+
+    private void Send(TimeSpan at, Command command) => BeforeHeal(at, () => _caller.Ask(command));
+
+    private void BeforeHeal(TimeSpan at, Action act) => _caller.After(at, () =>
+    {
+        if (!ledger.Cluster.IsHealed) act();
+    });
+}

@@ -1,0 +1,100 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Checkers.Flow;
+using Swim.Simulation.Checkers.Lies;
+using Swim.Simulation.Checkers.Sagas;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Lies;
+using Swim.Simulation.Scenarios;
+using Swim.Simulation.Workloads;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>Workflow methods run while their planners fail just after writes, and while the ring changes in one of several ways.</summary>
+internal static class MethodsScenario
+{
+    private const int Keys = 8;
+    private const int WorkerCount = 3;
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan From = 4 * Second;
+    private static readonly TimeSpan HealAt = 30 * Second;
+    private static readonly CellKind[] Aims =
+        [CellKind.Decision, CellKind.Decision, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Lineage, CellKind.Definition];
+
+    private static readonly FaultKind[] Kinds =
+    [
+        new("after-write", 800, static _ => 4, AimAtWrite),
+        new("stops", 400, static _ => 2, StopInTurn),
+        new("workers", 300, static _ => 2, UpsetWorker),
+        CrashFault.Kind with { PerMille = 350, TimesMax = static _ => 3 },
+        CutFault.Split with { PerMille = 400, TimesMax = static _ => 2 },
+        CutFault.OneWay with { PerMille = 150 },
+        CutFault.Packets with { PerMille = 100 },
+        PauseFault.Kind with { PerMille = 200 },
+        WeatherFault.Kind with { PerMille = 300 },
+        ClockFault.Kind with { PerMille = 100 },
+        CrashFault.OfAll,
+        SlowDiskFault.Kind,
+    ];
+
+    public static Scenario Scenario { get; } =
+        new("methods", "workflow methods, while planners fail just after writes, and members join, leave or are replaced", Plan);
+
+    private static ScenarioPlan Plan(Prng prng, int nodes)
+    {
+        var draw = new FaultDraw(prng, nodes, From, HealAt - Second, new FaultPlan());
+        var spares = prng.Chance(250) ? nodes + 1 : 0;
+        if (spares > 0) RingChanges.OfPods(draw);
+        else RingChanges.OfMachines(draw);
+        foreach (var kind in Kinds) kind.Draw(draw with { Prng = new Prng(prng.NextUInt64()), Nodes = nodes + spares });
+        return new ScenarioPlan
+        {
+            Faults = draw.Plan,
+            Spares = spares,
+            Replicas = prng.Chance(150) ? prng.Pick([2, ReplicaSettings.AllMembers]) : 3,
+            Work = new WorkloadPlan(3, From, HealAt / 2, TasksMax: 2),
+            HealAt = HealAt,
+            LookEvery = Second,
+            Checkers = static work => Start(work!.Cluster),
+        };
+    }
+
+    private static IReadOnlyList<IChecker> Start(Simulator cluster)
+    {
+        var ledger = new MethodLedger(cluster, WorkerCount);
+        new MethodWorkload(ledger, "order", From - Second, HealAt - (8 * Second)).Start(Keys);
+        RingChanges.RemoveUnheardLeavers(cluster);
+        return
+        [
+            .. Promises.OfMethods(ledger),
+            new AllChildrenEndChecker(), new WritingEndsChecker(cluster), new NothingStaysQueuedChecker(), new TrafficEndsChecker(cluster),
+            new OwnersConvergeChecker(), new NoNodeSpinsChecker(cluster),
+        ];
+    }
+
+    private static void AimAtWrite(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(0.1, draw.Prng.Chance(500) ? 2 : 12);
+        draw.Plan.Add(at, new AfterWriteFault(draw.Prng.Pick(Aims), length, draw.Prng.NextUInt64()));
+    }
+
+    // The stops of a rollout may overlap.
+    private static void StopInTurn(FaultDraw draw)
+    {
+        var (at, _) = draw.Window(5, 5);
+        foreach (var node in draw.Shuffled().TakeWhile(_ => at + Second < draw.Until))
+        {
+            var down = draw.Prng.Between(Second / 4, 5 * Second);
+            draw.Plan.Add(at, new DeployFault(node, draw.Prng.Between(TimeSpan.Zero, Second)) { Down = down });
+            at += down + draw.Prng.Between(TimeSpan.Zero, 3 * Second);
+        }
+    }
+
+    private static void UpsetWorker(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(0.1, 6);
+        draw.Plan.Add(at, new MethodWorkerFault(draw.Prng.Next(WorkerCount), draw.Prng.Chance(500), length));
+    }
+}

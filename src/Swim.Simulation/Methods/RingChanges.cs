@@ -1,0 +1,82 @@
+using Swim.Core.Contract;
+using Swim.Core.Membership;
+using Swim.Simulation.Everything;
+using Swim.Simulation.Faults;
+
+namespace Swim.Simulation.Methods;
+
+/// <summary>Plans changes of the ring that give a run other owners. At most one disk is lost by them.</summary>
+internal static class RingChanges
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    public static void OfMachines(FaultDraw draw)
+    {
+        if (draw.Nodes == 1) return;
+        var (at, length) = draw.Window(0.5, 8);
+        var node = draw.AnyNode();
+        switch (draw.Prng.Next(9))
+        {
+            case 0 or 1: Grow(draw); break;
+            case 2 or 3: Shrink(draw, draw.Shuffled()); break;
+            case 4:
+                Grow(draw);
+                Shrink(draw, [.. draw.Shuffled().Where(static other => other != 0)]);
+                break;
+            case 5: draw.Plan.Add(at, new LoseMachineFault(node)); break;
+            case 6: draw.Plan.Add((at, new WipeFault(node)), (at + length, new RestartFault(node))); break;
+            case 7: draw.Plan.Add(at, new WeightFault(node, 4)).Add(at + length, new WeightFault(draw.AnyNode(), 8)); break;
+        }
+    }
+
+    /// <summary>It needs a spare machine for each pod, and one more.</summary>
+    public static void OfPods(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(10, 10);
+        var areDeleted = draw.Nodes > 1 && draw.Prng.Chance(300);
+        draw.Plan.Add(at, areDeleted ? new DeletePodsFault(length / 2) : new RolloutFault(1));
+        if (areDeleted || draw.Prng.Chance(500)) return;
+        draw.Plan.Add(draw.Window(1, 1).At, draw.Nodes > 2 && draw.Prng.Chance(500) ? new LosePodFault(length / 2) : new AddPodFault());
+    }
+
+    /// <summary>After the heal, an operator removes the members that have left and are listed as dead, since their farewell was lost.</summary>
+    public static void RemoveUnheardLeavers(Simulator cluster)
+    {
+        var caller = new Caller(cluster, "operator");
+        caller.Repeat(5 * Second, () =>
+        {
+            foreach (var left in cluster.Nodes.Where(node => cluster.IsHealed && node is { HasLeft: true, HasVanished: false }))
+            {
+                if (cluster.UpNodes.Any(node => node.Members!.Members.GetValueOrDefault(left.Id)?.State == MemberState.Dead))
+                    caller.Ask(new RemoveMemberCommand(left.Id, Force: true));
+            }
+
+            return true;
+        });
+    }
+
+    // The first machine founds the cluster.
+    private static void Grow(FaultDraw draw)
+    {
+        draw.Plan.Add([.. Enumerable.Range(0, draw.Nodes).Select(static node => (TimeSpan.Zero, (Fault)new SeedsFault(node, 0)))]);
+        var first = draw.Prng.Chance(500) ? 1 : 1 + draw.Prng.Next(draw.Nodes - 1);
+        foreach (var (node, at) in Enumerable.Range(first, draw.Nodes - first).Zip(Times(draw)))
+            draw.Plan.Add((TimeSpan.Zero, new AbsentFault(node)), (at, new JoinFault(node)));
+    }
+
+    private static void Shrink(FaultDraw draw, int[] nodes)
+    {
+        foreach (var (node, at) in nodes.Take(1 + draw.Prng.Next(draw.Nodes - 1)).Zip(Times(draw)))
+            draw.Plan.Add(at, new LeaveFault(node) { StayMin = 1 });
+    }
+
+    // The changes come at once or spread out, and often within a partition.
+    private static List<TimeSpan> Times(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(10, 18);
+        var (one, other) = draw.Sides();
+        if (draw.Prng.Chance(400)) draw.Plan.Split(at + draw.Prng.Between(-Second, Second), length, one, other);
+        var spread = draw.Prng.Chance(400) ? Second / 4 : length;
+        return [.. Enumerable.Range(0, draw.Nodes).Select(_ => at + draw.Prng.Between(TimeSpan.Zero, spread))];
+    }
+}

@@ -1,0 +1,45 @@
+namespace Swim.Simulation.Methods;
+
+/// <summary>A part of a generated workflow method.</summary>
+internal enum Statement
+{
+    /// <summary>Calls a step, and then charges with its result and the time. The charge has an undo.</summary>
+    Charge,
+
+    /// <summary>Races a slow charge against a timer, and gives up the loser.</summary>
+    Race,
+
+    /// <summary>Starts a charge, and never awaits it.</summary>
+    Abandon,
+
+    /// <summary>Calls an <c>at_most_once</c> step, and catches its failure.</summary>
+    Ship,
+
+    /// <summary>Starts several steps together, and awaits all.</summary>
+    FanOut,
+
+    /// <summary>Makes the same call twice.</summary>
+    Repeat,
+
+    /// <summary>Waits for an event or its timeout.</summary>
+    Listen,
+
+    /// <summary>Races a wait for an event against a step, and gives up the loser.</summary>
+    ListenBriefly,
+
+    /// <summary>Waits for an event without a timeout.</summary>
+    AwaitApproval,
+    Sleep,
+
+    /// <summary>Calls a step that fails, and catches that.</summary>
+    Catch,
+
+    /// <summary>Starts a step, and cancels it in the same decision.</summary>
+    Retract,
+
+    /// <summary>Throws, until a corrected deployment arrives.</summary>
+    Throw,
+
+    /// <summary>Fails the run.</summary>
+    Reject,
+}

@@ -1,0 +1,136 @@
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Simulation.Checkers;
+using Swim.Simulation.Checkers.Sagas;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Methods;
+using Swim.Simulation.Pods;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Methods;
+
+/// <summary>A calm simulated cluster with workers for workflow methods, watched by their checkers.</summary>
+internal sealed class MethodCluster
+{
+    /// <summary>Within so many seconds, the members notice a crash or a cut, and go on if they may.</summary>
+    public const int NoticeSeconds = 30;
+
+    private const int Orders = 4;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    private readonly IReadOnlyList<IChecker> _checkers;
+    private int _keys;
+
+    /// <summary>Starts the members. The spares are machines that join later, or the successors of pods.</summary>
+    public MethodCluster(int members, int spares = 0, bool arePods = false)
+    {
+        Simulator = new Simulator(1, members + spares);
+        Simulator.World.HasLongTurns = true;
+        if (arePods) Simulator.Deployment = new Deployment(Simulator, spares);
+        foreach (var node in Simulator.Nodes.Where(_ => !arePods))
+        {
+            node.UseSeeds(Enumerable.Range(0, node.Index));
+            node.IsAbsent = node.Index >= members;
+        }
+
+        foreach (var node in Simulator.Service) node.Start();
+        Ledger = new MethodLedger(Simulator, members);
+        _checkers = [.. Promises.OfMethods(Ledger), new AllChildrenEndChecker()];
+        Simulator.Watchers.AddRange(_checkers.OfType<IWatcher>());
+        Run(5);
+    }
+
+    public Simulator Simulator { get; }
+
+    public MethodLedger Ledger { get; }
+
+    public MethodClient Submit(params Statement[] program)
+    {
+        var key = $"order-{_keys++}";
+        var client = new MethodClient(Ledger, new MethodRun(MethodDocuments.Submission(key, key, program, MethodDocuments.OfRun())));
+        client.Submit();
+        return client;
+    }
+
+    /// <summary>Submits runs with different planners, and returns once each has charged and awaits the first of its approvals.</summary>
+    public List<MethodClient> BeginOrders(int approvals = 1)
+    {
+        Statement[] round = [Statement.AwaitApproval, Statement.Charge];
+        Statement[] program = [Statement.Charge, .. Enumerable.Repeat(round, approvals).SelectMany(static one => one), Statement.Ship];
+        var orders = Enumerable.Range(0, Orders).Select(_ => Submit(program)).ToList();
+        Await(() => orders.TrueForAll(order => HasTaken(order, 0)));
+        return orders;
+    }
+
+    /// <summary>Approves each order once, and expects it to charge again.</summary>
+    public void AssertGoOn(List<MethodClient> orders)
+    {
+        orders.ForEach(static order => order.Signal());
+        AwaitApprovals(orders);
+    }
+
+    public void AwaitApprovals(List<MethodClient> orders) => Await(() => orders.TrueForAll(order => HasTaken(order, order.Run.Events.Count)));
+
+    /// <summary>Approves each order once, and expects no acknowledgement and no step.</summary>
+    public void AssertWait(List<MethodClient> orders)
+    {
+        var executions = Ledger.Executions.Count;
+        var approvals = orders.ConvertAll(static order => order.Signal());
+        Run(NoticeSeconds);
+        Assert.All(approvals, static sent => Assert.Null(sent.Acknowledged));
+        Assert.Equal(executions, Ledger.Executions.Count);
+    }
+
+    /// <summary>Ends all faults, and expects every run to end with all promises kept.</summary>
+    public void AssertEnds(WorkflowState state = WorkflowState.Succeeded)
+    {
+        Simulator.Heal();
+        Simulator.RunUntil(() => !Broken().Any() || _checkers.Any(static checker => !checker.IsEventual), Patience);
+        Assert.True(!Broken().Any(), string.Join('\n', Broken()));
+        Assert.Empty(Simulator.Excuses.ByName);
+        Assert.All(Ledger.Runs, run => Assert.Equal(state, run.View?.State));
+    }
+
+    public void Inflict(Fault fault) => Simulator.Inflict(fault);
+
+    public void Crash(int node) => Inflict(new CrashFault(node, LosesPower: true));
+
+    /// <summary>Stops a node in order, until it is restarted.</summary>
+    public void Stop(int node)
+    {
+        Inflict(new DeployFault(node, TimeSpan.FromSeconds(1)) { Down = TimeSpan.FromDays(1) });
+        Await(() => !Simulator.Nodes[node].IsUp);
+    }
+
+    public void Split(int[] one, int[] other)
+    {
+        Inflict(new CutFault(one, other));
+        Inflict(new CutFault(other, one));
+    }
+
+    /// <summary>From now on, clients reach only these nodes.</summary>
+    public void ServeFrom(params int[] nodes) => Simulator.Service = [.. nodes.Select(node => Simulator.Nodes[node])];
+
+    public Reply Ask(Command command, int node)
+    {
+        Reply? reply = null;
+        Simulator.Nodes[node].Ask(command, answer => reply = answer);
+        Await(() => reply is not null);
+        return reply!;
+    }
+
+    public void Run(double seconds) => Simulator.RunFor(TimeSpan.FromSeconds(seconds));
+
+    public void Await(Func<bool> condition) => Assert.True(Simulator.RunUntil(condition, Patience), string.Join('\n', Broken()));
+
+    private bool HasTaken(MethodClient order, int approvals) =>
+        Ledger.HeadOf(order.Run)?.Chain
+            .Count(static made => made.Commands is [.., { Kind: CommandKind.Wait or CommandKind.Return }]) > approvals;
+
+    private IEnumerable<string> Broken() =>
+        from checker in _checkers
+        let wrong = checker.FindViolation(Simulator)
+        where wrong is not null
+        select $"{checker.Name}: {wrong}";
+}

@@ -1,0 +1,158 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Simulation.Everything;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Methods;
+using Swim.Simulation.Tests.History;
+using Swim.Simulation.Tests.Jobs;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Methods;
+
+/// <summary>Shows when runs go on and when they wait, with one, two and three owners.</summary>
+public sealed class QuorumTests
+{
+    [Fact]
+    public void A_lone_node_goes_on_after_its_restart()
+    {
+        var cluster = new MethodCluster(1);
+        var orders = cluster.BeginOrders();
+
+        cluster.Crash(0);
+        cluster.Inflict(new RestartFault(0));
+
+        cluster.AssertGoOn(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void One_of_two_goes_on_while_the_other_is_stopped()
+    {
+        var cluster = new MethodCluster(2);
+        var orders = cluster.BeginOrders(approvals: 2);
+
+        for (var node = 0; node < 2; node++)
+        {
+            cluster.Stop(node);
+            cluster.AssertGoOn(orders);
+            cluster.Inflict(new RestartFault(node));
+            cluster.Await(() => cluster.Simulator.Nodes[node].Replica!.WhyUnsettled is null);
+        }
+
+        cluster.AssertEnds();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_of_two_waits_after_a_crash_until_the_other_returns_or_is_removed(bool isRemoved)
+    {
+        var cluster = new MethodCluster(2);
+        var orders = cluster.BeginOrders();
+
+        cluster.Crash(1);
+        cluster.AssertWait(orders);
+        cluster.Inflict(isRemoved ? new LoseMachineFault(1) : new RestartFault(1));
+
+        cluster.AssertEnds();
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void After_the_survivor_of_a_stop_has_crashed_neither_goes_on_alone(int restarted)
+    {
+        var cluster = new MethodCluster(2);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Stop(1);
+        cluster.AssertGoOn(orders);
+
+        cluster.Crash(0);
+        cluster.Inflict(new RestartFault(restarted));
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void Both_of_two_wait_in_a_partition()
+    {
+        var cluster = new MethodCluster(2);
+        var orders = cluster.BeginOrders();
+
+        cluster.Split([0], [1]);
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void Two_of_three_go_on_whichever_is_down()
+    {
+        var cluster = new MethodCluster(3);
+        var orders = cluster.BeginOrders(approvals: 3);
+
+        for (var node = 0; node < 3; node++)
+        {
+            cluster.Crash(node);
+            cluster.AssertGoOn(orders);
+            cluster.Inflict(new RestartFault(node));
+        }
+
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void The_minority_stores_runs_and_runs_jobs_while_only_the_majority_decides()
+    {
+        var cluster = new MethodCluster(3);
+        var orders = cluster.BeginOrders();
+        cluster.Split([0], [1, 2]);
+        cluster.ServeFrom(0);
+
+        var late = cluster.Submit(Statement.Charge);
+        cluster.AssertWait(orders);
+        var job = Assert.IsType<Submitted>(cluster.Ask(SealingCluster.Submission("job", JobCluster.Quick), 0));
+        var shown = Assert.IsType<Shown>(cluster.Ask(new GetCommand(Caller.Namespace, job.Id, TimeSpan.FromSeconds(10)), 0));
+
+        Assert.Equal(TaskState.Succeeded, shown.View.Tasks[0].State);
+        Assert.True(late.Run.IsAcknowledged);
+        cluster.ServeFrom(1, 2);
+        cluster.AwaitApprovals(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void An_owner_that_has_lost_its_disk_makes_no_quorum_with_one_that_was_away()
+    {
+        var cluster = new MethodCluster(3);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Crash(0);
+        cluster.AssertGoOn(orders);
+
+        cluster.Crash(1);
+        cluster.Inflict(new WipeFault(2));
+        cluster.Inflict(new RestartFault(0));
+        cluster.Inflict(new RestartFault(2));
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_method_with_every_statement_keeps_its_promises(bool fails)
+    {
+        var cluster = new MethodCluster(3);
+
+        var order = cluster.Submit([.. Enum.GetValues<Statement>().Where(statement => fails || statement != Statement.Reject)]);
+        cluster.Await(() => order.Run.IsAcknowledged);
+        for (var left = 4; left > 0; left--) order.Signal();
+
+        cluster.AssertEnds(fails ? WorkflowState.Failed : WorkflowState.Succeeded);
+        Assert.Equal(fails, cluster.Ledger.Executions.Exists(static execution => execution.Tool == MethodDocuments.Refund));
+        Assert.NotEmpty(order.Run.Status!.UnreceivedEvents);
+    }
+}

@@ -1,0 +1,112 @@
+using Swim.Simulation.Faults;
+using Xunit;
+
+namespace Swim.Simulation.Tests.Methods;
+
+/// <summary>Runs keep their histories when they get other owners, and wait where the new owners might lack a decision.</summary>
+public sealed class RingChangeTests
+{
+    [Fact]
+    public void Runs_go_on_while_one_node_becomes_five_and_the_first_four_leave()
+    {
+        var cluster = new MethodCluster(1, spares: 4);
+        var orders = cluster.BeginOrders(approvals: 8);
+
+        for (var node = 1; node < 5; node++)
+        {
+            cluster.Inflict(new JoinFault(node));
+            cluster.AssertGoOn(orders);
+        }
+
+        for (var node = 0; node < 4; node++)
+        {
+            cluster.Inflict(new LeaveFault(node) { StayMin = 1 });
+            cluster.AssertGoOn(orders);
+            cluster.Await(() => cluster.Simulator.Nodes[node].HasLeft);
+        }
+
+        cluster.AssertEnds();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Runs_go_on_while_all_pods_are_replaced(int pods)
+    {
+        var cluster = new MethodCluster(pods, spares: pods, arePods: true);
+        var orders = cluster.BeginOrders(approvals: 2);
+
+        cluster.Inflict(new RolloutFault(1));
+        cluster.AssertGoOn(orders);
+        cluster.Await(() => cluster.Simulator.Nodes.Take(pods).All(static pod => pod.HasLeft));
+
+        cluster.AssertGoOn(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void A_minority_gets_no_quorum_by_new_members()
+    {
+        var cluster = new MethodCluster(3, spares: 2);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Split([0, 3, 4], [1, 2]);
+        cluster.ServeFrom(1, 2);
+        cluster.AssertGoOn(orders);
+
+        cluster.Inflict(new JoinFault(3));
+        cluster.Inflict(new JoinFault(4));
+        cluster.ServeFrom(0, 3, 4);
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void A_new_member_does_not_replace_the_one_of_two_that_went_on_alone()
+    {
+        var cluster = new MethodCluster(2, spares: 1);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Stop(0);
+        cluster.AssertGoOn(orders);
+
+        cluster.Crash(1);
+        cluster.Inflict(new RestartFault(0));
+        cluster.Inflict(new JoinFault(2));
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void A_removal_gives_no_quorum_to_members_that_have_missed_decisions()
+    {
+        var cluster = new MethodCluster(3, spares: 1);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Crash(0);
+        cluster.AssertGoOn(orders);
+
+        cluster.Crash(1);
+        cluster.Inflict(new LoseMachineFault(2));
+        cluster.Inflict(new RestartFault(0));
+        cluster.Run(MethodCluster.NoticeSeconds);
+        cluster.Inflict(new JoinFault(3));
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
+    public void Runs_go_on_while_a_lost_member_is_removed_and_replaced()
+    {
+        var cluster = new MethodCluster(3, spares: 1);
+        var orders = cluster.BeginOrders(approvals: 2);
+
+        cluster.Inflict(new LoseMachineFault(1));
+        cluster.AssertGoOn(orders);
+        cluster.Inflict(new JoinFault(3));
+
+        cluster.AssertGoOn(orders);
+        cluster.AssertEnds();
+    }
+}
