@@ -1,3 +1,4 @@
+using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
@@ -24,6 +25,7 @@ internal sealed class Liar
     private readonly TimeSpan _lastLie;
     private readonly Prng _prng;
     private readonly Forger _forger;
+    private readonly JournalLies _journals;
     private readonly int _perMille;
     private TimeSpan _nextLie;
 
@@ -33,6 +35,7 @@ internal sealed class Liar
         _cluster = cluster;
         _lastLie = silentFrom - ReplayedWithin;
         _prng = cluster.Draw("liar");
+        _journals = new JournalLies(_prng);
         _forger = new Forger(_prng, hasPlausibleStamps: cluster.Seed % 3 == 0);
         // Where lies are rare, workflows get far before one meets them.
         _perMille = 150 + _prng.Next(850);
@@ -74,8 +77,15 @@ internal sealed class Liar
         PushCells push => push with { Frames = [.. push.Frames.Select(Rewrite)] },
         GossipCells gossip => gossip with { Rumours = [.. gossip.Rumours.Select(rumour => rumour with { Frame = Rewrite(rumour.Frame) })] },
         RepairCells repair => repair with { Frame = Rewrite(repair.Frame) },
+        TermAsks asks when OtherWorkflow() is { } other => asks with { Asks = [.. asks.Asks.Select(ask => _journals.Changed(ask, other))] },
+        TermVotes votes when OtherWorkflow() is { } other =>
+            votes with { Votes = [.. votes.Votes.Select(vote => _journals.Changed(vote, other))] },
         _ => message,
     };
+
+    // Returns a workflow for a false message to name, or null if the message is to stay true.
+    private WorkflowId? OtherWorkflow() =>
+        _cluster.Elapsed < _lastLie && _prng.Chance(_perMille / 4) && Told.Count > 0 ? _prng.Pick(Told).Key.Workflow : null;
 
     private DeltaFrame Rewrite(DeltaFrame frame)
     {

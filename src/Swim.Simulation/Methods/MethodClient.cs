@@ -8,7 +8,7 @@ using Swim.Simulation.Everything;
 namespace Swim.Simulation.Methods;
 
 /// <summary>Makes the calls of an application for one run, repeats them until they are answered, and keeps reading the run.</summary>
-internal sealed class MethodClient(MethodLedger ledger, MethodRun run)
+internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
@@ -17,7 +17,7 @@ internal sealed class MethodClient(MethodLedger ledger, MethodRun run)
 
     private readonly Caller _caller = new(ledger.Cluster, $"client of {run.Id}");
 
-    public MethodRun Run => run;
+    public SubmittedRun Run => run;
 
     private Simulator Cluster => ledger.Cluster;
 
@@ -105,7 +105,9 @@ internal sealed class MethodClient(MethodLedger ledger, MethodRun run)
     private void OnJournal(Reply reply)
     {
         if (reply is not JournalPage page) return;
-        run.Journal = page.Decisions;
+
+        // The planner ends a run by itself that is stopped before its first decision.
+        run.Journal = page.Decisions is [{ Inputs: [], Commands: [{ Kind: CommandKind.Cancelled }] }] ? [] : page.Decisions;
         foreach (var decision in page.Decisions) ledger.OnCarriedOut(decision.Id);
     }
 }

@@ -68,7 +68,8 @@ internal sealed class MethodInstance
 
     public void Cancel(int step)
     {
-        if (_open.Remove(step)) _givenUp.Add(step);
+        if (!_open.Remove(step)) return;
+        _givenUp.Add(step);
         _commands.Add(new DecisionCommand(CommandKind.Cancel, step));
     }
 

@@ -31,10 +31,10 @@ internal sealed class MethodLedger : IObserver
 
     public QuorumLosses Losses { get; }
 
-    public List<MethodRun> Runs { get; } = [];
+    public List<SubmittedRun> Runs { get; } = [];
 
     /// <summary>The runs that have ended, were read after the heal, and were never deleted.</summary>
-    public IEnumerable<MethodRun> Ended =>
+    public IEnumerable<SubmittedRun> Ended =>
         Runs.Where(run => run is { HasEnded: true, Status: not null, Journal: not null } && !WasDeleted(run.Id));
 
     /// <summary>The decisions that were carried out, each after its predecessor.</summary>
@@ -45,7 +45,7 @@ internal sealed class MethodLedger : IObserver
     /// <summary>The journals and inputs that workers could not apply.</summary>
     public List<(WorkflowId Run, string Why)> ReplayFaults { get; } = [];
 
-    public MadeDecision? HeadOf(MethodRun run) => CarriedOut.FindLast(made => made.Run == run.Id);
+    public MadeDecision? HeadOf(SubmittedRun run) => CarriedOut.FindLast(made => made.Run == run.Id);
 
     /// <summary>Finds the execution that has returned this result.</summary>
     public StepExecution? SourceOf(DecisionInput result)

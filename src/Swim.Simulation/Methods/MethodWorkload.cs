@@ -59,7 +59,7 @@ internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan 
 
     private MethodClient PlanSubmission(TimeSpan at, SubmitCommand submit)
     {
-        var client = new MethodClient(ledger, new MethodRun(submit));
+        var client = new MethodClient(ledger, new SubmittedRun(submit));
         Transcript?.Expect(submit.Id, new ExpectedRun(submit.Definition.ToArray(), []));
         BeforeHeal(at, client.Submit);
         return client;

@@ -21,7 +21,9 @@ internal static class MethodsScenario
     private static readonly TimeSpan From = 4 * Second;
     private static readonly TimeSpan HealAt = 30 * Second;
     private static readonly CellKind[] Aims =
-        [CellKind.Decision, CellKind.Decision, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Lineage, CellKind.Definition];
+    [
+        CellKind.JournalEntry, CellKind.JournalEntry, CellKind.FirmEntry, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Definition,
+    ];
 
     private static readonly FaultKind[] Kinds =
     [
@@ -45,7 +47,7 @@ internal static class MethodsScenario
     private static ScenarioPlan Plan(Prng prng, int nodes)
     {
         var draw = new FaultDraw(prng, nodes, From, HealAt - Second, new FaultPlan());
-        var spares = prng.Chance(250) ? nodes + 1 : 0;
+        var spares = prng.Chance(250) ? nodes + 2 : 0;
         if (spares > 0) RingChanges.OfPods(draw);
         else RingChanges.OfMachines(draw);
         foreach (var kind in Kinds) kind.Draw(draw with { Prng = new Prng(prng.NextUInt64()), Nodes = nodes + spares });

@@ -29,7 +29,7 @@ internal static class RingChanges
         }
     }
 
-    /// <summary>It needs a spare machine for each pod, and one more.</summary>
+    /// <summary>It needs a spare machine for each pod, and two more.</summary>
     public static void OfPods(FaultDraw draw)
     {
         var (at, length) = draw.Window(10, 10);

@@ -48,7 +48,7 @@ internal sealed class MethodCluster
     public MethodClient Submit(params Statement[] program)
     {
         var key = $"order-{_keys++}";
-        var client = new MethodClient(Ledger, new MethodRun(MethodDocuments.Submission(key, key, program, MethodDocuments.OfRun())));
+        var client = new MethodClient(Ledger, new SubmittedRun(MethodDocuments.Submission(key, key, program, MethodDocuments.OfRun())));
         client.Submit();
         return client;
     }

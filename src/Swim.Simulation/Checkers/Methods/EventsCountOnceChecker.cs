@@ -27,7 +27,7 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
             select $"has {input.Kind} for step {input.Step}, although {sent.Id} was acknowledged at {sent.Acknowledged!.Value.At}");
     }
 
-    protected override string? OfRun(MethodRun run)
+    protected override string? OfRun(SubmittedRun run)
     {
         var told = ReceivedBy(Ledger.HeadOf(run)).Concat(run.Status!.UnreceivedEvents.Select(static listed => listed.Id)).ToList();
         return First(
@@ -42,7 +42,7 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
     private static List<string> ReceivedBy(MadeDecision? head) =>
         [.. InputsOf(head).Where(static input => input.Kind == InputKind.Event).Select(static input => input.EventId)];
 
-    private bool Overtakes(MethodRun run, MadeDecision made, DecisionInput input, (TimeSpan At, long TrueMs) acknowledged)
+    private bool Overtakes(SubmittedRun run, MadeDecision made, DecisionInput input, (TimeSpan At, long TrueMs) acknowledged)
     {
         var skew = Ledger.Cluster.Skew + Ledger.Cluster.Stepped + TimeSpan.FromMilliseconds(SkewMs);
         if (input.Kind == InputKind.Event)

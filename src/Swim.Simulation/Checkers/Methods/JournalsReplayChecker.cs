@@ -20,7 +20,7 @@ internal sealed class JournalsReplayChecker(MethodLedger ledger) : MethodChecker
         made.Received.Where(input => !IsTrue(made, input))
             .Select(static input => $"has a false {input.Kind} for step {input.Step}").FirstOrDefault();
 
-    protected override string? OfRun(MethodRun run)
+    protected override string? OfRun(SubmittedRun run)
     {
         try
         {

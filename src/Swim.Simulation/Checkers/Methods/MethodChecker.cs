@@ -20,7 +20,7 @@ internal abstract class MethodChecker(MethodLedger ledger) : IChecker, IWatcher
 
     protected MethodLedger Ledger => ledger;
 
-    protected virtual IEnumerable<MethodRun> Judged => ledger.Ended;
+    protected virtual IEnumerable<SubmittedRun> Judged => ledger.Ended;
 
     public virtual void Look(Simulator cluster)
     {
@@ -43,9 +43,9 @@ internal abstract class MethodChecker(MethodLedger ledger) : IChecker, IWatcher
 
     protected virtual string? OfExecution(StepExecution execution, MadeDecision made) => null;
 
-    protected virtual string? OfRun(MethodRun run) => null;
+    protected virtual string? OfRun(SubmittedRun run) => null;
 
-    protected virtual bool IsExcused(MethodRun run) => ledger.Losses.Excuses(run.Id);
+    protected virtual bool IsExcused(SubmittedRun run) => ledger.Losses.Excuses(run.Id);
 
     protected void Note(WorkflowId run, object subject, string? wrong)
     {

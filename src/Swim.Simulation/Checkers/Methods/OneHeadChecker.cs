@@ -1,9 +1,62 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Checkers.Methods;
 
-/// <summary>Equal cells give one head: each owner has the head that its cells give when they arrive in the opposite or any other order.</summary>
-internal sealed class OneHeadChecker(MethodLedger ledger) : MethodChecker(ledger)
+/// <summary>Equal cells give one head: where a journal has branches, the order in which its entries arrive makes no difference.</summary>
+internal sealed class OneHeadChecker(MethodLedger ledger) : IChecker, IWatcher
 {
-    public override string Name => "OneHead";
+    private const int Orders = 4;
+
+    private readonly Dictionary<(int Node, WorkflowId Run), int> _judgedEntries = [];
+    private string? _violation;
+
+    public string Name => "OneHead";
+
+    public bool IsEventual => false;
+
+    public string? FindViolation(Simulator cluster) => _violation;
+
+    public void Look(Simulator cluster)
+    {
+        foreach (var node in cluster.UpNodes)
+        {
+            foreach (var cells in ledger.Runs.Select(run => Owners.Cells(node, run.Id)).OfType<WorkflowCells>()) Judge(node.Index, cells);
+        }
+    }
+
+    private static JournalEntry? HeadOf(WorkflowCells cells, IEnumerable<Cell> entries)
+    {
+        var bucket = new Bucket(cells.Bucket);
+        foreach (var cell in cells.All.Where(static cell => cell.Key.Kind != CellKind.JournalEntry)) bucket.Merge(cell);
+        if (bucket.Find(cells.Id) is not { } copy) return null;
+        var chain = new EntryChain(copy);
+        foreach (var entry in entries)
+        {
+            bucket.Merge(entry);
+            chain.OnCell(entry.Key);
+            chain.Refresh();
+        }
+
+        return chain.Head;
+    }
+
+    // It works on copies, since deriving a node's own chain would change what that node counts as its memory.
+    private void Judge(int node, WorkflowCells cells)
+    {
+        var entries = cells.OfKind(CellKind.JournalEntry).ToList();
+        var hasBranches = entries.DistinctBy(static entry => entry.Key.Subkey.A).Count() < entries.Count;
+        if (!hasBranches || _judgedEntries.GetValueOrDefault((node, cells.Id)) == entries.Count) return;
+        _judgedEntries[(node, cells.Id)] = entries.Count;
+        var prng = new Prng((ulong)entries.Count);
+        var head = HeadOf(cells, entries);
+        for (var left = Orders; left > 0; left--)
+        {
+            prng.Shuffle(entries);
+            if (HeadOf(cells, entries) is var other && other != head) _violation ??= $"{cells.Id} on n{node} has the head {head} or {other}";
+        }
+    }
 }

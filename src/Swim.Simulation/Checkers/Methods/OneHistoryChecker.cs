@@ -19,7 +19,7 @@ internal sealed class OneHistoryChecker(MethodLedger ledger) : MethodChecker(led
             : $"and {rival} both follow {made.Request.After:x} and were carried out";
     }
 
-    protected override string? OfRun(MethodRun run)
+    protected override string? OfRun(SubmittedRun run)
     {
         var carriedOut = Ledger.HeadOf(run)?.Chain.Select(static made => made.Request.Id).ToList() ?? [];
         return carriedOut.SequenceEqual(run.Journal!.Select(static stored => stored.Id))

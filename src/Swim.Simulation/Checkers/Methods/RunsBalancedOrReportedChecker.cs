@@ -10,7 +10,7 @@ internal sealed class RunsBalancedOrReportedChecker(MethodLedger ledger) : Metho
 {
     public override string Name => "RunsBalancedOrReported";
 
-    protected override string? OfRun(MethodRun run)
+    protected override string? OfRun(SubmittedRun run)
     {
         var executions = Ledger.Executions.FindAll(execution => execution.MadeBy?.Run == run.Id);
         if (executions.Exists(static execution => execution.Attempt.End is null)) return "has a handler that still runs";
@@ -28,7 +28,7 @@ internal sealed class RunsBalancedOrReportedChecker(MethodLedger ledger) : Metho
             select $"is {run.View!.State}, and {charge} {wrong}");
     }
 
-    private static string? OfFailure(MethodRun run, StepExecution charge, StepExecution? seen, List<StepExecution> refunds)
+    private static string? OfFailure(SubmittedRun run, StepExecution charge, StepExecution? seen, List<StepExecution> refunds)
     {
         var shown = run.View!.Facts?.Rollback?.Effects.FirstOrDefault(effect => effect.Key == charge.Key)?.Standing;
         if (shown is null) return "is not shown";
@@ -39,7 +39,7 @@ internal sealed class RunsBalancedOrReportedChecker(MethodLedger ledger) : Metho
             : null;
     }
 
-    private string? OfSuccess(MethodRun run, StepExecution charge, StepExecution? seen, bool isRefunded)
+    private string? OfSuccess(SubmittedRun run, StepExecution charge, StepExecution? seen, bool isRefunded)
     {
         if (isRefunded) return "was refunded";
         var isListed = run.Status!.StrayEffects.Any(step => step.Child == charge.Attempt.Id.Workflow);

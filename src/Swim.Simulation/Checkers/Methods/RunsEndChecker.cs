@@ -9,12 +9,12 @@ internal sealed class RunsEndChecker(MethodLedger ledger, string prefix = "") : 
 {
     public override string Name => "RunsEnd";
 
-    protected override IEnumerable<MethodRun> Judged => Ledger.Runs.Where(run => run.Submit.Key.StartsWith(prefix, StringComparison.Ordinal));
+    protected override IEnumerable<SubmittedRun> Judged => Ledger.Runs.Where(run => run.Submit.Key.StartsWith(prefix, StringComparison.Ordinal));
 
     // Even a run whose history has forked must end.
-    protected override bool IsExcused(MethodRun run) => (run.HasEnded || run.IsMissing) && base.IsExcused(run);
+    protected override bool IsExcused(SubmittedRun run) => (run.HasEnded || run.IsMissing) && base.IsExcused(run);
 
-    protected override string? OfRun(MethodRun run)
+    protected override string? OfRun(SubmittedRun run)
     {
         if (!run.IsAnswered) return "is not accepted";
         if (run.IsMissing) return MayBeMissing(run) ? null : "is gone";
@@ -29,7 +29,7 @@ internal sealed class RunsEndChecker(MethodLedger ledger, string prefix = "") : 
     }
 
     // Before its first decision, a run is only as durable as a job.
-    private bool MayBeMissing(MethodRun run) =>
+    private bool MayBeMissing(SubmittedRun run) =>
         Ledger.WasDeleted(run.Id)
         || (Ledger.HeadOf(run) is null
             && (!run.IsAcknowledged || (Ledger.Losses.HasLostDisk && Ledger.Cluster.Excuses.Use(Excuse.AllCopiesLost, run.Id))));

@@ -5,7 +5,7 @@ using Swim.Core.Primitives;
 namespace Swim.Simulation.Methods;
 
 /// <summary>What a client has asked of one run, and was told.</summary>
-internal sealed class MethodRun(SubmitCommand submit)
+internal sealed class SubmittedRun(SubmitCommand submit)
 {
     public SubmitCommand Submit => submit;
 
