@@ -4,8 +4,8 @@ namespace Swim.Simulation.Checkers;
 internal sealed partial record Excuse
 {
     public static Excuse QuorumLost { get; } = new(nameof(QuorumLost), "docs/guide/workflow-methods.md",
-        "QUOTE1");
+        "A history can fork only if a node is removed while it still runs, or if the disks of most of its owners are lost.");
 
     public static Excuse StoppedStepTookEffect { get; } = new(nameof(StoppedStepTookEffect), "docs/guide/workflow-methods.md",
-        "QUOTE2");
+        "A step that was stopped or timed out may still take effect.");
 }

@@ -59,6 +59,9 @@ internal static class MethodsScenario
             Work = new WorkloadPlan(3, From, HealAt / 2, TasksMax: 2),
             HealAt = HealAt,
             LookEvery = Second,
+
+            // Runs may have to wait until a lost pod is removed.
+            Within = 400 * Second,
             Checkers = static work => Start(work!.Cluster),
         };
     }

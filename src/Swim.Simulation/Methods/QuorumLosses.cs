@@ -16,7 +16,14 @@ internal sealed class QuorumLosses(Simulator cluster) : IObserver
 
     public bool Excuses(WorkflowId run) => _mayHaveLostQuorum && cluster.Excuses.Use(Excuse.QuorumLost, run);
 
-    public void OnAssigned(SimAttempt attempt) => CountOwners();
+    public void OnAssigned(SimAttempt attempt)
+    {
+        CountOwners();
+
+        // A pod that crashes while it terminates never starts again, although its disk is wiped only later.
+        foreach (var pod in cluster.Nodes.Where(static node => node is { HasVanished: true, IsUp: false, HasLeft: false }))
+            OnDiskSetBack(pod.Index, toBackup: false);
+    }
 
     public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
 

@@ -2,6 +2,7 @@ using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Simulation.Checkers;
+using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Checkers.Sagas;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
@@ -86,7 +87,7 @@ internal sealed class MethodCluster
     public void AssertEnds(WorkflowState state = WorkflowState.Succeeded)
     {
         Simulator.Heal();
-        Simulator.RunUntil(() => !Broken().Any() || _checkers.Any(static checker => !checker.IsEventual), Patience);
+        Simulator.RunUntil(() => !Broken().Any() || _checkers.Any(static one => one is MethodChecker { IsEventual: false }), Patience);
         Assert.True(!Broken().Any(), string.Join('\n', Broken()));
         Assert.Empty(Simulator.Excuses.ByName);
         Assert.All(Ledger.Runs, run => Assert.Equal(state, run.View?.State));
