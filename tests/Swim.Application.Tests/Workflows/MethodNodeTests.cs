@@ -87,6 +87,21 @@ public sealed class MethodNodeTests(Databases databases)
         Assert.Equal(3, _effects.Done.Count);
     }
 
+    [Fact]
+    public async Task A_run_that_a_malformed_signal_blocks_can_be_cancelled()
+    {
+        await using var app = await TestApp.NodeAsync(Add);
+        var run = await app.Client.EnqueueAsync<Shop>(s => s.CheckoutAsync(Large));
+
+        await run.SignalAsync("approval", "[1]");
+        await TestCluster.UntilAsync("the run is blocked", async () =>
+            (await app.Client.GetStatusAsync(new() { WorkflowId = run.Id })).BlockedCode == "UNREADABLE_VALUE");
+        await run.CancelAsync();
+
+        Assert.Equal(WorkflowState.Cancelled, (await run.EndAsync().WaitAsync(TestApp.Patience)).State);
+        Assert.Equal(["charge 2000", "refund p7"], _effects.Done);
+    }
+
     private static async Task<string> PayAsync(WorkflowContext wf, int parts)
     {
         var paid = await wf.CallAsync((IBank b) => b.ChargeAsync(7, 20), undo: (b, payment) => b.RefundAsync(payment.Id));
