@@ -39,11 +39,11 @@ internal sealed class Proposer(
     }
 
     /// <summary>Returns the open term of this node for a run, and takes none.</summary>
-    public Leadership? FindOpen(WorkflowCells root) =>
-        _all.TryGetValue(root.Id, out var lead) && lead.Root == root && lead.Stage == LeadershipStage.Open && HasTerm(lead)
-        && quorums.IsReachable(root.Bucket)
-            ? lead
-            : null;
+    public Leadership? FindOpen(WorkflowCells root) => TermOf(root) is not null && quorums.IsReachable(root.Bucket) ? _all[root.Id] : null;
+
+    /// <summary>Returns the term that this node has opened and still holds, even while it lacks a quorum.</summary>
+    public Term? TermOf(WorkflowCells root) =>
+        _all.TryGetValue(root.Id, out var lead) && lead.Root == root && lead.Stage == LeadershipStage.Open && HasTerm(lead) ? lead.Term : null;
 
     /// <summary>Appends a decision in an open term whose entries are all firm. The chunks of its body have been written.</summary>
     public void Append(Leadership lead, ulong id, Blob body)

@@ -54,6 +54,20 @@ public sealed class BlockTests
     }
 
     [Fact]
+    public void A_decision_that_keeps_failing_gets_fewer_inputs()
+    {
+        var run = new HandRun();
+        run.Decide([.. Enumerable.Range(1, 200).Select(static step => Wait(step, deadlineMs: 1))]);
+
+        foreach (var count in (int[])[200, 100, 10, 1, 1])
+        {
+            var given = run.Take("method");
+            Assert.Equal(count, given.Request.Inputs.Count);
+            run.Fail(given, "WORKFLOW_TOO_LARGE");
+        }
+    }
+
+    [Fact]
     public void A_handler_and_a_method_are_not_taken_for_each_other()
     {
         var run = new HandRun();

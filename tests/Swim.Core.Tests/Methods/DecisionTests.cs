@@ -72,6 +72,22 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    public void A_step_that_runs_at_most_once_outlasts_a_gap_in_the_quorum()
+    {
+        var run = new HandRun(2);
+        var first = run.Take("method");
+        var votes = 0;
+        run.Cluster.Loses = send => send.Message is TermVotes && ++votes > 1;
+
+        run.Decide(first, Call(1) with { Document = 3 });
+
+        Assert.Null(run.TryTake("step", 90_000));
+        Assert.Equal(1, run.Status.StepCount);
+        run.Cluster.Loses = static _ => false;
+        Assert.NotNull(run.TryTake("step"));
+    }
+
+    [Fact]
     public void Events_are_received_once_and_oldest_first_and_the_rest_is_listed()
     {
         var run = new HandRun(3);

@@ -65,7 +65,7 @@ internal sealed record ToolCall(string Tool)
     public ToolCall BoundIn(FlowOptions options)
     {
         if (Target is null) return this;
-        var handler = options.Handlers.Find(Target);
+        var handler = options.Handlers.Find(Target).AsHandler("a step of a flow");
         return this with
         {
             Tool = handler.Task.Name,

@@ -65,4 +65,10 @@ internal sealed class HandlerCall
 /// <param name="Task">Its name and settings.</param>
 /// <param name="Inputs">The parameters whose names the arguments get.</param>
 /// <param name="IsLocal">True if this program has the handler, and so reads the arguments as every instance does.</param>
-internal sealed record HandlerBinding(SwimTaskAttribute Task, HandlerInputs Inputs, bool IsLocal);
+internal sealed record HandlerBinding(SwimTaskAttribute Task, HandlerInputs Inputs, bool IsLocal)
+{
+    /// <summary>Returns itself, or throws an <see cref="ArgumentException"/> if a workflow method stands where a handler is needed.</summary>
+    public HandlerBinding AsHandler(string use) => !Task.IsWorkflow
+        ? this
+        : throw new ArgumentException($"{Task.Name} is a workflow method, and cannot be {use}. Enqueue it from a handler.");
+}

@@ -20,6 +20,9 @@ internal sealed class DecisionDraft(bool isReplay)
 
     public List<Step> Cancelled { get; } = [];
 
+    /// <summary>How many steps did not begin because the run is cancelled.</summary>
+    public int Refused { get; set; }
+
     public string? StatusJson { get; set; }
 
     public DecisionCommand? End { get; set; }

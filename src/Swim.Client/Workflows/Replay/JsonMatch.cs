@@ -44,7 +44,10 @@ internal static class JsonMatch
     private static string? OfObjects(JsonElement made, JsonElement stored)
     {
         var others = new Dictionary<string, JsonElement>();
-        foreach (var member in stored.EnumerateObject()) others[member.Name] = member.Value;
+        foreach (var member in MembersOf(stored)) others[member.Name] = member.Value;
+
+        // Objects without a common member are dictionaries with other keys, and no two versions of one type.
+        if (others.Count > 0 && MembersOf(made).Any() && !MembersOf(made).Any(member => others.ContainsKey(member.Name))) return "";
         foreach (var member in MembersOf(made))
         {
             if (others.TryGetValue(member.Name, out var other) && Difference(member.Value, other) is { } path)

@@ -10,14 +10,14 @@ namespace Swim.Client.Workflows.Replay;
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
 internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
 {
-    private const int RefusalsMax = 100;
+    private const int RefusingDecisionsMax = 100;
 
     private readonly HashSet<Step> _open = [];
     private readonly Dictionary<int, Step> _byNumber = [];
     private readonly Dictionary<string, Step> _byEvent = [];
     private readonly CancellationTokenSource _cancelled = new();
     private int _count;
-    private int _refusals;
+    private int _refusingDecisions;
     private int _callsWhileHalted;
 
     public DecisionDraft Draft { get; set; } = new(isReplay: true);
@@ -33,7 +33,10 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         try
         {
             var call = read();
-            var (document, input) = Draft.IsReplay ? ("", call.Arguments.InputJson) : new StepDocument(call, options, json.Options).Write();
+            // A replay writes an undo too, because a query among its arguments may change the method's state.
+            var (document, input) = Draft.IsReplay && call.Undo is null
+                ? ("", call.Arguments.InputJson)
+                : new StepDocument(call, options, json.Options).Write();
             var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = at, Options = options, InputJson = input };
             return Open(step, document, cancel);
         }
@@ -101,10 +104,17 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         scheduler.LastSeen = at;
         var cause = cancel.IsCancellationRequested || isCleanup ? cancel : Cancelled;
         if (!cause.IsCancellationRequested) return null;
-        if (!Cancelled.IsCancellationRequested || ++_refusals < RefusalsMax) return Task.FromCanceled<T>(cause);
+        if (!Cancelled.IsCancellationRequested || MayRefuseAgain()) return Task.FromCanceled<T>(cause);
         Draft.End = new V1.DecisionCommand { Kind = CommandKind.Cancelled };
         scheduler.Halt();
         return Never<T>();
+    }
+
+    // A loop that catches everything has to end. But each branch of a large fan-out may be refused once on the way to its clean-up.
+    private bool MayRefuseAgain()
+    {
+        if (Draft.Refused++ == 0) _refusingDecisions++;
+        return Draft.Refused < RunLimits.StepsMax && _refusingDecisions < RefusingDecisionsMax;
     }
 
     private Task<T> Open<T>(Step<T> step, string? document, CancellationToken cancel)

@@ -56,7 +56,7 @@ internal sealed class WorkflowInstance
 
     /// <summary>How long the current decision has taken, less an allowance for its steps. Any thread may read it.</summary>
     public TimeSpan BusyTime => Volatile.Read(ref _busySince) is not 0 and var since
-        ? Stopwatch.GetElapsedTime(since) - (Steps.Draft.Opened.Count * StepAllowance)
+        ? Stopwatch.GetElapsedTime(since) - ((Steps.Draft.Opened.Count + Steps.Draft.Refused) * StepAllowance)
         : TimeSpan.Zero;
 
     public DateTimeOffset Now { get; private set; }

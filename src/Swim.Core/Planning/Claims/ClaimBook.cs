@@ -203,8 +203,7 @@ internal sealed class ClaimBook(ReplicaCall call, CellStore store, RunWriter wri
     // Until then the executor is not asked, so its silence does not count.
     private void AskWhenFirm(WorkflowCells cells, AttemptId attempt, ClaimWatch claim)
     {
-        // The claim may have replaced one that was sent, so a task that may run only once is rather lost.
-        if (!claim.MayRunAgain || Rebuild(attempt, claim) is not { } dispatch) return;
+        if (!firm.MaySend(cells, claim) || Rebuild(attempt, claim) is not { } dispatch) return;
         claim.Unanswered--;
         if (!claim.AwaitsQuorum) firm.Dispatch(cells, claim, dispatch, slot: null);
     }

@@ -1,3 +1,4 @@
+using Swim.Core.Cells.Journals;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Primitives;
@@ -26,6 +27,9 @@ internal sealed class ClaimWatch(NodeId executor, ulong executorEpoch)
 
     // Its dispatch leaves once a quorum has the claim.
     public bool AwaitsQuorum { get; set; }
+
+    // The term in which this node has made such a claim. It is null for one that was taken over.
+    public Term? Term { get; set; }
 
     // What it counts among the large claims; 0 for a small one.
     public int LargeBytes { get; set; }

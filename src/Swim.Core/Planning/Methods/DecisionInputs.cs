@@ -1,5 +1,6 @@
 using System.Text;
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Runs;
@@ -21,6 +22,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     private const int CountMax = 1_000;
     private const int BytesOfInput = 32;
 
+    private static readonly int[] CountsByAttempt = [CountMax, 100, 10, 1];
+
     /// <summary>The time that the method sees in its next decision.</summary>
     public long TimeMs => Math.Max(wallMs, journal.TimeMs);
 
@@ -30,14 +33,17 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     private IEnumerable<Step> DueTimers => journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs);
 
     /// <summary>Returns the inputs of the next decision. The arguments are for the first one.</summary>
-    public List<DecisionInput> Take(int generation, ReadOnlyMemory<byte> arguments)
+    public List<DecisionInput> Take(AttemptId attempt, ReadOnlyMemory<byte> arguments)
     {
         if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
         // A cancel overtakes the input on which the run is blocked, or it would never arrive.
-        if (root.Method is { IsCancelPending: true } method && method.CancelBlockedIn == generation) return [CancelOf()];
+        if (root.Method is { IsCancelPending: true } method && method.CancelBlockedIn == attempt.Generation) return [CancelOf()];
+
+        // A repeated decision gets fewer inputs, since the answer to all of them at once may be too large or take too long.
+        var count = CountsByAttempt[Math.Min(attempt.Attempt, CountsByAttempt.Length) - 1];
         var inputs = new List<DecisionInput>();
         var bytes = 0;
-        foreach (var (_, make) in Candidates().OrderBy(static one => one.AtMs).Take(CountMax))
+        foreach (var (_, make) in Candidates().OrderBy(static one => one.AtMs))
         {
             if (make() is not { } input) continue;
             bytes += BytesOfInput + input.Json.Length + Encoding.UTF8.GetByteCount(input.Message);
@@ -45,6 +51,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
             // An earlier input could make the method cancel the wait, and the event would be lost with it.
             if (inputs.Count > 0 && (input.Kind == InputKind.Event || bytes > JournalLimits.DecisionBytesMax)) break;
             inputs.Add(input);
+            if (inputs.Count == count) break;
         }
 
         return inputs;

@@ -28,22 +28,26 @@ internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook
         return true;
     }
 
-    /// <summary>Sends a dispatch once its claim is firm. A credit for the slot, if one is given, is set aside until then.</summary>
+    /// <summary>
+    /// False for an <c>at_most_once</c> claim outside the term that made it. It may have replaced a claim that another planner has sent.
+    /// </summary>
+    public bool MaySend(WorkflowCells cells, ClaimWatch claim) =>
+        claim.MayRunAgain || (claim.Term is not null && cells.MethodRoot is { } root && proposer.TermOf(root) == claim.Term);
+
+    /// <summary>Sends a dispatch once its claim is firm. A new claim comes with its slot, whose credit is set aside until then.</summary>
     public void Dispatch(WorkflowCells cells, ClaimWatch claim, Dispatch dispatch, SlotSource? slot)
     {
         var held = slot is { } wanted && credits.TryHold(wanted) ? slot : null;
         var root = cells.MethodRoot!;
         var task = cells.Definition!.Tasks[dispatch.Attempt.Task];
-        var term = proposer.FindOpen(root)?.Term;
+        if (slot is not null) claim.Term = proposer.TermOf(root);
         claim.AwaitsQuorum = true;
         proposer.Confirm(root, isFirm =>
         {
             claim.AwaitsQuorum = false;
             if (held is not null) credits.Unhold(held.Value);
             if (!isFirm || cells.Run!.Stops(task) || claim.StopSent || cells.OwnStep is { State: not StepState.Open }) return;
-
-            // Another planner may have sent its own claim in a term between, which this one has then replaced.
-            if (task.AtMostOnce && proposer.FindOpen(root)?.Term != term) return;
+            if (!MaySend(cells, claim)) return;
             if (ClaimBook.StatusOf(cells, dispatch.Attempt) is null || claim.ExecutorEpoch != dispatch.ExecutorEpoch) return;
             claim.Dispatch = held is null ? dispatch : dispatch with { CreditsUsed = credits.TryUse(held.Value) };
             claim.SentTicks = call.Now.Ticks;

@@ -72,7 +72,43 @@ public sealed class BlockingTests
     }
 
     [Fact]
-    public async Task The_hundredth_refused_call_ends_a_method_that_catches_everything()
+    public async Task A_throttled_fan_out_cleans_up_after_a_cancel()
+    {
+        var run = new PlayedRun(async wf =>
+        {
+            using var gate = new SemaphoreSlim(5);
+            try
+            {
+                await Task.WhenAll(Enumerable.Range(0, 300).Select(InTurnAsync));
+            }
+            finally
+            {
+                await wf.CallAsync((Tools t) => t.Note("clean"), new() { Cleanup = true });
+            }
+
+            async Task InTurnAsync(int item)
+            {
+                await gate.WaitAsync();
+                try
+                {
+                    await NoteAsync(wf, item);
+                }
+                finally
+                {
+                    gate.Release();
+                }
+            }
+        });
+        await run.DecideAsync();
+
+        await run.DecideAsync([PlayedRun.Cancel]);
+
+        Assert.Contains("clean", run.Last.Json);
+        Assert.Equal("Cancelled", await run.FinishAsync());
+    }
+
+    [Fact, Trait("Speed", "Slow")]
+    public async Task A_cancel_ends_a_method_that_catches_everything()
     {
         var calls = 0;
         var run = new PlayedRun(wf => RetryAsync(() => NoteAsync(wf, ++calls)));
@@ -80,7 +116,7 @@ public sealed class BlockingTests
 
         await run.DecideAsync([PlayedRun.Cancel]);
 
-        Assert.Equal(("Cancelled", 101), (await run.FinishAsync(), calls));
+        Assert.Equal(("Cancelled", 50_001), (await run.FinishAsync(), calls));
     }
 
     [Fact, Trait("Speed", "Slow")]
@@ -122,7 +158,7 @@ public sealed class BlockingTests
 
     private static async Task RetryAsync(Func<Task> step)
     {
-        for (var round = 0; round < 1_000; round++)
+        for (var round = 0; round < 100_000; round++)
         {
             try
             {

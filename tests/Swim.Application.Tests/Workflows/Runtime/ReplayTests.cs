@@ -86,6 +86,20 @@ public sealed class ReplayTests
     }
 
     [Fact]
+    public async Task A_dictionary_with_other_keys_is_another_argument()
+    {
+        var run = new PlayedRun(wf => ReserveAsync(wf, "book"));
+        await run.DecideAsync();
+
+        run.Deploy(wf => ReserveAsync(wf, "piano"));
+
+        Assert.Contains("another value for 'stock'", await run.FinishAsync());
+
+        static Task ReserveAsync(WorkflowContext wf, string item) =>
+            wf.CallAsync("tools:reserve", new { stock = new Dictionary<string, int> { [item] = 1 } });
+    }
+
+    [Fact]
     public async Task Other_steps_block_the_run_until_the_former_code_is_back()
     {
         var run = new PlayedRun(wf => EchoAsync(wf, null, 1, 2));
