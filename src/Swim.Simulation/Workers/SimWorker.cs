@@ -7,6 +7,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Workflows.Tools;
 using Swim.Simulation.Flows;
 using Swim.Simulation.Methods;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Time;
 
 namespace Swim.Simulation.Workers;
@@ -50,6 +51,9 @@ internal sealed class SimWorker
 
     /// <summary>True while a handler runs, even one whose attempt has been released.</summary>
     public bool IsBusy => Running.Any() || _stubborn.Count > 0;
+
+    /// <summary>The node that it has tried last.</summary>
+    public SimNode Node => _cluster.Nodes[_node % _cluster.Nodes.Count];
 
     private string Id => $"w{_index}.{_life}";
 
@@ -136,7 +140,7 @@ internal sealed class SimWorker
         if (dispatch.Arguments.Span.IndexOf(Encoding.UTF8.GetBytes(EndsProcess)) >= 0) After(Step, () => CrashUnder(attempt));
         if (_methods is not null)
         {
-            _methods.Run(attempt, _cluster.Nodes[_node % _cluster.Nodes.Count], end => After(end?.Delay ?? Tick, () => End(attempt, end)));
+            _methods.Run(attempt, Node, end => After(end?.Delay ?? Tick, () => End(attempt, end)));
             return;
         }
 
@@ -185,7 +189,7 @@ internal sealed class SimWorker
     private void Report(SimAttempt attempt)
     {
         if (_stream is null) return;
-        attempt.ReportedTo.Add(_cluster.Nodes[_node % _cluster.Nodes.Count].Id);
+        attempt.ReportedTo.Add(Node.Id);
         _stream.Send(attempt.End!);
     }
 

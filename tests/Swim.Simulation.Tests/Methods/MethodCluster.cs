@@ -1,6 +1,8 @@
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Simulation.Checkers;
 using Swim.Simulation.Checkers.Methods;
 using Swim.Simulation.Checkers.Sagas;
@@ -16,6 +18,9 @@ internal sealed class MethodCluster
 {
     /// <summary>Within so many seconds, the members notice a crash or a cut, and go on if they may.</summary>
     public const int NoticeSeconds = 30;
+
+    /// <summary>The name of the promise that <see cref="AssertWait"/> checks.</summary>
+    public const string Waits = "RunsWaitWithoutQuorum";
 
     private const int Orders = 4;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
@@ -49,7 +54,12 @@ internal sealed class MethodCluster
     public MethodClient Submit(params Statement[] program)
     {
         var key = $"order-{_keys++}";
-        var client = new MethodClient(Ledger, new SubmittedRun(MethodDocuments.Submission(key, key, program, MethodDocuments.OfRun())));
+        return Submit(MethodDocuments.Submission(key, key, program, MethodDocuments.OfRun()));
+    }
+
+    public MethodClient Submit(SubmitCommand submit)
+    {
+        var client = new MethodClient(Ledger, new SubmittedRun(submit));
         client.Submit();
         return client;
     }
@@ -79,21 +89,43 @@ internal sealed class MethodCluster
         var executions = Ledger.Executions.Count;
         var approvals = orders.ConvertAll(static order => order.Signal());
         Run(NoticeSeconds);
-        Assert.All(approvals, static sent => Assert.Null(sent.Acknowledged));
+        Assert.True(approvals.TrueForAll(static sent => sent.Acknowledged is null), $"{Waits}: an event was acknowledged");
         Assert.Equal(executions, Ledger.Executions.Count);
     }
 
-    /// <summary>Ends all faults, and expects every run to end with all promises kept.</summary>
     public void AssertEnds(WorkflowState state = WorkflowState.Succeeded)
+    {
+        AssertPromises();
+        Assert.All(Ledger.Runs, run => Assert.Equal(state, run.View?.State));
+    }
+
+    /// <summary>Ends all faults, and expects every run to end with all promises kept.</summary>
+    public void AssertPromises()
     {
         Simulator.Heal();
         Simulator.RunUntil(() => !Broken().Any() || _checkers.Any(static one => one is MethodChecker { IsEventual: false }), Patience);
         Assert.True(!Broken().Any(), string.Join('\n', Broken()));
         Assert.Empty(Simulator.Excuses.ByName);
-        Assert.All(Ledger.Runs, run => Assert.Equal(state, run.View?.State));
     }
 
     public void Inflict(Fault fault) => Simulator.Inflict(fault);
+
+    /// <summary>Returns the home owners of a run, its planner first.</summary>
+    public int[] OwnersOf(MethodClient order) => [.. Simulator.Owners.Of(order.Run.Id).Select(static node => node.Index)];
+
+    /// <summary>Kills the workers of the other nodes for so many seconds.</summary>
+    public void KeepWorkerOf(int node, int seconds)
+    {
+        foreach (var worker in Simulator.MethodWorkers.Where(worker => worker.Node.Index != node)) worker.Crash(TimeSpan.FromSeconds(seconds));
+        Run(2);
+    }
+
+    /// <summary>Acts once, when a node is about to write such a cell.</summary>
+    public void OnNextWrite(Predicate<Cell> matches, Action act) => Simulator.World.Observers.Add(new WriteTrigger(matches, act));
+
+    /// <summary>From now on, each message between nodes is replaced by what this returns.</summary>
+    public void Intercept(Func<PeerMessage, PeerMessage> replace) => Simulator.World.OnWire = (_, message) =>
+        message is PeerBatch batch ? batch with { Messages = [.. batch.Messages.Select(replace)] } : replace(message);
 
     public void Crash(int node) => Inflict(new CrashFault(node, LosesPower: true));
 
@@ -134,4 +166,16 @@ internal sealed class MethodCluster
         let wrong = checker.FindViolation(Simulator)
         where wrong is not null
         select $"{checker.Name}: {wrong}";
+
+    private sealed class WriteTrigger(Predicate<Cell> matches, Action act) : IObserver
+    {
+        private bool _hasFired;
+
+        public void OnWriting(int node, Cell cell, Now now)
+        {
+            if (_hasFired || !matches(cell)) return;
+            _hasFired = true;
+            act();
+        }
+    }
 }

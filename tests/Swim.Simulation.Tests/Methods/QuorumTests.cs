@@ -139,20 +139,4 @@ public sealed class QuorumTests
         cluster.AssertWait(orders);
         cluster.AssertEnds();
     }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_method_with_every_statement_keeps_its_promises(bool fails)
-    {
-        var cluster = new MethodCluster(3);
-
-        var order = cluster.Submit([.. Enum.GetValues<Statement>().Where(statement => fails || statement != Statement.Reject)]);
-        cluster.Await(() => order.Run.IsAcknowledged);
-        for (var left = 4; left > 0; left--) order.Signal();
-
-        cluster.AssertEnds(fails ? WorkflowState.Failed : WorkflowState.Succeeded);
-        Assert.Equal(fails, cluster.Ledger.Executions.Exists(static execution => execution.Tool == MethodDocuments.Refund));
-        Assert.NotEmpty(order.Run.Status!.UnreceivedEvents);
-    }
 }

@@ -97,6 +97,25 @@ public sealed class RingChangeTests
     }
 
     [Fact]
+    public void A_node_that_was_away_counts_a_member_that_has_come_and_gone_meanwhile()
+    {
+        var cluster = new MethodCluster(3, spares: 2);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Crash(2);
+        cluster.Inflict(new JoinFault(3));
+        cluster.AssertGoOn(orders);
+
+        cluster.Crash(0);
+        cluster.Inflict(new LoseMachineFault(3));
+        cluster.Await(() => cluster.Simulator.Nodes[1].Replica!.Placement!.HasLeft(cluster.Simulator.Nodes[3].Id));
+        cluster.Inflict(new RestartFault(2));
+        cluster.Inflict(new JoinFault(4));
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
     public void Runs_go_on_while_a_lost_member_is_removed_and_replaced()
     {
         var cluster = new MethodCluster(3, spares: 1);

@@ -9,8 +9,6 @@ namespace Swim.Simulation.Checkers.Methods;
 /// <summary>Equal cells give one head: where a journal has branches, the order in which its entries arrive makes no difference.</summary>
 internal sealed class OneHeadChecker(MethodLedger ledger) : IChecker, IWatcher
 {
-    private const int Orders = 4;
-
     private readonly Dictionary<(int Node, WorkflowId Run), int> _judgedEntries = [];
     private string? _violation;
 
@@ -48,15 +46,14 @@ internal sealed class OneHeadChecker(MethodLedger ledger) : IChecker, IWatcher
     private void Judge(int node, WorkflowCells cells)
     {
         var entries = cells.OfKind(CellKind.JournalEntry).ToList();
-        var hasBranches = entries.DistinctBy(static entry => entry.Key.Subkey.A).Count() < entries.Count;
-        if (!hasBranches || _judgedEntries.GetValueOrDefault((node, cells.Id)) == entries.Count) return;
+        var branches = entries.FindAll(entry => entries.Exists(other => other != entry && other.Key.Subkey.A == entry.Key.Subkey.A));
+        if (branches.Count == 0 || _judgedEntries.GetValueOrDefault((node, cells.Id)) == entries.Count) return;
         _judgedEntries[(node, cells.Id)] = entries.Count;
-        var prng = new Prng((ulong)entries.Count);
         var head = HeadOf(cells, entries);
-        for (var left = Orders; left > 0; left--)
+        foreach (var late in branches)
         {
-            prng.Shuffle(entries);
-            if (HeadOf(cells, entries) is var other && other != head) _violation ??= $"{cells.Id} on n{node} has the head {head} or {other}";
+            var other = HeadOf(cells, entries.Where(entry => entry != late).Append(late));
+            if (other != head) _violation ??= $"{cells.Id} on n{node} has the head {head} or {other}";
         }
     }
 }
