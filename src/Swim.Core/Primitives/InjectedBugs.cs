@@ -763,6 +763,9 @@ internal enum Mutant : byte
 
     /// <summary>The child of a step that its method has given up is not stopped.</summary>
     StoppedStepRunsOn,
+
+    /// <summary>A run that has succeeded does not list the effect of a step that it had given up.</summary>
+    StrayEffectIsHidden,
 }
 
 /// <summary>

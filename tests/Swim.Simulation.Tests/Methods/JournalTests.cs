@@ -168,11 +168,11 @@ public sealed class JournalTests
         Assert.True(cluster.Ledger.Executions.Exists(static one => one.Attempt.End!.Kind == AttemptOutcomeKind.Stopped), "none was stopped");
     }
 
-    // The run is on three owners, and awaits an approval before these statements.
+    // The run is on three owners, has published a status, and awaits an approval before these statements.
     private static (MethodCluster Cluster, MethodClient Order, int[] Owners) Begin(params Statement[] statements)
     {
         var cluster = new MethodCluster(3);
-        var order = cluster.Submit([Statement.AwaitApproval, .. statements]);
+        var order = cluster.Submit([Statement.Retract, Statement.AwaitApproval, .. statements]);
         cluster.AwaitApprovals([order]);
         return (cluster, order, cluster.OwnersOf(order));
     }

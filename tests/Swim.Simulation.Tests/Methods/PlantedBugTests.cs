@@ -24,13 +24,13 @@ public sealed class PlantedBugTests
             ("StepHasOneKey", Journals.A_step_that_may_run_once_does_not_begin_on_a_claim_that_only_its_planner_has),
         [Mutant.ClaimsNotRecorded] =
             ("RunsBalancedOrReported", static () => Journals.Charges_that_a_run_leaves_open_are_stopped_and_accounted_for(true)),
-        [Mutant.LateSuccessNotRecorded] =
+        [Mutant.StrayEffectIsHidden] =
             ("RunsBalancedOrReported", static () => Journals.Charges_that_a_run_leaves_open_are_stopped_and_accounted_for(false)),
         [Mutant.StoppedStepRunsOn] =
             ("none was stopped", static () => Journals.Charges_that_a_run_leaves_open_are_stopped_and_accounted_for(false)),
         [Mutant.MinorityDecides] = (MethodCluster.Waits, Quorum.The_minority_stores_runs_and_runs_jobs_while_only_the_majority_decides),
         [Mutant.AloneAfterCrash] = (MethodCluster.Waits, Quorum.Both_of_two_wait_in_a_partition),
-        [Mutant.AloneUnrepaired] = (MethodCluster.Waits, static () => Quorum.After_the_survivor_of_a_stop_has_crashed_neither_goes_on_alone(0)),
+        [Mutant.AloneUnrepaired] = (MethodCluster.Waits, Quorum.Two_that_are_cut_apart_while_both_drain_do_not_go_on_alone),
         [Mutant.VotesBeforeCatchingUp] = (MethodCluster.Waits, Rings.A_minority_gets_no_quorum_by_new_members),
     };
 

@@ -88,6 +88,20 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    public void Two_that_are_cut_apart_while_both_drain_do_not_go_on_alone()
+    {
+        var cluster = new MethodCluster(2);
+        var orders = cluster.BeginOrders();
+        for (var node = 0; node < 2; node++) cluster.Inflict(new DeployFault(node, TimeSpan.FromSeconds(MethodCluster.NoticeSeconds + 5)));
+        cluster.Run(2);
+
+        cluster.Split([0], [1]);
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
     public void Two_of_three_go_on_whichever_is_down()
     {
         var cluster = new MethodCluster(3);

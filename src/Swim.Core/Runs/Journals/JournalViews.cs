@@ -52,6 +52,7 @@ internal static class JournalViews
     /// <summary>Returns the effects with an undo that a run has left behind although it succeeded: its method never saw their success.</summary>
     public static IEnumerable<(Step Step, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
+        if (InjectedBugs.Is(Mutant.StrayEffectIsHidden)) yield break;
         if (root is not { Definition.Method: not null, Run: { Outcome: WorkflowState.Succeeded, Effects: { } book } }) yield break;
         var saga = book.Find(Saga.Whole)!;
         if (saga.Debts.Owed == 0) yield break;
