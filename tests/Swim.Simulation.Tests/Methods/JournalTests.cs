@@ -37,7 +37,10 @@ public sealed class JournalTests
         cluster.ServeFrom(owners[0]);
         cluster.OnNextWrite(static cell => cell.Key.Kind == CellKind.JournalEntry, () => cluster.Split(owners[..1], owners[1..]));
 
-        cluster.AssertGoOn([order]);
+        order.Signal();
+        cluster.Run(10);
+        cluster.ServeFrom(owners);
+        cluster.AwaitApprovals([order]);
         cluster.Simulator.Heal();
         cluster.Run(MethodCluster.NoticeSeconds);
         order.Signal();
