@@ -123,6 +123,7 @@ cut_amid_runs() {
 methods_on() {
   local name
   NODES=("${@:2}") SERVING=("${@:2}") NODE_ARGS=()
+  if ((${#NODES[@]} == 1)); then NODE_ARGS=(--bootstrap); fi
   say "a cluster of $1"
   start_cluster
   start_checkouts "$1" $((3 + ${#NODES[@]} + (${#NODES[@]} > 1 ? 2 : 0)))

@@ -60,7 +60,7 @@ public sealed class MethodViewTests
 
         var told = Explain(run).Tasks[0];
         Assert.Equal((WaitReason.Majority, 1, Concerns.Stuck), (told.Reason, Health(run).WithoutQuorum, Summary(run).Details!.Concerns));
-        Assert.All([told.Text, Health(run).Report], static text => Assert.Contains("swim remove n2", text));
+        Assert.All([told.Text, Health(run).Report], static text => Assert.Matches("Bring n2.* back.*swim remove --force", text));
         run.Cluster.Revive(2);
         run.Cluster.RunFor(TwoLooksMs);
         Assert.Equal(default, Health(run));
