@@ -45,7 +45,7 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         if (found.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
     }
 
-    // Stray effects are the only letters of runs that have succeeded. They are asked for by their code, since there may be millions of those runs.
+    // Stray effects are the only letters of runs that have succeeded. There may be millions of those, so the owners search by the code.
     private static async Task<DeadLetters> FindAllAsync(SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
     {
         if (request.States.Count > 0) return await SearchAsync(request).ConfigureAwait(false);
@@ -55,9 +55,11 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         var stray = await SearchAsync(new(request) { States = { WorkflowState.Succeeded }, Error = error }).ConfigureAwait(false);
         if (stray.Letters.Count == 0) return failed;
         var letters = failed.Letters.Concat(stray.Letters).OrderByDescending(static letter => letter.FinishedUnixMs).ToList();
-        return new DeadLetters { Letters = { letters.Take(limit) }, Incomplete = failed.Incomplete || stray.Incomplete || letters.Count > limit };
+        var isIncomplete = failed.Incomplete || stray.Incomplete || letters.Count > limit;
+        return new DeadLetters { Letters = { letters.Take(limit) }, Incomplete = isIncomplete };
 
-        Task<DeadLetters> SearchAsync(ListWorkflowsRequest asked) => new DeadLettersCommand(client, asked.Namespace, limit).FindAsync(asked, cancel);
+        Task<DeadLetters> SearchAsync(ListWorkflowsRequest asked) =>
+            new DeadLettersCommand(client, asked.Namespace, limit).FindAsync(asked, cancel);
     }
 
     private async Task<DeadLetters> FindAsync(ListWorkflowsRequest request, CancellationToken cancel)

@@ -78,7 +78,8 @@ internal sealed class OpenWork
         if (step.Child is { } child) (_children ??= []).Add(child);
         if (!step.AwaitsEvent) return;
         var isApproval = AwaitedEvent.IsApproval(step.Name);
-        if (CountWait(isApproval)) (_waits ??= []).Add(new AwaitedEvent(MethodWords.PathOf(step.Number), step.Name) { NeedsApproval = isApproval });
+        if (!CountWait(isApproval)) return;
+        (_waits ??= []).Add(new AwaitedEvent(MethodWords.PathOf(step.Number), step.Name) { NeedsApproval = isApproval });
     }
 
     // Returns true if the wait is among those that are listed.

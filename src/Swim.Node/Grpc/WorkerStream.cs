@@ -7,7 +7,7 @@ using Swim.Node.Serving;
 
 namespace Swim.Node.Grpc;
 
-/// <summary>Translates the messages of one worker after its hello. Journals are read beside the stream, so that it never waits for one.</summary>
+/// <summary>Translates the messages of one worker after its hello. Journals are read beside the stream, which never waits.</summary>
 internal sealed class WorkerStream : IAsyncDisposable
 {
     private const int JournalReaders = 4;
@@ -94,7 +94,8 @@ internal sealed class WorkerStream : IAsyncDisposable
         _readers ??= [.. Enumerable.Range(0, JournalReaders).Select(_ => ServeReadsAsync())];
         if (_reads.Writer.TryWrite((token, after))) return;
         throw ApiErrors.Of(
-            StatusCode.ResourceExhausted, "TOO_MANY_READS", "The worker asks for too many journals. Await each page before asking for the next.");
+            StatusCode.ResourceExhausted, "TOO_MANY_READS",
+            "The worker asks for too many journals. Await each page before asking for the next.");
     }
 
     private async Task ServeReadsAsync()

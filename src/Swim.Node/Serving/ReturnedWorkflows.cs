@@ -43,7 +43,7 @@ internal sealed class ReturnedWorkflows(IApiNode node, ApiCall? worker)
         }
     }
 
-    /// <summary>Asks for the worker's grants. The planner asks for the submitter's, which alone would let it do what any submitter may.</summary>
+    /// <summary>Asks for the worker's grants. Those of the submitter alone would let it do whatever any submitter may.</summary>
     public ReadDocument Admit(ReadDocument read)
     {
         if (worker is null || GuardedTools.LackedByWorker(worker.Grants, read.Definition).FirstOrDefault() is not { } grant) return read;

@@ -30,7 +30,8 @@ internal sealed class HandWorker : IDisposable
     public static async Task<HandWorker> StartAsync(TwoNodes nodes)
     {
         var worker = new HandWorker(nodes.Server);
-        var pool = new WorkerPool { Name = worker.Name, Slots = 4, Tasks = { new WorkerTask { Name = "method" }, new WorkerTask { Name = "step" } } };
+        WorkerTask[] tasks = [new() { Name = "method" }, new() { Name = "step" }];
+        var pool = new WorkerPool { Name = worker.Name, Slots = 4, Tasks = { tasks } };
         await worker.SendAsync(new() { Hello = new() { WorkerId = worker.Name, Pools = { pool } } });
         _ = worker.ListenAsync();
         var document = $"tasks: [{{ id: main, tool: '{worker.Name}:method', replay: true }}]";

@@ -51,7 +51,8 @@ internal static class MethodWords
         : $"It has used {journal.Steps.Count} of {JournalLimits.StepsMax} steps and {journal.Bytes >> 20} of {JournalLimits.BytesMax >> 20} MiB "
             + "of journal, and is blocked at either limit. Let the method end, and enqueue a new run from its last step.";
 
-    public static bool IsLarge(Journal journal) => journal.Steps.Count > JournalLimits.StepsMax / 2 || journal.Bytes > JournalLimits.BytesMax / 2;
+    public static bool IsLarge(Journal journal) =>
+        journal.Steps.Count > JournalLimits.StepsMax / 2 || journal.Bytes > JournalLimits.BytesMax / 2;
 
     /// <summary>Returns the line that a decision has in the history.</summary>
     public static string Of(Decision decision)

@@ -32,7 +32,8 @@ internal static class RollbackViews
     private static EffectView OfStray((Step Step, Effect Effect) stray)
     {
         var (step, effect) = stray;
-        var message = $"{step.Name}{MethodWords.Where(step)} succeeded after the method had given it up. Settle it by hand, and use 'swim waive'.";
+        var message = $"{step.Name}{MethodWords.Where(step)} succeeded after the method had given it up. "
+            + "Settle it by hand, and use 'swim waive'.";
         return new EffectView(MethodWords.PathOf(step.Number), effect.Id.Key, effect.Standing, default, RollbackView.StrayCode, message);
     }
 
