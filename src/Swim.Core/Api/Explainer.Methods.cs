@@ -2,7 +2,6 @@ using System.Text;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
-using Swim.Node.Tests.Security;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 

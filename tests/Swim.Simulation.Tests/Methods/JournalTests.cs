@@ -4,7 +4,6 @@ using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
-using Swim.Simulation.Checkers;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
 using Xunit;

@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
