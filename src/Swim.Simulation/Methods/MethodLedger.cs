@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Simulation.Nodes;
 using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Methods;
@@ -23,8 +24,7 @@ internal sealed class MethodLedger : IObserver
         Losses = new QuorumLosses(cluster);
         cluster.World.Observers.Add(this);
         cluster.World.Observers.Add(Losses);
-        foreach (var index in Enumerable.Range(FirstWorker, workers))
-            cluster.MethodWorkers.Add(new SimWorker(cluster, index, new MethodHandlers(this, cluster.Draw($"handlers {index}"))));
+        for (var left = workers; left > 0; left--) StartWorker(home: null);
     }
 
     public Simulator Cluster { get; }
@@ -44,6 +44,12 @@ internal sealed class MethodLedger : IObserver
 
     /// <summary>The journals and inputs that workers could not apply.</summary>
     public List<(WorkflowId Run, string Why)> ReplayFaults { get; } = [];
+
+    public void StartWorker(SimNode? home)
+    {
+        var index = FirstWorker + Cluster.MethodWorkers.Count;
+        Cluster.MethodWorkers.Add(new SimWorker(Cluster, index, new MethodHandlers(this, Cluster.Draw($"handlers {index}"))) { Home = home });
+    }
 
     public MadeDecision? HeadOf(SubmittedRun run) => CarriedOut.FindLast(made => made.Run == run.Id);
 

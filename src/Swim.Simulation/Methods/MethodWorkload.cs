@@ -40,6 +40,18 @@ internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan 
         if (Features.Contains(Feature.Keys)) PlanReuse(Draw(NextKey()));
     }
 
+    /// <summary>Starts runs that keep deciding for about a minute, so that each side of every fault has something to decide.</summary>
+    public void StartLongRuns(int keys)
+    {
+        for (var left = keys; left > 0; left--)
+        {
+            var key = NextKey();
+            var program = Enumerable.Range(0, 14).Select(_ => Chance.Chance(100) ? Statement.Charge : Statement.Listen);
+            var client = PlanSubmission(from, MethodDocuments.Submission(key, $"{Chance.NextUInt64():x}", program, MethodDocuments.OfRun()));
+            for (var at = from + Within(15); at < until; at += Within(15)) BeforeHeal(at, () => client.Signal());
+        }
+    }
+
     private TimeSpan Within(double seconds) => Chance.Between(TimeSpan.Zero, seconds * Second);
 
     private string NextKey()

@@ -15,11 +15,11 @@ namespace Swim.Simulation.Methods;
 /// <summary>Workflow methods run while their planners fail just after writes, and while the ring changes in one of several ways.</summary>
 internal static class MethodsScenario
 {
-    private const int Keys = 8;
-    private const int WorkerCount = 3;
+    private const int Keys = 6;
+    private const int LongRuns = 4;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan From = 4 * Second;
-    private static readonly TimeSpan HealAt = 30 * Second;
+    private static readonly TimeSpan HealAt = 45 * Second;
     private static readonly CellKind[] Aims =
     [
         CellKind.JournalEntry, CellKind.JournalEntry, CellKind.FirmEntry, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Definition,
@@ -27,11 +27,12 @@ internal static class MethodsScenario
 
     private static readonly FaultKind[] Kinds =
     [
-        new("after-write", 800, static _ => 4, AimAtWrite),
+        new("after-write", 650, static _ => 3, AimAtWrite),
+        new("shifts", 350, static _ => 1, WorkInShifts) { NodesMin = 2 },
         new("stops", 400, static _ => 2, StopInTurn),
         new("workers", 300, static _ => 2, UpsetWorker),
-        CrashFault.Kind with { PerMille = 350, TimesMax = static _ => 3 },
-        CutFault.Split with { PerMille = 400, TimesMax = static _ => 2 },
+        CrashFault.Kind with { PerMille = 250, TimesMax = static _ => 3 },
+        CutFault.Split with { PerMille = 200, TimesMax = static _ => 2 },
         CutFault.OneWay with { PerMille = 150 },
         CutFault.Packets with { PerMille = 100 },
         PauseFault.Kind with { PerMille = 200 },
@@ -68,8 +69,13 @@ internal static class MethodsScenario
 
     private static IReadOnlyList<IChecker> Start(Simulator cluster)
     {
-        var ledger = new MethodLedger(cluster, WorkerCount);
-        new MethodWorkload(ledger, "order", From - Second, HealAt - (8 * Second)).Start(Keys);
+        var ledger = new MethodLedger(cluster, workers: 1);
+
+        // Each side of a partition needs a worker, or it could not show that it decides.
+        foreach (var node in cluster.Nodes) ledger.StartWorker(node);
+        var workload = new MethodWorkload(ledger, "order", From - Second, HealAt - (8 * Second));
+        workload.Start(Keys);
+        workload.StartLongRuns(LongRuns);
         RingChanges.RemoveUnheardLeavers(cluster);
         return
         [
@@ -81,8 +87,20 @@ internal static class MethodsScenario
 
     private static void AimAtWrite(FaultDraw draw)
     {
-        var (at, length) = draw.Window(0.1, draw.Prng.Chance(500) ? 2 : 12);
+        var (at, length) = draw.Prng.Chance(400) ? draw.Window(0.1, 2) : draw.Window(10, 20);
         draw.Plan.Add(at, new AfterWriteFault(draw.Prng.Pick(Aims), length, draw.Prng.NextUInt64()));
+    }
+
+    // Some machines return just as others fail, so they meet none that has the last decisions.
+    private static void WorkInShifts(FaultDraw draw)
+    {
+        for (var at = draw.From + draw.Prng.Between(TimeSpan.Zero, 5 * Second); at < draw.Until - (10 * Second);)
+        {
+            var until = at + draw.Prng.Between(8 * Second, 16 * Second);
+            foreach (var node in draw.Shuffled().Take(1 + draw.Prng.Next(draw.Nodes / 2)))
+                draw.Plan.Add((at, new CrashFault(node, LosesPower: false)), (until, new RestartFault(node)));
+            at = until;
+        }
     }
 
     // The stops of a rollout may overlap.
@@ -100,6 +118,6 @@ internal static class MethodsScenario
     private static void UpsetWorker(FaultDraw draw)
     {
         var (at, length) = draw.Window(0.1, 6);
-        draw.Plan.Add(at, new MethodWorkerFault(draw.Prng.Next(WorkerCount), draw.Prng.Chance(500), length));
+        draw.Plan.Add(at, new MethodWorkerFault(draw.Prng.Next(draw.Nodes + 1), draw.Prng.Chance(500), length));
     }
 }

@@ -15,7 +15,7 @@ internal static class RingChanges
         if (draw.Nodes == 1) return;
         var (at, length) = draw.Window(0.5, 8);
         var node = draw.AnyNode();
-        switch (draw.Prng.Next(9))
+        switch (draw.Prng.Next(12))
         {
             case 0 or 1: Grow(draw); break;
             case 2 or 3: Shrink(draw, draw.Shuffled()); break;
@@ -26,6 +26,8 @@ internal static class RingChanges
             case 5: draw.Plan.Add(at, new LoseMachineFault(node)); break;
             case 6: draw.Plan.Add((at, new WipeFault(node)), (at + length, new RestartFault(node))); break;
             case 7: draw.Plan.Add(at, new WeightFault(node, 4)).Add(at + length, new WeightFault(draw.AnyNode(), 8)); break;
+            case 8 or 9 when draw.Nodes > 2: GrowOneSide(draw); break;
+            case 8 or 10: ShrinkOneSide(draw); break;
         }
     }
 
@@ -64,6 +66,27 @@ internal static class RingChanges
             draw.Plan.Add((TimeSpan.Zero, new AbsentFault(node)), (at, new JoinFault(node)));
     }
 
+    // By the new members, a side that has no quorum on the old ring gets one on the new.
+    private static void GrowOneSide(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(25, 35);
+        var members = Math.Min(3, draw.Nodes - 1);
+        int[] added = [.. Enumerable.Range(members, draw.Nodes - members)];
+        draw.Plan.Split(at, length, [0, .. added], [.. Enumerable.Range(1, members - 1)]);
+        foreach (var node in added)
+            draw.Plan.Add((TimeSpan.Zero, new AbsentFault(node)), (at + draw.Prng.Between(-Second / 2, 5 * Second), new JoinFault(node)));
+    }
+
+    // The members of one side begin to leave just as they are cut off, so the other side may not know of it.
+    private static void ShrinkOneSide(FaultDraw draw)
+    {
+        var (at, length) = draw.Window(20, 30);
+        var (one, other) = draw.Sides();
+        draw.Plan.Split(at, length, one, other);
+        foreach (var node in one.Where(_ => draw.Prng.Chance(700)))
+            draw.Plan.Add(at + draw.Prng.Between(-Second / 2, Second / 2), new LeaveFault(node) { StayMin = 1 });
+    }
+
     private static void Shrink(FaultDraw draw, int[] nodes)
     {
         foreach (var (node, at) in nodes.Take(1 + draw.Prng.Next(draw.Nodes - 1)).Zip(Times(draw)))
@@ -73,7 +96,7 @@ internal static class RingChanges
     // The changes come at once or spread out, and often within a partition.
     private static List<TimeSpan> Times(FaultDraw draw)
     {
-        var (at, length) = draw.Window(10, 18);
+        var (at, length) = draw.Window(15, 30);
         var (one, other) = draw.Sides();
         if (draw.Prng.Chance(400)) draw.Plan.Split(at + draw.Prng.Between(-Second, Second), length, one, other);
         var spread = draw.Prng.Chance(400) ? Second / 4 : length;

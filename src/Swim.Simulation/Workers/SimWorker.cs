@@ -52,8 +52,11 @@ internal sealed class SimWorker
     /// <summary>True while a handler runs, even one whose attempt has been released.</summary>
     public bool IsBusy => Running.Any() || _stubborn.Count > 0;
 
+    /// <summary>The only node that it connects to, or null if it tries all in turn.</summary>
+    public SimNode? Home { get; init; }
+
     /// <summary>The node that it has tried last.</summary>
-    public SimNode Node => _cluster.Nodes[_node % _cluster.Nodes.Count];
+    public SimNode Node => Home ?? _cluster.Nodes[_node % _cluster.Nodes.Count];
 
     private string Id => $"w{_index}.{_life}";
 
@@ -88,7 +91,8 @@ internal sealed class SimWorker
 
     private void Connect()
     {
-        if (_cluster.Nodes[++_node % _cluster.Nodes.Count] is not { IsUp: true } node) return;
+        _node++;
+        if (Node is not { IsUp: true } node) return;
         _stream = new WorkerStream(
             _cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
         _givesUpAt = _cluster.Elapsed + Silence;
