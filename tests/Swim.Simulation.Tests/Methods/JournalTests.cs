@@ -12,6 +12,7 @@ using Xunit;
 namespace Swim.Simulation.Tests.Methods;
 
 /// <summary>Sets up the moments in which a run could get a second history, or lose an effect.</summary>
+[Trait("Speed", "Slow")]
 public sealed class JournalTests
 {
     [Theory]

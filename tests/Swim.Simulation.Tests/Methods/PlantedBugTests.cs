@@ -4,6 +4,7 @@ using Xunit;
 namespace Swim.Simulation.Tests.Methods;
 
 /// <summary>Each planted bug of workflow methods makes a test fail, by the promise that it breaks.</summary>
+[Trait("Speed", "Slow")]
 public sealed class PlantedBugTests
 {
     private static readonly JournalTests Journals = new();

@@ -11,6 +11,7 @@ using Xunit;
 namespace Swim.Simulation.Tests.Methods;
 
 /// <summary>Shows when runs go on and when they wait, with one, two and three owners.</summary>
+[Trait("Speed", "Slow")]
 public sealed class QuorumTests
 {
     [Fact]

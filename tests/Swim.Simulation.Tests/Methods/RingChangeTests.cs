@@ -4,6 +4,7 @@ using Xunit;
 namespace Swim.Simulation.Tests.Methods;
 
 /// <summary>Runs keep their histories when they get other owners, and wait where the new owners might lack a decision.</summary>
+[Trait("Speed", "Slow")]
 public sealed class RingChangeTests
 {
     [Fact]
