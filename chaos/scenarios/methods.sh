@@ -110,7 +110,9 @@ restart_amid_runs() {
   bring_back "$1"
 }
 
+# Both workers may have moved to the node that is cut off, and would stay there. So the other side gets one of its own.
 cut_amid_runs() {
+  start_till third-till "${NODES[0]}"
   amid_wave
   move "${NETWORK}b" "$1"
   has_struck "$1 is cut off"
@@ -153,8 +155,9 @@ roll_amid_runs() {
   for round in 1 2 3 4 5 6; do
     add_pod
     await_started "${NODES[-1]}"
-    amid_wave
+    begin_wave
     await_pods "${NODES[-1]}"
+    amid_wave
     terminate_pod "${NODES[0]}"
     has_struck "${NODES[-1]} replaces ${NODES[0]}"
     NODES=("${NODES[@]:1}")
@@ -166,7 +169,7 @@ run_methods_pods() {
   {
     prepare_pods_ephemeral_node
     start_pods
-    start_checkouts pods 7
+    start_checkouts pods 13
     roll_amid_runs
     amid_wave
     has_struck "a machine is about to be lost"

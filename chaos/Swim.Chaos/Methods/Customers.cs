@@ -30,10 +30,9 @@ internal sealed class Customers(IReadOnlyList<ServerAddress> servers, string fol
             await Task.Delay(Pace).ConfigureAwait(false);
         }
 
-        var ends = new List<Workflow>();
         var ids = await Task.WhenAll(orders).ConfigureAwait(false);
         using var limit = new CancellationTokenSource(patience);
-        foreach (var id in ids) ends.Add(await EndOfAsync(id, limit.Token).ConfigureAwait(false));
+        var ends = await Task.WhenAll(ids.Select(id => EndOfAsync(id, limit.Token))).ConfigureAwait(false);
         var entries = new Ledger(Path.Combine(folder, "ledger")).Read();
         var faults = ends.Select((end, number) => Audit(number, end, entries)).OfType<string>().ToList();
         foreach (var fault in faults) await Console.Error.WriteLineAsync(fault).ConfigureAwait(false);
@@ -97,7 +96,7 @@ internal sealed class Customers(IReadOnlyList<ServerAddress> servers, string fol
                 return run;
             }
 
-            await Task.Delay(Pace, CancellationToken.None).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None).ConfigureAwait(false);
         }
     }
 
