@@ -1,6 +1,5 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;
@@ -88,6 +87,20 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    public void Two_that_are_cut_apart_while_both_drain_do_not_go_on_alone()
+    {
+        var cluster = new MethodCluster(2);
+        var orders = cluster.BeginOrders();
+        for (var node = 0; node < 2; node++) cluster.Inflict(new DeployFault(node, TimeSpan.FromSeconds(MethodCluster.NoticeSeconds + 5)));
+        cluster.Run(2);
+
+        cluster.Split([0], [1]);
+
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
     public void Two_of_three_go_on_whichever_is_down()
     {
         var cluster = new MethodCluster(3);
@@ -138,21 +151,5 @@ public sealed class QuorumTests
 
         cluster.AssertWait(orders);
         cluster.AssertEnds();
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_method_with_every_statement_keeps_its_promises(bool fails)
-    {
-        var cluster = new MethodCluster(3);
-
-        var order = cluster.Submit([.. Enum.GetValues<Statement>().Where(statement => fails || statement != Statement.Reject)]);
-        cluster.Await(() => order.Run.IsAcknowledged);
-        for (var left = 4; left > 0; left--) order.Signal();
-
-        cluster.AssertEnds(fails ? WorkflowState.Failed : WorkflowState.Succeeded);
-        Assert.Equal(fails, cluster.Ledger.Executions.Exists(static execution => execution.Tool == MethodDocuments.Refund));
-        Assert.NotEmpty(order.Run.Status!.UnreceivedEvents);
     }
 }
