@@ -16,15 +16,15 @@ means_methods_pods() { has_pod_means; }
 entries() { find "$CHECKOUTS/ledger" -name "*.$1" | wc -l; }
 has_entries() { (($(entries "$1") >= $2)); }
 
-# start_till NAME NODE...: a worker, which connects to the first of these that answers.
+# start_till NAME NODE...: a worker, which connects to any of these.
 start_till() { start_job "$1" dotnet "$CHAOS" till "$(servers "${@:2}")" "$CHECKOUTS/ledger"; }
 
-# start_checkouts NAME WAVES: the two workers begin at opposite ends of the list of nodes.
+# start_checkouts NAME WAVES: two workers, and the customers.
 start_checkouts() {
   CHECKOUTS="$WORK/$1" CHECKOUT_RUNS=$((PHASE < 4 ? 70 : 200)) WAVE=0 WAVES=$2
   mkdir -p "$CHECKOUTS/ledger"
   start_till first-till "${SERVING[@]}"
-  start_till second-till "${SERVING[-1]}" "${SERVING[@]:0:${#SERVING[@]}-1}"
+  start_till second-till "${SERVING[@]}"
   start_job customers dotnet "$CHAOS" checkouts "$(servers "${SERVING[@]}")" "$CHECKOUTS" "$CHECKOUT_RUNS" "$WAVES" "$PATIENCE_SECONDS"
 }
 
