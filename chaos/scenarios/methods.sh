@@ -16,15 +16,15 @@ means_methods_pods() { has_pod_means; }
 entries() { find "$CHECKOUTS/ledger" -name "*.$1" | wc -l; }
 has_entries() { (($(entries "$1") >= $2)); }
 
-# start_till NAME NODE...: a worker, which connects to the first of these that answers.
+# start_till NAME NODE...: a worker, which connects to any of these.
 start_till() { start_job "$1" dotnet "$CHAOS" till "$(servers "${@:2}")" "$CHECKOUTS/ledger"; }
 
-# start_checkouts NAME WAVES: the two workers begin at opposite ends of the list of nodes.
+# start_checkouts NAME WAVES: two workers, and the customers.
 start_checkouts() {
   CHECKOUTS="$WORK/$1" CHECKOUT_RUNS=$((PHASE < 4 ? 70 : 200)) WAVE=0 WAVES=$2
   mkdir -p "$CHECKOUTS/ledger"
   start_till first-till "${SERVING[@]}"
-  start_till second-till "${SERVING[-1]}" "${SERVING[@]:0:${#SERVING[@]}-1}"
+  start_till second-till "${SERVING[@]}"
   start_job customers dotnet "$CHAOS" checkouts "$(servers "${SERVING[@]}")" "$CHECKOUTS" "$CHECKOUT_RUNS" "$WAVES" "$PATIENCE_SECONDS"
 }
 
@@ -110,7 +110,9 @@ restart_amid_runs() {
   bring_back "$1"
 }
 
+# Both workers may have moved to the node that is cut off, and would stay there. So the other side gets one of its own.
 cut_amid_runs() {
+  start_till third-till "${NODES[0]}"
   amid_wave
   move "${NETWORK}b" "$1"
   has_struck "$1 is cut off"
@@ -153,8 +155,9 @@ roll_amid_runs() {
   for round in 1 2 3 4 5 6; do
     add_pod
     await_started "${NODES[-1]}"
-    amid_wave
+    begin_wave
     await_pods "${NODES[-1]}"
+    amid_wave
     terminate_pod "${NODES[0]}"
     has_struck "${NODES[-1]} replaces ${NODES[0]}"
     NODES=("${NODES[@]:1}")
@@ -166,7 +169,7 @@ run_methods_pods() {
   {
     prepare_pods_ephemeral_node
     start_pods
-    start_checkouts pods 7
+    start_checkouts pods 13
     roll_amid_runs
     amid_wave
     has_struck "a machine is about to be lost"
