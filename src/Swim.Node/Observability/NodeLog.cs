@@ -56,7 +56,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case AttemptPreempted m: Work.Preempted(m.Workflow, m.Task, m.Attempt, m.Executor); break;
             case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
             case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
-            case MethodTrouble m: Work.MethodsNeedHelp(m.Text); break;
+            case MethodTrouble m: Pools.MethodsNeedHelp(m.Text); break;
             case BreakerMoved m: Pools.BreakerMoved(m.Category, m.Namespace, m.State); break;
             case WorkerBreakerMoved m: Pools.WorkerBreakerMoved(m.Worker, m.Pool, m.State); break;
             case RollbackBegun m: Work.RollsBack(m.Workflow, m.Element.Length == 0 ? "its effects" : m.Element); break;

@@ -60,4 +60,7 @@ internal sealed partial class PoolLog(ILogger logger)
 
     [LoggerMessage(1303, LogLevel.Warning, "Worker {Worker} was killed because {Reason}: {Details}")]
     private partial void Killed(string worker, string reason, string details);
+
+    [LoggerMessage(1118, LogLevel.Warning, "{Reason}")]
+    public partial void MethodsNeedHelp(string reason);
 }

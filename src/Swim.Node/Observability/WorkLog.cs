@@ -50,9 +50,6 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1116, LogLevel.Debug, "{Executor} took attempt {Attempt} of task {Task} of workflow {Workflow} from {Home}")]
     public partial void Stolen(WorkflowId workflow, string task, int attempt, NodeId executor, NodeId home);
 
-    [LoggerMessage(1118, LogLevel.Warning, "{Reason}")]
-    public partial void MethodsNeedHelp(string reason);
-
     [LoggerMessage(1140, LogLevel.Warning, "Workflow {Workflow} rolls back {Part}")]
     public partial void RollsBack(WorkflowId workflow, string part);
 
