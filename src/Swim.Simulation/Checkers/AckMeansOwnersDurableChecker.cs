@@ -1,4 +1,5 @@
 using Swim.Core.Api;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Workloads;
@@ -13,6 +14,7 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
 {
     private readonly HashSet<WorkflowId> _ackedBySoleMember = [];
     private readonly HashSet<WorkflowId> _answeredFromTombstone = [];
+    private readonly Dictionary<WorkflowId, long> _writtenAloneTicks = [];
     private string? _violation;
 
     /// <inheritdoc/>
@@ -27,6 +29,12 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
         : null);
 
     /// <inheritdoc/>
+    public void OnWriting(int node, Cell cell, Now now)
+    {
+        if (cell.Key.Kind == CellKind.Definition && work.Cluster.Nodes[node].Replica?.Placement?.OtherHolders.Any() == false)
+            _writtenAloneTicks[cell.Key.Workflow] = work.Cluster.Timeline.Ticks;
+    }
+
     public void OnSent(int from, int to, PeerMessage message)
     {
         // What was deleted is answered from its tombstone, which the owners get and drop one by one.
@@ -47,7 +55,12 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
 
     // Such an answer was judged when it was sent. A second member may have come before the client has heard it.
     private bool WasEarly(Submission submission) =>
-        submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !_answeredFromTombstone.Contains(submission.Id);
+        submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !_answeredFromTombstone.Contains(submission.Id)
+        && !WasWrittenAlone(submission);
+
+    // The only member answers in the turn of its write, and a second one may join while that answer waits for the disk.
+    private bool WasWrittenAlone(Submission submission) =>
+        _writtenAloneTicks.TryGetValue(submission.Id, out var ticks) && submission.AckedTicks - ticks < TimeSpan.TicksPerSecond;
 
     private bool MayBeDeleted(Submitted answer) => work.Find(answer.Id) is null
         ? answer.Existing
