@@ -57,7 +57,7 @@ internal sealed class JournalAgreement
         return placement.OtherHolders.Where(placement.IsDown).ToList() is [_, ..] down
             ? OfDown("After a start or a change of members, a workflow method needs every member that may have its last decision", down)
             : $"A workflow method needs most of its owners. Not confirmed yet by: {NamesOf(_ballots.Unconfirmed(lead))}. "
-                + "They may be copying data, or be short of memory or disk space.";
+                + "They may be hard to reach, copying data, or short of memory or disk space.";
     }
 
     /// <summary>Returns the refusal for a change of a run that lacks a quorum, or null.</summary>

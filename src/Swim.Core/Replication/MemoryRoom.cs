@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
@@ -116,8 +117,10 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
     public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes)
     {
+        // A method would take the failure of a step for the answer of its handler. Its next decision blocks the run instead.
+        if (cells.IsStep) return null;
         var total = cells.TreeBytes + bytes;
-        if (Find(cells.Bucket, owner => total > owner.Shares.OfWorkflow) is not var (node, report)) return null;
+        if (Find(cells.Bucket, owner => total > cells.WithReserve(owner.Shares.OfWorkflow)) is not var (node, report)) return null;
         return new TaskFailure(
             MemoryShares.NotEnough,
             $"The workflow and its children would take over {MemoryShares.Text(report.Shares.OfWorkflow)}, a quarter of the memory of "

@@ -21,6 +21,9 @@ internal sealed partial class PoolLog(ILogger logger)
     [LoggerMessage(1117, LogLevel.Warning, "{Count} tasks wait for {Tool}, which no worker has served for five minutes. {Reason}")]
     public partial void Unserved(int count, string tool, string reason);
 
+    [LoggerMessage(1118, LogLevel.Warning, "{Reason}")]
+    public partial void MethodsNeedHelp(string reason);
+
     [LoggerMessage(1150, LogLevel.Warning, "The circuit breaker {Category} in namespace {Namespace} is {State}")]
     public partial void BreakerMoved(string category, string @namespace, BreakerState state);
 
@@ -60,7 +63,4 @@ internal sealed partial class PoolLog(ILogger logger)
 
     [LoggerMessage(1303, LogLevel.Warning, "Worker {Worker} was killed because {Reason}: {Details}")]
     private partial void Killed(string worker, string reason, string details);
-
-    [LoggerMessage(1118, LogLevel.Warning, "{Reason}")]
-    public partial void MethodsNeedHelp(string reason);
 }

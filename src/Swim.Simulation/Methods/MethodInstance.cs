@@ -45,6 +45,8 @@ internal sealed class MethodInstance
         _documents = [];
         _givenUp.Clear();
         foreach (var input in inputs.TakeWhile(_ => !_hasEnded)) Take(input);
+        foreach (var unread in inputs.Where(input => _open.Contains(input.Step)))
+            _commands.Insert(_commands.Count - 1, new DecisionCommand(CommandKind.Cancel, unread.Step));
         return new DecisionAnswer(_documents, _commands);
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
 using Swim.Application.Tests.Outbox;
 using Swim.Client.Workflows;
@@ -88,7 +89,7 @@ public sealed class MethodNodeTests(Databases databases)
     }
 
     [Fact]
-    public async Task A_run_that_a_malformed_signal_blocks_can_be_cancelled()
+    public async Task A_run_that_a_malformed_signal_blocks_shows_in_the_health_and_can_be_cancelled()
     {
         await using var app = await TestApp.NodeAsync(Add);
         var run = await app.Client.EnqueueAsync<Shop>(s => s.CheckoutAsync(Large));
@@ -96,6 +97,10 @@ public sealed class MethodNodeTests(Databases databases)
         await run.SignalAsync("approval", "[1]");
         await TestCluster.UntilAsync("the run is blocked", async () =>
             (await app.Client.GetStatusAsync(new() { WorkflowId = run.Id })).BlockedCode == "UNREADABLE_VALUE");
+        var health = app.Web.Services.GetRequiredService<HealthCheckService>();
+        await TestCluster.UntilAsync("the health names the run", async () =>
+            (await health.CheckHealthAsync()).Entries["swim"] is { Status: HealthStatus.Degraded, Description: { } text }
+            && text.Contains($"are blocked: 1, such as {run.Id}", StringComparison.Ordinal));
         await run.CancelAsync();
 
         Assert.Equal(WorkflowState.Cancelled, (await run.EndAsync().WaitAsync(TestApp.Patience)).State);

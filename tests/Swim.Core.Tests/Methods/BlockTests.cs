@@ -68,6 +68,20 @@ public sealed class BlockTests
     }
 
     [Fact]
+    public void The_number_of_inputs_that_has_worked_holds_until_none_are_left()
+    {
+        var run = new HandRun();
+        run.Decide(DueTimers(1));
+        run.Fail(run.Take("method"), "WORKFLOW_TOO_LARGE");
+
+        string[] told = [run.Decide(), run.Decide(), run.Decide(DueTimers(251)), run.Decide()];
+
+        Assert.Equal([100, 100, 50, 250], told.Select(static inputs => inputs.Split(',').Length));
+
+        static DecisionCommand[] DueTimers(int first) => [.. Enumerable.Range(first, 250).Select(static step => Wait(step, deadlineMs: 1))];
+    }
+
+    [Fact]
     public void A_handler_and_a_method_are_not_taken_for_each_other()
     {
         var run = new HandRun();

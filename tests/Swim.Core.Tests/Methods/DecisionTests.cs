@@ -37,6 +37,8 @@ public sealed class DecisionTests
 
         Assert.Equal(3, keys.Distinct().Count());
         Assert.Equal([keys[1], keys[0], keys[2]], KeysOf("2", "1", "1"));
+        Assert.Equal(keys[0], KeysOf("""1,"swim-extra":[{"at":5}]""")[0]);
+        Assert.NotEqual(keys[0], KeysOf("""1,"swim-extra":[],"to":2""")[0]);
 
         static List<ulong> KeysOf(params string[] amounts)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Execution.Workers;
@@ -25,9 +26,12 @@ internal sealed class HandRun
     private readonly List<Given> _given = [];
     private long _connections;
 
-    public HandRun(int nodes = 1, string document = Document, int replicas = 3)
+    public HandRun(int nodes = 1, string document = Document, int replicas = 3, long memoryBytes = MemoryShares.Unbounded)
     {
-        Cluster = new KernelCluster(nodes, replicas: replicas) { OnAssigned = (node, assignment) => _given.Add(new Given(node, assignment)) };
+        Cluster = new KernelCluster(nodes, replicas: replicas, adjust: (_, usual) => usual with { MemoryBytes = memoryBytes })
+        {
+            OnAssigned = (node, assignment) => _given.Add(new Given(node, assignment)),
+        };
         for (var node = 1; node <= nodes; node++) Connect(node);
         Cluster.RunFor(3_000);
         Id = Assert.IsType<Submitted>(Cluster.Ask(1, KernelCluster.Submission(document))).Id;

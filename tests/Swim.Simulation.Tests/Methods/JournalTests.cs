@@ -31,6 +31,24 @@ public sealed class JournalTests
     }
 
     [Fact]
+    public void Delays_keep_their_length_after_a_decision_from_the_future_was_restamped()
+    {
+        var cluster = new MethodCluster(1);
+        cluster.Inflict(new WrongClocksFault([0], TimeSpan.FromDays(365)));
+        cluster.Run(20);
+        var order = cluster.Submit(Statement.Charge, Statement.AwaitApproval, Statement.Sleep, Statement.Sleep);
+        cluster.Run(5);
+        Assert.True(cluster.Ledger.HeadOf(order.Run)!.Request.TimeMs > cluster.Simulator.TrueMs + TimeSpan.MillisecondsPerDay);
+
+        cluster.Inflict(new WrongClocksFault([0], TimeSpan.Zero));
+        cluster.Inflict(new RestampFault());
+        order.Signal();
+
+        cluster.Await(() => order.Run.HasEnded);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
     public void A_decision_that_only_its_planner_has_is_replaced_unseen()
     {
         var (cluster, order, owners) = Begin(Statement.Charge, Statement.AwaitApproval);

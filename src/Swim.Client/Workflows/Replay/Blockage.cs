@@ -37,6 +37,9 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
         $"The method has run for {patience.TotalSeconds} s without waiting for a step, after {last}. "
         + $"End its loop, or move long work into a handler. {Deploy}");
 
+    public static Blockage TooDeep(SourceLine at) =>
+        new(Stuck, $"The method has nearly used up its stack at {at}. End its recursion, or write it as a loop. {Deploy}");
+
     public static Blockage OthersStuck(int count, Blockage first) =>
         new(Stuck, $"This worker does not run the method while {count} other runs of it hold a thread each. {first.Message}");
 

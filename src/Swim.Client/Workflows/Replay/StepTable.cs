@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Swim.Client.Values;
 using Swim.Client.Workflows.Calls;
 using CommandKind = Swim.V1.DecisionCommand.Types.Kind;
@@ -10,14 +11,15 @@ namespace Swim.Client.Workflows.Replay;
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
 internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
 {
-    private const int RefusingDecisionsMax = 100;
+    private const int RoundsOfCleanup = 100;
+    private const int RoundsPerBranch = 2;
 
     private readonly HashSet<Step> _open = [];
     private readonly Dictionary<int, Step> _byNumber = [];
     private readonly Dictionary<string, Step> _byEvent = [];
     private readonly CancellationTokenSource _cancelled = new();
     private int _count;
-    private int _refusingDecisions;
+    private int _refusingDecisionsLeft;
     private int _callsWhileHalted;
 
     public DecisionDraft Draft { get; set; } = new(isReplay: true);
@@ -66,8 +68,18 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         else Succeed(step, input.Json);
     }
 
+    /// <summary>Cancels the steps whose inputs came behind the end of the method, so that their effects do not count as seen.</summary>
+    public void DropUnread(IEnumerable<V1.DecisionInput> inputs)
+    {
+        foreach (var input in inputs)
+        {
+            if (_byNumber.Remove(input.Step, out var step)) Draft.Cancel(step);
+        }
+    }
+
     public void CancelRun()
     {
+        _refusingDecisionsLeft = RoundsOfCleanup + (RoundsPerBranch * _open.Count);
         _cancelled.Cancel();
         foreach (var step in _open.Where(static step => step.Options?.Cleanup != true).OrderBy(static step => step.Order).ToList())
             Cancel(step, Cancelled);
@@ -79,6 +91,9 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         foreach (var step in Draft.Opened.Where(_open.Contains)) _byNumber[step.Number] = step;
         Draft = new DecisionDraft(isReplay: true);
     }
+
+    /// <summary>A cancelled run may pass its limits by half, so that it can clean up.</summary>
+    public int WithReserve(int limit) => Cancelled.IsCancellationRequested ? limit + (limit / 2) : limit;
 
     public void CheckSize()
     {
@@ -102,24 +117,31 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         // A task that never ends stops a loop which catches everything, and an exception stops one which does not await.
         if (scheduler.IsHalted) return _callsWhileHalted++ % 2 == 0 ? Never<T>() : throw new OperationCanceledException();
         scheduler.LastSeen = at;
+        // A refused step throws at once, so a method that retries by calling itself would overflow the stack.
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            return Cancelled.IsCancellationRequested ? EndAsCancelled<T>() : Block<T>(Blockage.TooDeep(at));
         var cause = cancel.IsCancellationRequested || isCleanup ? cancel : Cancelled;
         if (!cause.IsCancellationRequested) return null;
-        if (!Cancelled.IsCancellationRequested || MayRefuseAgain()) return Task.FromCanceled<T>(cause);
+        return !Cancelled.IsCancellationRequested || MayRefuseAgain() ? Task.FromCanceled<T>(cause) : EndAsCancelled<T>();
+    }
+
+    private Task<T> EndAsCancelled<T>()
+    {
         Draft.End = new V1.DecisionCommand { Kind = CommandKind.Cancelled };
         scheduler.Halt();
         return Never<T>();
     }
 
-    // A loop that catches everything has to end. But each branch of a large fan-out may be refused once on the way to its clean-up.
+    // A loop that catches everything has to end. But each branch of a large fan-out may be refused before and after its clean-up.
     private bool MayRefuseAgain()
     {
-        if (Draft.Refused++ == 0) _refusingDecisions++;
-        return Draft.Refused < RunLimits.StepsMax && _refusingDecisions < RefusingDecisionsMax;
+        if (Draft.Refused++ == 0) _refusingDecisionsLeft--;
+        return Draft.Refused < RunLimits.StepsMax && _refusingDecisionsLeft > 0;
     }
 
     private Task<T> Open<T>(Step<T> step, string? document, CancellationToken cancel)
     {
-        if (_count == RunLimits.StepsMax)
+        if (_count >= WithReserve(RunLimits.StepsMax))
         {
             return Block<T>(Blockage.TooLarge(
                 $"A run can have {RunLimits.StepsMax} steps, and {step} is one more", "End the method here, and do the rest in a new run"));

@@ -79,7 +79,7 @@ internal sealed class WorkflowInstance
         if (draft.End is null && Steps.OpenCount == 0) Scheduler.Block(Blockage.NothingOpen(Scheduler.LastSeen));
         Steps.CheckSize();
         Commit(request.Id, request.CalculateSize() + answer.Commands.Sum(static command => command.CalculateSize()));
-        if (draft.End is not null || JournalBytes <= RunLimits.JournalBytesMax) return answer;
+        if (draft.End is not null || JournalBytes <= Steps.WithReserve(RunLimits.JournalBytesMax)) return answer;
         Scheduler.Block(Blockage.TooLarge(
             $"The arguments and results of this run pass {RunLimits.JournalBytesMax >> 20} MiB at {Scheduler.LastSeen}",
             "End the method here, and pass IDs in place of data"));
@@ -111,7 +111,7 @@ internal sealed class WorkflowInstance
         }
     }
 
-    private DecisionDraft Apply(long timeMs, IEnumerable<DecisionInput> inputs, bool isReplay)
+    private DecisionDraft Apply(long timeMs, IReadOnlyList<DecisionInput> inputs, bool isReplay)
     {
         Volatile.Write(ref _busySince, Stopwatch.GetTimestamp());
         Now = DateTimeOffset.FromUnixTimeMilliseconds(timeMs);
@@ -125,6 +125,7 @@ internal sealed class WorkflowInstance
             if (_running is { IsCompleted: true } && !Scheduler.IsHalted) End(_running);
         }
 
+        if (Steps.Draft.End is not null) Steps.DropUnread(inputs);
         Volatile.Write(ref _busySince, 0);
         return Steps.Draft;
     }

@@ -74,6 +74,12 @@ internal sealed class ClaimGrants(
             return true;
         }
 
+        if (cells.IsStep && IsBlockedByMemory(cells.Parent!))
+        {
+            Pause(cells, task, MemoryPause);
+            return true;
+        }
+
         if (cells.HasReusableKey && StartWatch.DoesWork(task) && cells.Predecessor is not null)
         {
             majority.Forget(cells.Id, task.Index);
@@ -92,6 +98,10 @@ internal sealed class ClaimGrants(
     /// <summary>True while an owner's memory is full, and it is not the turn of the task's workflow. Votes are not asked for twice.</summary>
     public bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => Oldest.HoldsBack(cells) && !cells.CleansUp(task)
         && !(writes.Memory.Overdraft.Has(cells) && majority.Find(cells.Id, task.Index) is not null);
+
+    // The steps of a method that is past its share wait only once a decision is due, since the failure of that tells of the cause.
+    private bool IsBlockedByMemory(WorkflowCells run) =>
+        run.Method!.Journal.Work?.Ended.Count != 0 && writes.Memory.FailureOfWorkflow(run, 0) is not null;
 
     // Null where the attempt has to wait for something else than a slot, or has got the votes that it waited for.
     private TaskTerms? Admit(NextAttempt next)

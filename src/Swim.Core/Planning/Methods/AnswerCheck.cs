@@ -30,7 +30,7 @@ internal sealed class AnswerCheck(CellStore store, WorkflowCells root, DecisionR
         {
             var command = answer.Commands[at];
             var where = command.Source.Length > 0 ? $" at {command.Source}" : "";
-            if (command.OpensStep && command.Step > JournalLimits.StepsMax)
+            if (command.OpensStep && command.Step > root.WithReserve(JournalLimits.StepsMax))
                 return new(TooLarge, $"The run would exceed {JournalLimits.StepsMax} calls and waits{where}. {TooLargeRemedy}", false);
             if (FaultOf(command, isLast: at == answer.Commands.Count - 1) is { } fault)
                 return new(Invalid, $"The {EnumName.Lower(command.Kind)}{where} {fault}.", false);

@@ -25,7 +25,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     private static readonly int[] CountsByAttempt = [CountMax, 100, 10, 1];
 
     /// <summary>The time that the method sees in its next decision.</summary>
-    public long TimeMs => Math.Max(wallMs, journal.TimeMs);
+    public long TimeMs => Math.Max(wallMs + journal.AheadMs, journal.TimeMs);
 
     public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending || DueTimers.Any()
         || journal.Inbox.Deliverable.Any();
@@ -41,9 +41,12 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
 
         // A repeated decision gets fewer inputs, since the answer to all of them at once may be too large or take too long.
         var count = CountsByAttempt[Math.Min(attempt.Attempt, CountsByAttempt.Length) - 1];
+        count = Math.Min(count, journal.Work?.InputsMax ?? count);
+        var candidates = Candidates().OrderBy(static one => one.AtMs).ToList();
+        journal.Work?.InputsMax = candidates.Count > count ? count : null;
         var inputs = new List<DecisionInput>();
         var bytes = 0;
-        foreach (var (_, make) in Candidates().OrderBy(static one => one.AtMs))
+        foreach (var (_, make) in candidates)
         {
             if (make() is not { } input) continue;
             bytes += BytesOfInput + input.Json.Length + Encoding.UTF8.GetByteCount(input.Message);
@@ -68,7 +71,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     {
         foreach (var (atMs, step) in journal.Work?.Ended.Take(CountMax) ?? []) yield return (atMs, () => EndOf(journal.FindStep(step)!));
         foreach (var (wait, cell) in journal.Inbox.Deliverable.Take(2)) yield return (EventValue.TimeOf(cell), () => EventOf(wait, cell));
-        foreach (var timer in DueTimers.Take(CountMax)) yield return (timer.DeadlineMs, () => DueOf(timer));
+        foreach (var timer in DueTimers.Take(CountMax)) yield return (timer.DeadlineMs - journal.AheadMs, () => DueOf(timer));
         if (root.Method!.IsCancelPending) yield return (root.Entered?.Timestamp.PhysicalMs ?? 0, CancelOf);
     }
 

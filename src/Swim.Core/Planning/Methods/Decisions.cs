@@ -87,12 +87,11 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
     {
         var commands = stored.Decision.Commands;
         if (bytes <= Blob.BytesMax && commands is [.., { EndsRun: true }]) return null;
-        if (bytes > Blob.BytesMax || root.Method!.Journal.Bytes + bytes > JournalLimits.BytesMax)
+        if (bytes > Blob.BytesMax || root.Method!.Journal.Bytes + bytes > root.WithReserve(JournalLimits.BytesMax))
             return new(AnswerCheck.TooLarge, $"The journal would exceed {JournalLimits.BytesMax >> 20} MiB. {AnswerCheck.TooLargeRemedy}", false);
         var needed = bytes + commands.Where(static command => command.Kind == CommandKind.Call)
             .Sum(command => (long)BytesOfChild + command.Json.Length + stored.Documents[command.Document].Length);
 
-        // A step without room for its result would fail, and the method would take that for the handler's answer.
-        return writes.Memory.FailureOfWorkflow(root, needed + WorkflowLimits.ResultBytesMax) ?? writes.Memory.FailureOf(root, needed);
+        return writes.Memory.FailureOfWorkflow(root, needed) ?? writes.Memory.FailureOf(root, needed);
     }
 }

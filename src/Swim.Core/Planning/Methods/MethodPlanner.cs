@@ -90,7 +90,8 @@ internal sealed class MethodPlanner(
             : work.Touched.Count + work.Stopping.Count == 0;
         if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail)
         {
-            if (journal.Timers.FirstOrDefault() is { } timer) agenda.After(timer.DeadlineMs - call.Now.WallMs, root.Id, Agenda.Timer);
+            if (journal.Timers.FirstOrDefault() is { } timer)
+                agenda.After(timer.DeadlineMs - journal.AheadMs - call.Now.WallMs, root.Id, Agenda.Timer);
             return false;
         }
 

@@ -50,6 +50,9 @@ internal sealed class Journal
     /// <summary>The time of the last decision.</summary>
     public long TimeMs { get; private set; }
 
+    /// <summary>How far the run's time is ahead of the clocks. It is 0 unless a decision from the future has been restamped.</summary>
+    public long AheadMs { get; private set; }
+
     public IReadOnlyList<Step> Steps => _steps;
 
     public int OpenCount => _open.Count;
@@ -110,6 +113,7 @@ internal sealed class Journal
         _positions[entry.Id] = _decisions.Count;
         Bytes += entry.Bytes;
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
+        AheadMs = Math.Max(0, TimeMs - _root.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 
         // The method ignores the input of a step that it has cancelled earlier in this decision.
         foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);
@@ -141,7 +145,7 @@ internal sealed class Journal
     private Step StepOf(JournalEntry entry, DecisionCommand command, int index)
     {
         if (command.Kind == CommandKind.Wait) return new Step(command, entry, index);
-        var call = StableHash.Of(command.Json.Span, StableHash.Of(command.Name, Key));
+        var call = ArgumentHash.Of(command.Json.Span, StableHash.Of(command.Name, Key));
         var earlier = _equalCalls.GetValueOrDefault(call);
         _equalCalls[call] = earlier + 1;
         return new Step(command, entry, index)

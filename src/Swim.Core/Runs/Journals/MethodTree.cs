@@ -28,6 +28,9 @@ internal static class MethodTree
         public bool HasLostKey =>
             cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry && !InjectedBugs.Is(Mutant.RivalsDecideApart);
 
+        /// <summary>Returns a limit of its tree. The run of a method may pass it by half after a cancel, so that it can clean up.</summary>
+        public long WithReserve(long limit) => cells.MethodRoot is { Phase: not WorkflowPhase.Active } ? limit + (limit / 2) : limit;
+
         /// <summary>Returns the children of its calls that are here, in the order of the calls.</summary>
         public IEnumerable<WorkflowCells> StepChildren() =>
             cells.Method?.Journal.Steps.Select(step => step.Child is { } id ? cells.Child(id) : null).OfType<WorkflowCells>() ?? [];

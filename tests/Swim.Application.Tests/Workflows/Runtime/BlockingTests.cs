@@ -15,6 +15,7 @@ public sealed class BlockingTests
         ["task"] = ("NOT_DETERMINISTIC", wf => Task.Run(() => wf.DelayAsync(TimeSpan.Zero))),
         ["async void"] = ("NOT_DETERMINISTIC: An 'async void'", ForgetAsync),
         ["result"] = ("WORKFLOW_STUCK: .*Use await", wf => Task.FromResult(wf.CallAsync((Tools t) => t.Echo(1)).Result)),
+        ["recursion"] = ("WORKFLOW_STUCK: .*stack", wf => RecurseAsync(() => wf.DelayAsync(TimeSpan.Zero, new CancellationToken(true)))),
         ["two waits"] = ("INVALID_STEP: .*SwimEvent.For", wf => Task.WhenAny(Repeat(2, () => wf.WaitForAsync(Scripted.Number)))),
         ["child"] = ("INVALID_STEP: .*cannot be a step yet", wf => wf.CallAsync((Scripted s) => s.RunAsync(""))),
         ["option"] = ("INVALID_STEP: .*Attempts", wf => RetryAsync(() => wf.CallAsync((Tools t) => t.Echo(1), new() { Attempts = 0 }))),
@@ -71,20 +72,57 @@ public sealed class BlockingTests
         Assert.Contains("64 MiB", await large.FinishAsync());
     }
 
+    [Fact, Trait("Speed", "Slow")]
+    public async Task A_run_at_its_limit_of_steps_cleans_up_after_a_cancel()
+    {
+        var run = new PlayedRun(wf => WithCleanupAsync(wf, async () =>
+        {
+            for (var half = 0; half < 2; half++) await Task.WhenAll(Repeat(25_000, () => wf.DelayAsync(TimeSpan.Zero)));
+        }));
+        await run.DecideAsync();
+        await run.DecideAsync(run.Open.Keys.Select(run.EndOf));
+
+        await run.DecideAsync([PlayedRun.Cancel]);
+
+        Assert.Equal(50_001, Assert.Single(run.Open.Keys));
+        Assert.Equal("Cancelled", await run.FinishAsync());
+    }
+
+    [Fact]
+    public async Task Each_branch_of_a_fan_out_may_be_refused_again_after_its_cleanup()
+    {
+        var run = new PlayedRun(wf => Task.WhenAll(Repeat(300, async () =>
+        {
+            await Task.WhenAny(WithCleanupAsync(wf, () => NoteAsync(wf, 1)));
+            await NoteAsync(wf, 2);
+        })));
+        await run.DecideAsync();
+
+        await run.DecideAsync([PlayedRun.Cancel]);
+
+        Assert.Equal("Cancelled", await run.FinishAsync());
+        Assert.Empty(run.Open);
+    }
+
+    [Fact]
+    public async Task A_result_that_comes_behind_the_end_of_the_method_is_given_up()
+    {
+        var run = new PlayedRun(async wf => await Task.WhenAny(NoteAsync(wf, 1), NoteAsync(wf, 2)));
+        run.Worker.ChecksReplay = true;
+        await run.DecideAsync();
+
+        var answer = await run.DecideAsync([run.EndOf(1), run.EndOf(2)]);
+
+        Assert.Equal(["Cancel 2", "Return 0"], answer.Decided.Commands.Select(static command => $"{command.Kind} {command.Step}"));
+    }
+
     [Fact]
     public async Task A_throttled_fan_out_cleans_up_after_a_cancel()
     {
         var run = new PlayedRun(async wf =>
         {
             using var gate = new SemaphoreSlim(5);
-            try
-            {
-                await Task.WhenAll(Enumerable.Range(0, 300).Select(InTurnAsync));
-            }
-            finally
-            {
-                await wf.CallAsync((Tools t) => t.Note("clean"), new() { Cleanup = true });
-            }
+            await WithCleanupAsync(wf, () => Task.WhenAll(Enumerable.Range(0, 300).Select(InTurnAsync)));
 
             async Task InTurnAsync(int item)
             {
@@ -117,6 +155,17 @@ public sealed class BlockingTests
         await run.DecideAsync([PlayedRun.Cancel]);
 
         Assert.Equal(("Cancelled", 50_001), (await run.FinishAsync(), calls));
+    }
+
+    [Fact]
+    public async Task A_cancel_ends_a_method_that_retries_by_calling_itself()
+    {
+        var run = new PlayedRun(wf => RecurseAsync(() => NoteAsync(wf, 1)));
+        await run.DecideAsync();
+
+        await run.DecideAsync([PlayedRun.Cancel]);
+
+        Assert.Equal("Cancelled", await run.FinishAsync());
     }
 
     [Fact, Trait("Speed", "Slow")]
@@ -168,6 +217,39 @@ public sealed class BlockingTests
             {
                 // The runtime has to cope with such a loop.
             }
+        }
+    }
+
+    private static async Task WithCleanupAsync(WorkflowContext wf, Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            await wf.CallAsync((Tools t) => t.Note("clean"), new() { Cleanup = true });
+        }
+    }
+
+    private static async Task RecurseAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (OperationCanceledException)
+        {
+            await WithLargeFrameAsync();
+        }
+
+        // The stack then runs out soon, whatever its size.
+        Task WithLargeFrameAsync()
+        {
+            Span<byte> frame = stackalloc byte[8 << 10];
+            var rest = RecurseAsync(step);
+            Assert.False(frame.Contains((byte)1));
+            return rest;
         }
     }
 
