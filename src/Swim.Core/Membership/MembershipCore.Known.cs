@@ -6,8 +6,10 @@ namespace Swim.Core.Membership;
 /// <content>What the node's other parts tell: of the members that are to be saved, and of the language.</content>
 public sealed partial class MembershipCore
 {
+    private const int SavedAtOnceMax = 16;
+
     private int _savedDepartures;
-    private bool _wasAlone;
+    private HashSet<NodeId> _savedMembers = [];
 
     /// <summary>The cluster uses that level of the workflow language: nodes below it do not join any more.</summary>
     public void OnLevelRaised(int level) => _roster.Level = level;
@@ -29,11 +31,14 @@ public sealed partial class MembershipCore
         _savedDepartures = departures;
     }
 
-    // A node that forgot its first peer in a crash would acknowledge work at the level k with its one disk.
-    private void SaveFirstPeer(Outbox outbox)
+    // A node that forgot its first peer in a crash would acknowledge work at the level k with its one disk. One that forgot most of the
+    // members would count a minority as a quorum. So in a small cluster, they are saved before the state core hears of them.
+    private void SaveArrivals(Outbox outbox)
     {
-        var isAlone = _roster.Live.Count <= 1 && Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1;
-        if (_wasAlone && !isAlone && !InjectedBugs.Is(Mutant.FirstPeerIsSavedLate)) outbox.Add(new PersistKnown(Members));
-        _wasAlone = IsReady && isAlone;
+        var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= SavedAtOnceMax;
+        if (!IsReady || isLarge || InjectedBugs.Is(Mutant.FirstPeerIsSavedLate)) return;
+        var members = Members.Members.Values.Where(static one => one.State != MemberState.Left).Select(static one => one.Id).ToHashSet();
+        if (members.Count > 1 && !members.IsSubsetOf(_savedMembers)) outbox.Add(new PersistKnown(Members));
+        _savedMembers = members;
     }
 }

@@ -290,13 +290,13 @@ public sealed partial class MembershipCore
         if (!Publish(outbox)) return;
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
         SaveDepartures(outbox);
-        SaveFirstPeer(outbox);
     }
 
     private bool Publish(Outbox outbox)
     {
         if (_publishedVersion == Members.Version) return false;
         _publishedVersion = Members.Version;
+        SaveArrivals(outbox);
         outbox.Add(new MembersChanged(Members));
         return true;
     }
@@ -381,8 +381,8 @@ public sealed partial class MembershipCore
     {
         if (IsReady) return;
         IsReady = true;
+        SaveArrivals(outbox);
         outbox.Add(new Ready());
-        SaveFirstPeer(outbox);
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
     }
 

@@ -41,9 +41,9 @@ public sealed class PushPullTests
         if (isAnswered) core.OnPushPullReply(new Now(1, 0), "seeds:1", answer, outbox);
         foreach (var timer in outbox.Items.OfType<SetTimer>().Where(static timer => timer.Timer.Kind == (int)MembershipTimer.Persist).ToList())
             core.OnTimer(new Now(timer.DueTicks, 0), timer.Timer, outbox);
-        Assert.Equal(isAnswered ? [2] : [], outbox.Items.OfType<PersistKnown>().Select(static known => known.Snapshot.Members.Count));
+        Assert.Equal(isAnswered ? [2, 2] : [], outbox.Items.OfType<PersistKnown>().Select(static known => known.Snapshot.Members.Count));
         core.Stop(new Now(TimeSpan.FromMinutes(1).Ticks, 0), outbox);
-        Assert.Equal(isAnswered ? 2 : 0, outbox.Items.OfType<PersistKnown>().Count());
+        Assert.Equal(isAnswered ? 3 : 0, outbox.Items.OfType<PersistKnown>().Count());
     }
 
     [Fact]

@@ -64,6 +64,26 @@ public sealed class RingChangeTests
     }
 
     [Fact]
+    public void A_node_that_crashes_just_after_others_have_joined_still_waits_for_them()
+    {
+        var cluster = new MethodCluster(3, spares: 1);
+        var orders = cluster.BeginOrders(approvals: 2);
+        cluster.Inflict(new JoinFault(3));
+        cluster.Run(2);
+        cluster.Crash(3);
+        cluster.Split([3], [0, 1, 2]);
+        cluster.AssertGoOn(orders);
+
+        cluster.Inflict(new RestartFault(3));
+
+        Assert.Equal(4, cluster.Simulator.Nodes[3].Members!.Members.Count);
+        cluster.ServeFrom(3);
+        cluster.Run(60);
+        cluster.AssertWait(orders);
+        cluster.AssertEnds();
+    }
+
+    [Fact]
     public void A_new_member_does_not_replace_the_one_of_two_that_went_on_alone()
     {
         var cluster = new MethodCluster(2, spares: 1);
