@@ -141,7 +141,7 @@ internal sealed class AttemptCommits(
 
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
         cells.Run!.LastResultBytes = outcome.Output.Length;
-        if (writes.Memory.FailureOf(cells, outcome.Output.Length) is not { } full)
+        if (writes.Memory.FailureOfResult(cells, outcome.Output.Length) is not { } full)
             writes.WriteSuccess(attempt.Workflow, attempt.Task, value, outcome.Output, detail);
         // The refund has happened, and no task reads its result.
         else if (cells.IsUndo) CommitSuccess(executor, cells, attempt, outcome with { Output = "null"u8.ToArray() }, status);

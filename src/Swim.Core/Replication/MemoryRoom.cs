@@ -92,7 +92,7 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>The same for what belongs to work that was accepted, such as an event.</summary>
     public Refused? WhyNotAdd(WorkflowCells cells, long bytes) => FailureOfWorkflow(cells, bytes) is { } failure
         ? new Refused(RefusalReason.FailedPrecondition, failure.Code, failure.Message)
-        : Overdraft.Has(cells) ? WhyNotOverdraw(cells.Bucket, bytes) : WhyNotGrow(cells.Bucket, bytes);
+        : WhyNotOnOwners(cells, bytes);
 
     /// <summary>Why nothing more is stored in the bucket; null where there is room.</summary>
     public Refused? WhyNotGrow(int bucket, long bytes) =>
@@ -117,8 +117,6 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     /// <summary>Why the workflow cannot hold so many bytes more; null where it can.</summary>
     public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes)
     {
-        // A method would take the failure of a step for the answer of its handler. Its next decision blocks the run instead.
-        if (cells.IsStep) return null;
         var total = cells.TreeBytes + bytes;
         if (Find(cells.Bucket, owner => total > cells.WithReserve(owner.Shares.OfWorkflow)) is not var (node, report)) return null;
         return new TaskFailure(
@@ -132,6 +130,10 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     public TaskFailure? FailureOf(WorkflowCells cells, long bytes) => bytes > SmallBytes && WhyNotAdd(cells, bytes) is { } refusal
         ? new TaskFailure(MemoryShares.NotEnough, refusal.Message, Retryable: false)
         : null;
+
+    /// <summary>The result of a step may pass the share of its run, whose next decision is then blocked.</summary>
+    public TaskFailure? FailureOfResult(WorkflowCells cells, long bytes) =>
+        cells.IsStep && WhyNotOnOwners(cells, bytes) is null ? null : FailureOf(cells, bytes);
 
     /// <summary>A member has pushed cells.</summary>
     public void OnPushed(NodeId from)
@@ -154,6 +156,9 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
         var isFull = _wasFull ? HeldBytes >= Shares.RecoversAt : HeldBytes >= Shares.RefusesAt && !IsMakingRoom;
         if (isFull != _wasFull) call.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
     }
+
+    private Refused? WhyNotOnOwners(WorkflowCells cells, long bytes) =>
+        Overdraft.Has(cells) ? WhyNotOverdraw(cells.Bucket, bytes) : WhyNotGrow(cells.Bucket, bytes);
 
     // A little is stored however full the node is, or one that has started with less memory would fail every job.
     private Refused? WhyNotOverdraw(int bucket, long bytes) => Overdraft.Bytes + bytes <= 2 * Shares.OfOverdraft

@@ -68,7 +68,7 @@ public sealed class BlockTests
     }
 
     [Fact]
-    public void The_number_of_inputs_that_has_worked_holds_until_none_are_left()
+    public void The_number_of_inputs_grows_back_slowly_until_none_are_left()
     {
         var run = new HandRun();
         run.Decide(DueTimers(1));
@@ -76,7 +76,7 @@ public sealed class BlockTests
 
         string[] told = [run.Decide(), run.Decide(), run.Decide(DueTimers(251)), run.Decide()];
 
-        Assert.Equal([100, 100, 50, 250], told.Select(static inputs => inputs.Split(',').Length));
+        Assert.Equal([100, 113, 37, 250], told.Select(static inputs => inputs.Split(',').Length));
 
         static DecisionCommand[] DueTimers(int first) => [.. Enumerable.Range(first, 250).Select(static step => Wait(step, deadlineMs: 1))];
     }

@@ -12,14 +12,15 @@ namespace Swim.Client.Workflows.Replay;
 internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
 {
     private const int RoundsOfCleanup = 100;
-    private const int RoundsPerBranch = 2;
+    private const int CleanupStepsPerBranch = 4;
 
     private readonly HashSet<Step> _open = [];
     private readonly Dictionary<int, Step> _byNumber = [];
     private readonly Dictionary<string, Step> _byEvent = [];
     private readonly CancellationTokenSource _cancelled = new();
     private int _count;
-    private int _refusingDecisionsLeft;
+    private int _refusingDecisions;
+    private int _lastCleanupStep;
     private int _callsWhileHalted;
 
     public DecisionDraft Draft { get; set; } = new(isReplay: true);
@@ -79,7 +80,7 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
 
     public void CancelRun()
     {
-        _refusingDecisionsLeft = RoundsOfCleanup + (RoundsPerBranch * _open.Count);
+        _lastCleanupStep = _count + (CleanupStepsPerBranch * _open.Count);
         _cancelled.Cancel();
         foreach (var step in _open.Where(static step => step.Options?.Cleanup != true).OrderBy(static step => step.Order).ToList())
             Cancel(step, Cancelled);
@@ -135,14 +136,15 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
     // A loop that catches everything has to end. But each branch of a large fan-out may be refused before and after its clean-up.
     private bool MayRefuseAgain()
     {
-        if (Draft.Refused++ == 0) _refusingDecisionsLeft--;
-        return Draft.Refused < RunLimits.StepsMax && _refusingDecisionsLeft > 0;
+        if (Draft.Refused++ == 0) _refusingDecisions++;
+        return Draft.Refused < RunLimits.StepsMax && (_refusingDecisions < RoundsOfCleanup || _count <= _lastCleanupStep);
     }
 
     private Task<T> Open<T>(Step<T> step, string? document, CancellationToken cancel)
     {
         if (_count >= WithReserve(RunLimits.StepsMax))
         {
+            if (Cancelled.IsCancellationRequested) return EndAsCancelled<T>();
             return Block<T>(Blockage.TooLarge(
                 $"A run can have {RunLimits.StepsMax} steps, and {step} is one more", "End the method here, and do the rest in a new run"));
         }

@@ -231,6 +231,7 @@ internal sealed class ClaimGrants(
         if (task.IsReplayed && cells.Method!.Journal.Decisions.Count > 0) return new CallArguments(Decisions.NoArguments, null);
         // Its result could not be stored, so it is not to have its effect.
         var arguments = writes.Memory.FailureOfWorkflow(cells, WorkflowLimits.ResultBytesMax) is { } full && !cells.CleansUp(task)
+            && !cells.IsStep
             ? new CallArguments([], full)
             : CallArguments.Of(cells, task, generation, number);
         if (arguments.Failure == FlowCodes.NotHereYet && cells.IsUndo && call.Now.WallMs - cells.Created.PhysicalMs > FlowCodes.LostAfterMs)

@@ -43,7 +43,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
         var count = CountsByAttempt[Math.Min(attempt.Attempt, CountsByAttempt.Length) - 1];
         count = Math.Min(count, journal.Work?.InputsMax ?? count);
         var candidates = Candidates().OrderBy(static one => one.AtMs).ToList();
-        journal.Work?.InputsMax = candidates.Count > count ? count : null;
+        // While more are waiting, the number grows back by an eighth with each decision.
+        journal.Work?.InputsMax = candidates.Count > count ? count + (count / 8) + 1 : null;
         var inputs = new List<DecisionInput>();
         var bytes = 0;
         foreach (var (_, make) in candidates)

@@ -20,7 +20,7 @@ internal sealed class CallWork
     /// <summary>The open calls whose children have ended, the earliest first.</summary>
     public IReadOnlyCollection<(long AtMs, int Step)> Ended => _ended;
 
-    /// <summary>How many inputs the last decision was limited to. It is null unless that has left some waiting.</summary>
+    /// <summary>How many inputs the next decision may get. It is null unless the last has left some waiting.</summary>
     public int? InputsMax { get; set; }
 
     public void Touch(Step step)

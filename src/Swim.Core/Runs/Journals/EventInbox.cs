@@ -15,6 +15,9 @@ internal sealed class EventInbox(WorkflowCells root)
     private readonly Dictionary<ulong, ulong> _met = [];
     private readonly SortedSet<(ulong Stamp, ulong Name)> _metInOrder = [];
 
+    /// <summary>Deadlines are in the run's time, which is so far ahead of the times of events.</summary>
+    public long AheadMs { get; set; }
+
     public int UnreceivedCount => _stamps.Count;
 
     public IEnumerable<Cell> Unreceived => _byName.SelectMany(named => named.Value.Select(sent => CellOf(named.Key, sent)));
@@ -75,7 +78,7 @@ internal sealed class EventInbox(WorkflowCells root)
     {
         if (_met.Remove(name, out var stamp)) _metInOrder.Remove((stamp, name));
         if (!_waits.TryGetValue(name, out var wait) || !_byName.TryGetValue(name, out var events)) return;
-        if (wait.DeadlineMs != 0 && EventValue.TimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs) return;
+        if (wait.DeadlineMs != 0 && EventValue.TimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs - AheadMs) return;
         _met[name] = events.Min.Stamp;
         _metInOrder.Add((events.Min.Stamp, name));
     }

@@ -51,7 +51,7 @@ internal sealed class Journal
     public long TimeMs { get; private set; }
 
     /// <summary>How far the run's time is ahead of the clocks. It is 0 unless a decision from the future has been restamped.</summary>
-    public long AheadMs { get; private set; }
+    public long AheadMs => Inbox.AheadMs;
 
     public IReadOnlyList<Step> Steps => _steps;
 
@@ -113,7 +113,7 @@ internal sealed class Journal
         _positions[entry.Id] = _decisions.Count;
         Bytes += entry.Bytes;
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
-        AheadMs = Math.Max(0, TimeMs - _root.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
+        Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _root.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 
         // The method ignores the input of a step that it has cancelled earlier in this decision.
         foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);

@@ -105,6 +105,17 @@ public sealed class BlockingTests
     }
 
     [Fact]
+    public async Task A_cancel_ends_a_loop_that_keeps_cleaning_up()
+    {
+        var run = new PlayedRun(wf => RetryAsync(() => WithCleanupAsync(wf, () => NoteAsync(wf, 1))));
+        await run.DecideAsync();
+
+        await run.DecideAsync([PlayedRun.Cancel]);
+
+        Assert.Equal(("Cancelled", 102), (await run.FinishAsync(), run.Journal.Count));
+    }
+
+    [Fact]
     public async Task A_result_that_comes_behind_the_end_of_the_method_is_given_up()
     {
         var run = new PlayedRun(async wf => await Task.WhenAny(NoteAsync(wf, 1), NoteAsync(wf, 2)));
