@@ -31,7 +31,8 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
     /// <inheritdoc/>
     public void OnWriting(int node, Cell cell, Now now)
     {
-        if (cell.Key.Kind == CellKind.Definition && work.Cluster.Nodes[node].Replica?.Placement?.OtherHolders.Any() == false)
+        if (cell.Key.Kind != CellKind.Definition || work.Cluster.Nodes[node].Replica?.Placement is not { } placement) return;
+        if (work.Cluster.Nodes.All(other => other.Index == node || placement.HasLeft(other.Id)))
             _writtenAloneTicks[cell.Key.Workflow] = work.Cluster.Timeline.Ticks;
     }
 
@@ -58,7 +59,7 @@ internal sealed class AckMeansOwnersDurableChecker(Workload work) : IChecker, IO
         submission.WasAckedEarly && !_ackedBySoleMember.Contains(submission.Id) && !_answeredFromTombstone.Contains(submission.Id)
         && !WasWrittenAlone(submission);
 
-    // The only member answers in the turn of its write, and a second one may join while that answer waits for the disk.
+    // The last member answers in the turn of its write, and one that has left may return while that answer waits for the disk.
     private bool WasWrittenAlone(Submission submission) =>
         _writtenAloneTicks.TryGetValue(submission.Id, out var ticks) && submission.AckedTicks - ticks < TimeSpan.TicksPerSecond;
 
