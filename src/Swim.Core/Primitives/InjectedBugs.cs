@@ -698,6 +698,9 @@ internal enum Mutant : byte
     /// <summary>An owner that has missed the push with a cancel shows the workflow as failed.</summary>
     EndIsShownAcrossGap,
 
+    /// <summary>The pause of a workflow that has ended holds back a child which a merge has opened again.</summary>
+    PauseOutlastsWorkflow,
+
     /// <summary>A job starts while an earlier one with its reusable key runs.</summary>
     JobsOfOneKeyOverlap,
 

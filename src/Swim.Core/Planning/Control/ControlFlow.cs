@@ -71,6 +71,7 @@ internal sealed class ControlFlow
     /// <summary>After they were looked at. Gives the parent of a child that has ended, to be planned in the same record.</summary>
     public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
     {
+        if (cells.IsPaused) LiftPauseOfEnded(cells.Root!);
         if (run.IsTouched) Agenda.Soon(cells.Id);
         else DerivedRun.Of(cells).NoteReviewed();
         if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
@@ -171,5 +172,14 @@ internal sealed class ControlFlow
         }
 
         held.Clear();
+    }
+
+    // A merge can open a child of a workflow that has ended. That workflow is not shown as paused, so nobody would resume it.
+    private void LiftPauseOfEnded(WorkflowCells root)
+    {
+        if (root.IsOpen || InjectedBugs.Is(Mutant.PauseOutlastsWorkflow)) return;
+        if (root.Run is not { HasMemory: true } run || !run.Memory.Paused.Any(id => root.Relative(id)?.IsOpen == true)) return;
+        _writes.Write(new CellKey(root.Id, CellKind.Paused, default), CellPayloads.Write(static (ref writer) => writer.Write(false)));
+        Agenda.Soon(root.Id);
     }
 }
