@@ -75,7 +75,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         await StartAsync();
         var stored = new List<string>();
 
-        var refusal = await Assert.ThrowsAsync<SwimException>(async () =>
+        var filling = Assert.ThrowsAsync<SwimException>(async () =>
         {
             while (stored.Count < 5_000)
             {
@@ -83,8 +83,10 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
                 if (!task.Contains("nobody")) await run.EndAsync();
                 stored.Add(run.Id);
             }
-        }).WaitAsync(Patience);
+        });
+        await _node.WatchAsync(() => filling.WaitAsync(Patience));
 
+        var refusal = await filling;
         Assert.Equal("MEMORY_FULL", refusal.Code);
         Assert.Contains("of the 128 MiB of memory", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("retention of 7d", refusal.Message, StringComparison.Ordinal);
