@@ -60,7 +60,6 @@ public sealed class SwimBuilder
     /// Adds each method of <typeparamref name="T"/> that has a <see cref="SwimWorkflowAttribute"/>. Each run gets a new object, whose
     /// constructor takes only a <see cref="WorkflowContext"/>. The methods run in the pool <c>workflows</c>, which has its own slots.
     /// </summary>
-    [Experimental(SwimWorkflowAttribute.DiagnosticId)]
     public SwimBuilder AddWorkflows<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>()
         where T : class
     {

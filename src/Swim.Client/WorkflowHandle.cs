@@ -40,7 +40,6 @@ public sealed class WorkflowHandle
     /// <summary>Returns what a workflow method has last given to <c>SetStatus</c>, or the default if it has set none yet.</summary>
     /// <exception cref="JsonException">The status is no <typeparamref name="T"/>.</exception>
     /// <exception cref="SwimException">This is not the run of a workflow method, or no server answered.</exception>
-    [Experimental(Workflows.SwimWorkflowAttribute.DiagnosticId)]
     public async Task<T?> StatusAsync<T>(CancellationToken cancel = default)
     {
         var status = await _client.GetStatusAsync(new() { Namespace = Namespace, WorkflowId = Id }, cancel).ConfigureAwait(false);

@@ -1,9 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Swim.Client.Workflows;
 
 /// <summary>A call has failed for good, or a wait has expired. Unless the workflow method catches it, the run fails.</summary>
-[Experimental(SwimWorkflowAttribute.DiagnosticId)]
 public sealed class StepFailedException : Exception
 {
     internal StepFailedException(int step, string name, string code, string message)

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Swim.Client.Flows;
 
 namespace Swim.Client.Workflows;
@@ -7,7 +6,6 @@ namespace Swim.Client.Workflows;
 /// Specifies how one call of a workflow method runs. What is null is up to the handler's <see cref="SwimTaskAttribute"/>, or has the
 /// default of jobs. A step that has begun keeps its retries and limits when the code changes.
 /// </summary>
-[Experimental(SwimWorkflowAttribute.DiagnosticId)]
 public sealed record StepOptions
 {
     /// <summary>Gets the failures after which the step fails, 1 to 1,000. Default 15, or 1 with <see cref="AtMostOnce"/>.</summary>

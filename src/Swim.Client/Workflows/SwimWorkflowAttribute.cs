@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Swim.Client.Workflows;
 
 /// <summary>
@@ -8,11 +6,8 @@ namespace Swim.Client.Workflows;
 /// </summary>
 /// <param name="name">Such as <c>checkout</c>. Its runs are then named <c>workflows:checkout</c>.</param>
 [AttributeUsage(AttributeTargets.Method)]
-[Experimental(DiagnosticId)]
 public sealed class SwimWorkflowAttribute(string name) : Attribute
 {
-    internal const string DiagnosticId = "SWIM001";
-
     private const string Prefix = "workflows:";
 
     // One attempt may have to read and replay the longest journal.

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Flows;
@@ -10,7 +9,6 @@ namespace Swim.Client.Workflows;
 /// Connects one run of a workflow method with the world, in a way that can be replayed. Only that method's own code may use it, and no
 /// other thread. Manual: docs/guide/workflow-methods.md.
 /// </summary>
-[Experimental(SwimWorkflowAttribute.DiagnosticId)]
 public sealed partial class WorkflowContext
 {
     private readonly WorkflowInstance _run;
