@@ -1,4 +1,5 @@
 using Swim.V1;
+using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Client;
 
@@ -43,6 +44,17 @@ public static class SwimRollbacks
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id };
         return client.Caller.CallAsync(
             (to, call) => new V1.Workflows.WorkflowsClient(to).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel);
+    }
+
+    /// <summary>Ends a workflow method and its children without their code, so no <c>finally</c> runs. It also ends a blocked run.</summary>
+    /// <exception cref="SwimException">It is another kind of workflow, or no server answered.</exception>
+    public static Task ForceCancelAsync(this WorkflowHandle workflow, bool keepEffects = false, CancellationToken cancel = default)
+    {
+        var caller = ClientOf(workflow).Caller;
+        var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id, Force = true };
+        return keepEffects
+            ? caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel)
+            : caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     private static SwimClient ClientOf(WorkflowHandle workflow) => workflow?.Client ?? throw new ArgumentNullException(nameof(workflow));

@@ -14,15 +14,17 @@ internal static class CancelCommand
         var key =
             new Option<string>("--key") { Description = "In place of ID: cancels the open workflows with this key.", HelpName = "KEY" };
         var keep = new Option<bool>("--keep-effects") { Description = "Undoes nothing, whatever its tasks say in 'compensate'." };
+        var force = new Option<bool>("--force") { Description = "Ends a workflow method without its code, even if the run is blocked." };
         command.Add(key);
         command.Add(keep);
+        command.Add(force);
         command.Validators.Add(result =>
         {
             var hasKey = result.GetResult(key) is not null;
             if (hasKey == result.GetResult(command.Arguments[0]) is { Tokens.Count: > 0 })
                 result.AddError("Give the ID of a workflow or --key, but not both.");
-            else if (hasKey && result.GetValue(keep))
-                result.AddError("--keep-effects needs an ID. 'swim list --key' shows it.");
+            else if (hasKey && Array.Find([keep, force], result.GetValue) is { } option)
+                result.AddError($"{option.Name} needs an ID. 'swim list --key' shows it.");
         });
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
         {
@@ -30,7 +32,12 @@ internal static class CancelCommand
                 return await CancelKeyAsync(run, given, id.Namespace(parsed), limit).ConfigureAwait(false);
             var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false);
             var workflow = run.Client.Workflow(workflowId, id.Namespace(parsed));
-            var asking = parsed.GetValue(keep) ? KeepAsync(workflow, limit) : run.Client.CancelAsync(workflowId, workflow.Namespace, limit);
+            var asking = (parsed.GetValue(force), parsed.GetValue(keep)) switch
+            {
+                (true, var keeps) => StateAfterAsync(workflow.ForceCancelAsync(keeps, limit), workflow, limit),
+                (_, true) => StateAfterAsync(workflow.CancelKeepingEffectsAsync(limit), workflow, limit),
+                _ => run.Client.CancelAsync(workflowId, workflow.Namespace, limit),
+            };
             var answer = await run.AskAsync(asking).ConfigureAwait(false);
             run.Print(answer, (writer, shown) => writer.WriteLine(Printable.Line($"{workflowId}  is {StateWord.Of(shown.State)}")));
             return ExitCode.Ok;
@@ -52,9 +59,9 @@ internal static class CancelCommand
         return ExitCode.Ok;
     }
 
-    private static async Task<V1.CancelWorkflowResponse> KeepAsync(WorkflowHandle workflow, CancellationToken cancel)
+    private static async Task<V1.CancelWorkflowResponse> StateAfterAsync(Task change, WorkflowHandle workflow, CancellationToken cancel)
     {
-        await workflow.CancelKeepingEffectsAsync(cancel).ConfigureAwait(false);
+        await change.ConfigureAwait(false);
         return new() { State = (await workflow.StatusAsync(cancel).ConfigureAwait(false)).State };
     }
 }

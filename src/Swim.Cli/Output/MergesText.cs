@@ -21,8 +21,19 @@ public static class MergesText
     public static void Write(TextWriter writer, MergeReport merges, Func<string, string> nameOf)
     {
         if (merges.SupersededBy.Length > 0) writer.WriteLine(Printable.Line($"superseded by {merges.SupersededBy}, which has the same idempotency key"));
+        if (merges.Fork is { } fork) WriteFork(writer, fork);
         WriteTasks(writer, merges, nameOf);
         WriteConsumers(writer, merges, nameOf);
+    }
+
+    private static void WriteFork(TextWriter writer, ForkReport fork)
+    {
+        var table = new TextTable("FORKED", "STEP", "CALL", "SOURCE", "CHILD");
+        foreach (var (branch, step) in fork.Kept.Select(static one => ("kept", one)).Concat(fork.Lost.Select(static one => ("lost", one))))
+            table.Add(branch, step.Step == 0 ? "-" : Number(step.Step), step.Name, step.Source, step.ChildId);
+        foreach (var child in fork.ForkedChildren) table.Add("in a child", "-", "", "", child);
+        table.WriteTo(writer);
+        if (fork.More) writer.WriteLine("and more steps");
     }
 
     private static void WriteTasks(TextWriter writer, MergeReport merges, Func<string, string> nameOf)

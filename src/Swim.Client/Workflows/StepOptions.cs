@@ -26,7 +26,7 @@ public sealed record StepOptions
     /// <summary>Gets the error codes that fail the step at once. That of an exception is the name of its type.</summary>
     public IReadOnlyList<string> NonRetryable { get; init; } = [];
 
-    /// <summary>Gets how long one attempt may run, up to 7 days. Default 30 minutes.</summary>
+    /// <summary>Gets how long one attempt may run, up to 7 days. Default 30 minutes. For a workflow it limits the whole, without a default.</summary>
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>Gets a value indicating whether an attempt that is lost fails the step instead of running again.</summary>

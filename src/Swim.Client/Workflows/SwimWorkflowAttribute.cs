@@ -8,7 +8,7 @@ namespace Swim.Client.Workflows;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SwimWorkflowAttribute(string name) : Attribute
 {
-    private const string Prefix = "workflows:";
+    internal const string Prefix = "workflows:";
 
     // One attempt may have to read and replay the longest journal.
     private const string DecisionTimeout = "10m";

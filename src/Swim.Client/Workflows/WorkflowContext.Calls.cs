@@ -9,7 +9,7 @@ namespace Swim.Client.Workflows;
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in the types of their lambdas, and the place is optional.")]
 public sealed partial class WorkflowContext
 {
-    /// <summary>Runs a handler as a step, as in <c>(Bank b) => b.ChargeAsync(id)</c>, and returns its result.</summary>
+    /// <summary>Runs a handler or workflow method as a step, as in <c>(Bank b) => b.ChargeAsync(id)</c>, and returns its result.</summary>
     /// <param name="call">Names the handler. Its arguments are evaluated now, and the lambda itself is never run.</param>
     /// <param name="options">The step's retries and limits.</param>
     /// <param name="undo">Names the handler that runs if the run fails or is cancelled later. It may pick from the step's result.</param>

@@ -53,7 +53,7 @@ internal sealed class JournalAgreement
             return OfDown("A workflow method needs most of its owners", [.. placement.Map.HomeOwners(root.Bucket).ToArray().Where(placement.IsDown)]);
         if (Proposer.FindBusy(root.Id) is not { } lead || !IsStalled(lead)) return null;
         if (root.Method!.Journal.IsBehind)
-            return "A firm decision of this run is on no owner that answers. Bring back the owners that are down, or restore a backup.";
+            return "A firm decision of this run is on no owner that answers. Bring back the owners that are down, or cancel it with --force.";
         return placement.OtherHolders.Where(placement.IsDown).ToList() is [_, ..] down
             ? OfDown("After a start or a change of members, a workflow method needs every member that may have its last decision", down)
             : $"A workflow method needs most of its owners. Not confirmed yet by: {NamesOf(_ballots.Unconfirmed(lead))}. "

@@ -45,11 +45,11 @@ internal sealed class Proposer(
     public Term? TermOf(WorkflowCells root) =>
         _all.TryGetValue(root.Id, out var lead) && lead.Root == root && lead.Stage == LeadershipStage.Open && HasTerm(lead) ? lead.Term : null;
 
-    /// <summary>Appends a decision in an open term whose entries are all firm. The chunks of its body have been written.</summary>
-    public void Append(Leadership lead, ulong id, Blob body)
+    /// <summary>Appends a decision or a retry in an open term whose entries are all firm. The chunks of its body have been written.</summary>
+    public void Append(Leadership lead, ulong id, Blob body, int? rewindsTo = null)
     {
         Invariant.Holds(lead is { Stage: LeadershipStage.Open, TailSerial: null }, "a decision follows a firm entry");
-        Write(Engage(lead.Root), lead.Tail, id, body);
+        Write(Engage(lead.Root), lead.Tail, id, body, rewindsTo);
         if (InjectedBugs.Is(Mutant.DecisionActsAtOnce)) MarkFirm(lead);
         Review(lead);
     }
@@ -167,19 +167,23 @@ internal sealed class Proposer(
     {
         var method = lead.Root.Method!;
         var copy = new RunCopy(lead.Root);
-        if (ballots.Count(lead) == 0 || method.Journal.IsBehind) ballots.Fetch(lead);
+        if (ballots.Count(lead) == 0 || (method.Journal.IsBehind && !lead.Root.IsForced)) ballots.Fetch(lead);
         else if (copy.IsOutranked) lead.Resign(lead.Term);
-        else if (method.Chain.Head is null && !copy.HasRivals) lead.Stage = LeadershipStage.Open;
+        else if (method.Chain.Head is null && !copy.HasRivals && !method.Journal.IsBehind) lead.Stage = LeadershipStage.Open;
         else
         {
             lead.Stage = LeadershipStage.Opening;
+            method.Doubt();
             Write(lead, method.Chain.Head, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
         }
     }
 
-    private void Write(Leadership lead, JournalEntry? previous, ulong id, Blob body)
+    private void Write(Leadership lead, JournalEntry? previous, ulong id, Blob body, int? rewindsTo = null)
     {
-        var entry = new JournalEntry(id, new EntryRank(lead.Term, (previous?.Number ?? 0) + 1), previous?.Id ?? 0, body.Length);
+        var entry = new JournalEntry(id, new EntryRank(lead.Term, (previous?.Number ?? 0) + 1), previous?.Id ?? 0, body.Length)
+        {
+            RewindsTo = rewindsTo,
+        };
         writes.Write(new CellKey(lead.Root.Id, CellKind.JournalEntry, entry.Key), entry.Encode(body));
         lead.Tail = entry;
         lead.TailSerial = Request(lead);
@@ -199,7 +203,8 @@ internal sealed class Proposer(
 
     private void MarkFirm(Leadership lead)
     {
-        writes.Write(new CellKey(lead.Root.Id, CellKind.FirmEntry, default), FirmEntry.Encode(lead.Tail!));
+        // Each term has its own register, so that a fork leaves a trace of both branches.
+        writes.Write(new CellKey(lead.Root.Id, CellKind.FirmEntry, lead.Term.Key with { C = store.Writer }), FirmEntry.Encode(lead.Tail!));
         lead.TailSerial = null;
         lead.Stage = LeadershipStage.Open;
     }

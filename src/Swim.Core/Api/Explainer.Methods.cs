@@ -27,7 +27,7 @@ internal sealed partial class Explainer
         if (step.Child is { } id && root.Child(id) is { } child)
         {
             var told = Answer(root, child, [child.Definition!.Tasks[0]]).Tasks[0];
-            return told with { Task = path, Text = $"{awaited}. {told.Text}" };
+            return told with { Task = path, Text = $"{awaited}{(child.IsCalledWorkflow ? $", child {id}" : "")}. {told.Text}" };
         }
 
         return step switch
@@ -44,10 +44,11 @@ internal sealed partial class Explainer
     private TaskExplanation? InMethod(WorkflowCells cells, TaskDefinition task, TaskState current)
     {
         if (cells.MethodRoot is not { } root || (current == TaskState.Running && !task.IsReplayed)) return null;
-        if (agreement.WhyStalled(root) is { } why)
+        if (cells.IsHaltedByFork) return Of(task, current, WaitReason.Retry, $"Blocked by {MethodWords.OfBlock(Forks.BlockOf(root))}");
+        if ((agreement.WhyStalled(root) ?? agreement.WhyStalled(cells.Mailbox!)) is { } why)
             return Of(task, current, WaitReason.Majority, $"Waits for a quorum. {why}");
         if (!task.IsReplayed || cells.StatusOf(task.Index) is not { } status) return null;
-        if (root.Method!.Block is not { } block || status.Detail.RetryAtUnixMs <= call.Now.WallMs) return null;
+        if (cells.Method!.Block is not { } block || status.Detail.RetryAtUnixMs <= call.Now.WallMs) return null;
         var dueMs = status.Detail.RetryAtUnixMs;
         var text = $"Blocked by {MethodWords.OfBlock(block)} The next attempt starts in {Time(dueMs - call.Now.WallMs)} at the latest.";
         return Of(task, current, WaitReason.Retry, text, status.Timestamp.PhysicalMs, dueMs);

@@ -18,12 +18,17 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
     private static readonly Refused Unconfirmed = new(
         RefusalReason.Unavailable, "NOT_CONFIRMED", "Too few owners of the workflow have confirmed this in time. Repeat the request.");
 
-    /// <summary>Returns the open run of a workflow method to whose tree the workflow belongs, or null.</summary>
+    /// <summary>Returns the nearest run of a workflow method from the workflow upwards, or null unless that is open.</summary>
     public static WorkflowCells? RunOf(WorkflowCells cells) =>
-        cells.MethodRoot is { IsOpen: true } root && !InjectedBugs.Is(Mutant.SignalAckedUnconfirmed) ? root : null;
+        cells.Mailbox is { Method: not null, IsOpen: true } root && !InjectedBugs.Is(Mutant.SignalAckedUnconfirmed) ? root : null;
 
-    public Refused? WhyNot(WorkflowCells? run) =>
-        run is null ? null : duties.Leads(run.Bucket) ? agreement.WhyNotChange(run) : OwnerRefusals.NotPlanner;
+    /// <summary>A forced cancel is not refused for a lost decision, since it is the remedy for that.</summary>
+    public Refused? WhyNot(WorkflowCells? run, bool isForced = false)
+    {
+        if (run is null) return null;
+        if (!duties.Leads(run.Bucket)) return OwnerRefusals.NotPlanner;
+        return isForced && run.Method!.Journal.IsBehind ? null : agreement.WhyNotChange(run);
+    }
 
     /// <summary>Goes on with <paramref name="then"/> once the event, or else the phase, is firm. Without such a run it goes on at once.</summary>
     public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then, EventValue? sent = null)

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
@@ -30,6 +31,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
         RetryCommand retry => Retry(retry),
         PauseCommand pause => Pause(pause),
         RescheduleCommand move => Reschedule(move),
+        ForceCancelCommand force when cells == _root || !force.KeepsEffects => Force(force),
         _ when cells != _root => Refuse("IS_CHILD", $"That is done to the top-level workflow, {_root.Id}."),
         RollbackCommand rollback => WhyNotStart(rollback) ?? Noted(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
         WaiveCommand waive => Noted(waive, HistoryKind.Waived, Rollback.Waive(waive.Task)),
@@ -42,19 +44,22 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
     {
         if (_root is { IsOpen: false, IsReplaced: false } && _root.OthersOfKey() is [.., var other])
             return Refuse("KEY_TAKEN", $"Workflow {other.Id} has the same key and is open. Cancel that one first, or wait for its end.");
-        var choice = new RetryChoice(cells, command);
+        var choice = cells.Method is null ? new RetryChoice(cells, command) : MethodRetry.ChoiceOf(cells);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
-        if (undos.Count == 0 && cells.MethodRoot is not null)
-            return Refuse("NOTHING_TO_RETRY", "Of a workflow method, only failed undos can be retried. A blocked run tries again by itself.");
+        if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.WhyNot(cells, command) is { } unfit) return unfit;
         // What a failed undo holds back comes first.
         if (((undos.Count > 0 ? null : choice.Choose()) ?? WhyNotStart(command)) is { } refusal) return refusal;
         // What they were decided on is copied, in the one record.
         var copied = choice.Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
         if (copied > WorkflowLimits.TasksMax) return Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
-        var paths = tasks.Select(static task => task.Cells.PathOf(task.Task))
+        var steps = undos.Count == 0 && cells.Method is not null ? MethodRetry.ChildrenToReopen(cells).ToList() : [];
+        var paths = tasks.Select(static task => task.Cells.PathOf(task.Task)).Concat(steps.Select(static step => step.PathOf(0)))
             .Concat(undos.Select(effect => $"{_root.PathOf(effect)}/undo"));
-        var done = new Operated(default, [.. paths.Take(Operated.NamedMax)], tasks.Count + undos.Count) { Warning = WarningOf(choice) };
+        var done = new Operated(default, [.. paths.Take(Operated.NamedMax)], tasks.Count + steps.Count + undos.Count)
+        {
+            Warning = WarningOf(choice),
+        };
         if (command.IsDryRun) return done;
         Note(command, HistoryKind.Retried, done.Count);
         Rollback.Restart(undos);
@@ -97,6 +102,23 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
         (definition is null || GuardedTools.HasHttp(definition)) && owner?.Grants.MayUse(Grants.PrivateHttp) == true
             ? [Grants.PrivateHttp]
             : [];
+
+    // On a run that has ended, it only settles a fork.
+    private Reply Force(ForceCancelCommand command)
+    {
+        if (cells.Method is null) return Refuse("NOT_A_METHOD", "Only the run of a workflow method needs force. Cancel this workflow without.");
+        if (cells != _root && cells.IsHaltedByFork) return Refuse("IS_CHILD", $"A fork is settled for the top-level workflow, {_root.Id}.");
+        if (!cells.IsOpen && !cells.IsHaltedByFork) return Done;
+        if (command.KeepsEffects && Rollback.KeepEffects(command.By) is Refused refusal) return refusal;
+        if (cells is { IsOpen: true, Phase: WorkflowPhase.Active })
+        {
+            writes.WritePrincipal(cells.Id, CellKind.Canceller, command.By);
+            writes.WriteStop(cells, StopCause.Cancelled);
+        }
+
+        writes.WriteForce(cells);
+        return Done;
+    }
 
     private Reply Pause(PauseCommand command)
     {

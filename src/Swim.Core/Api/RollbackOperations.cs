@@ -39,7 +39,7 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
         if (_book is null) return NoCompensation;
         if (task.Length > 0) return RollBack(_book, new TaskSearch(root, task));
         // A failure stays a failure where all is rolled back already.
-        var isAllBegun = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false } && _book.Sagas.All(_book.IsDue);
+        var isAllBegun = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false } && (root.Method is not null || _book.Sagas.All(_book.IsDue));
         if (root.Cause != StopCause.RolledBack && !isAllBegun) _facts.Begin(root, Saga.Whole, StopCause.RolledBack);
         return Owed(_book.DueEffects);
     }
@@ -79,7 +79,7 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     private Reply RollBack(EffectBook book, TaskSearch search)
     {
         if (search.Only is not var (cells, task)) return search.Refusal();
-        if ((cells.ChildOf(task.Index) is { IsElement: true } own ? own : root.Relative(cells.SagaChild)) is not { } element)
+        if ((cells.ChildOf(task.Index) is { IsElement: true } own ? own : root.Relative(cells.SagaChild)) is not { IsStep: false } element)
         {
             return Refuse("NOT_AN_ELEMENT",
                 $"'{task.Id}' is in no element of a loop with 'rollback: each' that has started. Roll back the whole workflow.");

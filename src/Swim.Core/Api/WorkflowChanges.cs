@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Planning;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -35,8 +36,8 @@ internal sealed class WorkflowChanges(
         var run = FirmChanges.RunOf(cells);
         if ((WhyNotChange(cells) ?? firm.WhyNot(run)) is { } refusal) return refusal;
         var sent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
-        var isKnown = Signals.IsKnown(cells.Root!, sent);
-        if (!isKnown && Signals.TryStore(writes, cells.Root!, sent) is { } unstored) return unstored;
+        var isKnown = Signals.IsKnown(cells.Mailbox!, sent);
+        if (!isKnown && Signals.TryStore(writes, cells.Mailbox!, sent) is { } unstored) return unstored;
         var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
         return firm.Await(asker, run, () => waits.Add(wait), sent);
     }
@@ -47,8 +48,13 @@ internal sealed class WorkflowChanges(
         if (finder.Find(command) is not { } cells) return finder.WhyUnknown(command);
         // Another owner may not have seen yet that the task has started.
         if (command is RescheduleCommand && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
-        var run = command is RollbackCommand or KeepEffectsCommand ? cells.MethodRoot : null;
-        var reply = WhyNotChange(cells) ?? firm.WhyNot(run) ?? new Operations(call, writes, cells).Carry(command);
+        var run = command switch
+        {
+            RollbackCommand or KeepEffectsCommand or RetryCommand { IsDryRun: false } => cells.MethodRoot,
+            ForceCancelCommand when cells.Method is not null => cells,
+            _ => null,
+        };
+        var reply = WhyNotChange(cells) ?? firm.WhyNot(run, isForced: command is ForceCancelCommand) ?? new Operations(call, writes, cells).Carry(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         if (command is DeleteCommand) return AwaitDeletion(asker, command);
         var wait = waits.For(asker, cells.Root!) with { Done = reply };

@@ -101,7 +101,7 @@ public enum CellKind : byte
     /// <summary>Register, of a continuation: what it has last seen of the workflow that it waits for. At most one.</summary>
     AwaitedParent = 0x21,
 
-    /// <summary>Max register, of a workflow method's run: the last entry of its journal that is known to be firm. At most one.</summary>
+    /// <summary>Max register, of a workflow method's run: the last entry that a planner has found firm. Subkey (term, writer).</summary>
     FirmEntry = 0x22,
 
     /// <summary>Status lattice: where a task stands. Subkey (task).</summary>
@@ -172,6 +172,12 @@ public enum CellKind : byte
 
     /// <summary>Presence, of a workflow method's run: an entry of its journal. Subkey (number, ID).</summary>
     JournalEntry = 0x94,
+
+    /// <summary>Presence, of a workflow method's run: it is to end without its code. Subkey (generation of the workflow).</summary>
+    ForcedCancel = 0x95,
+
+    /// <summary>Presence, of a top-level workflow: the history of a method in its tree has forked. Subkey (ID of that child).</summary>
+    ChildForked = 0x96,
 }
 
 /// <summary>How two values of one cell become one.</summary>

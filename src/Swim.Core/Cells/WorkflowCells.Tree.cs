@@ -34,7 +34,7 @@ public sealed partial class WorkflowCells
     internal int EventCount => _flow?.Events ?? 0;
 
     /// <summary>True for the run of a workflow method that has begun.</summary>
-    internal bool HasFirmEntry => Find(CellKind.FirmEntry, default) is not null;
+    internal bool HasFirmEntry => MayHave(CellKind.FirmEntry) && OfKind(CellKind.FirmEntry).Any();
 
     /// <summary>How often it was reopened after its end.</summary>
     internal int Generation => _flow?.Generation ?? 0;

@@ -1,4 +1,5 @@
 using Swim.Core.Clocks;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -26,10 +27,15 @@ public sealed record MergeReport(
     public const int NamedMax = 16;
 
     /// <summary>True when there is nothing to tell.</summary>
-    public bool IsEmpty => TaskCount == 0 && ConsumerCount == 0 && SupersededBy is null;
+    public bool IsEmpty => TaskCount == 0 && ConsumerCount == 0 && SupersededBy is null && Fork is null;
+
+    /// <summary>It is null unless the history of a workflow method has forked.</summary>
+    internal ForkReport? Fork { get; init; }
 
     /// <summary>The first so many tasks and attempts; the counts stay.</summary>
-    public MergeReport Cut(int max) => Tasks.Count <= max && Consumers.Count <= max ? this : this with { Tasks = [.. Tasks.Take(max)], Consumers = [.. Consumers.Take(max)] };
+    public MergeReport Cut(int max) => Tasks.Count <= max && Consumers.Count <= max && Fork is null
+        ? this
+        : this with { Tasks = [.. Tasks.Take(max)], Consumers = [.. Consumers.Take(max)], Fork = Fork?.Cut(max) };
 }
 
 /// <summary>A task of which more than one run came to an end in a generation, or whose end replaced those of earlier ones.</summary>

@@ -1,4 +1,5 @@
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -59,7 +60,15 @@ public sealed record AwaitedEvent(string Task, string Name)
             RunBrief.Level,
             static wait => wait.NeedsApproval != IsApproval(wait.Name),
             static (ref to, wait) => to.Write(wait.NeedsApproval),
-            static (ref from, wait) => wait with { NeedsApproval = from.ReadBoolean() });
+            static (ref from, wait) => wait with { NeedsApproval = from.ReadBoolean() })
+        .Then(
+            LanguageLevel.OfMethods,
+            static wait => wait.Receiver is not null,
+            static (ref to, wait) => to.WriteId(wait.Receiver ?? default),
+            static (ref from, wait) => wait with { Receiver = from.ReadId().OrNull() });
+
+    /// <summary>The child workflow method to which the event has to be sent, or null.</summary>
+    internal WorkflowId? Receiver { get; init; }
 
     /// <summary>True where a person is to send it.</summary>
     internal bool NeedsApproval { get; init; } = IsApproval(Name);

@@ -82,12 +82,12 @@ internal sealed class AttemptCommits(
 
     /// <summary>True where the attempt's undo depends on what its handler still does.</summary>
     public bool AwaitsHandler(AttemptEnded ended) => ended is { IsLate: false, Outcome.Kind: not AttemptOutcomeKind.Succeeded }
-        && TaskOf(ended.Attempt) is { Compensation: not null, Need.IsForWorker: true } && !InjectedBugs.Is(Mutant.LateEffectCountsAsUndone);
+        && TaskOf(ended.Attempt) is { HasUndoableAttempts: true, Need.IsForWorker: true } && !InjectedBugs.Is(Mutant.LateEffectCountsAsUndone);
 
     /// <summary>The attempt was not begun, and so has had no effect.</summary>
     public void OnHandedBack(AttemptId attempt)
     {
-        if (TaskOf(attempt)?.Compensation is not null) flow.Rollbacks.Facts.TryNoteEnd(store.Find(attempt.Workflow)!, attempt);
+        if (TaskOf(attempt)?.HasUndoableAttempts == true) flow.Rollbacks.Facts.TryNoteEnd(store.Find(attempt.Workflow)!, attempt);
     }
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);

@@ -88,6 +88,10 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
         if (entry.Generation == 0) Write(new CellKey(cells.Id, CellKind.Phase, default), CellPayloads.Encode(entry.Phase));
     }
 
+    /// <summary>Has the run of a workflow method end without its code.</summary>
+    public void WriteForce(WorkflowCells run) =>
+        Write(new CellKey(run.Id, CellKind.ForcedCancel, new Subkey((ulong)run.Generation)), CellPayloads.Empty);
+
     /// <summary>Writes what an attempt was decided on, in the record of its claim.</summary>
     public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
     {

@@ -3,6 +3,7 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Activities;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
@@ -93,7 +94,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// True where a planner must look at it even if it has ended: a merge may have changed how a child, a wait, a loop or a retry ends.
     /// </summary>
     public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasVerdicts
-        || (State is { } run && ((cells.Lineage is not null && !MergeReports.IsPlain(cells)) || HasLostRound(run)
+        || (State is { } run && ((cells.Lineage is not null && (!MergeReports.IsPlain(cells) || Forks.IsUnreported(cells)))
+                || HasLostRound(run)
             || FailureReports.IsOwed(cells, run))));
 
     /// <summary>A planner has seen it as it is.</summary>
@@ -120,7 +122,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         get
         {
             using var holding = cells.TakeInHand();
-            return _merges ??= State is { } state ? MergeReports.Of(cells, state) : null;
+            return _merges ??= State is { } state ? Forks.AddTo(MergeReports.Of(cells, state), cells) : null;
         }
     }
 

@@ -54,7 +54,7 @@ internal sealed class OpenWork
     {
         var work = new OpenWork { _movedMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
         foreach (var task in run.Definition.Tasks) work.Take(cells, run, task);
-        foreach (var step in run.Method?.Journal.OpenSteps ?? []) work.Take(step);
+        foreach (var step in run.Method?.Journal.OpenSteps ?? []) work.Take(cells, step);
         return work is { _children: null, _ready: null, WaitCount: 0, KeepsFailing: false } ? Nothing : work;
     }
 
@@ -73,14 +73,17 @@ internal sealed class OpenWork
         _dueMs = Math.Min(_dueMs, state == TaskState.RetryWait ? status!.Detail.RetryAtUnixMs : 0);
     }
 
-    private void Take(Step step)
+    private void Take(WorkflowCells cells, Step step)
     {
         if (step.Child is { } child) (_children ??= []).Add(child);
         if (!step.AwaitsEvent) return;
         var isApproval = AwaitedEvent.IsApproval(step.Name);
         if (!CountWait(isApproval)) return;
-        (_waits ??= []).Add(new AwaitedEvent(MethodWords.PathOf(step.Number), step.Name) { NeedsApproval = isApproval });
+        var path = MethodWords.PathOf(cells, step.Number);
+        (_waits ??= []).Add(new AwaitedEvent(path, step.Name) { NeedsApproval = isApproval, Receiver = ReceiverOf(cells) });
     }
+
+    private static WorkflowId? ReceiverOf(WorkflowCells cells) => cells.Mailbox is { Lineage: not null } child ? child.Id : null;
 
     // Returns true if the wait is among those that are listed.
     private bool CountWait(bool isApproval)
@@ -98,7 +101,11 @@ internal sealed class OpenWork
         var isApproval = mark ?? AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
         // A name may be an expression, and a loop may have 100,000 of them.
         if (!CountWait(isApproval) || Events.NameOf(cells, task, status) is not { } name) return;
-        var wait = new AwaitedEvent(cells.PathOf(task.Index), name) { NeedsApproval = mark ?? AwaitedEvent.IsApproval(name) };
+        var wait = new AwaitedEvent(cells.PathOf(task.Index), name)
+        {
+            NeedsApproval = mark ?? AwaitedEvent.IsApproval(name),
+            Receiver = ReceiverOf(cells),
+        };
         AwaitsApproval |= wait.NeedsApproval;
         (_waits ??= []).Add(wait);
     }

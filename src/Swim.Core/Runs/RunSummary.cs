@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
@@ -29,6 +30,7 @@ internal sealed record RunSummary(
         Facts = FactsOf(cells, run),
         Failure = run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? FailureOf(cells, run) : null,
         HasUndos = run.Effects is not null,
+        IsHaltedByFork = run.Method is not null && cells is { Lineage: null, IsHaltedByFork: true },
         Added = AddedOf(run),
         DelayEndMs = DelayEndOf(cells, run),
     };
@@ -42,6 +44,8 @@ internal sealed record RunSummary(
 
     /// <summary>True if a workflow method has succeeded, and a step that it had given up has taken effect.</summary>
     public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
+
+    public bool IsHaltedByFork { get; private init; }
 
     public AddedCount Added { get; private init; }
 

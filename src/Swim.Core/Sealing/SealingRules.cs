@@ -47,10 +47,10 @@ internal sealed class SealingRules(ReplicaCall call, RunTable runs, ReplicationA
         && DerivedRun.Of(cells).Summary?.FinishedMs > call.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
     // A failed undo is a debt, which is never deleted and which every overview counts.
-    // Stray effects stay too, since no search for errors reads the successes in history files.
+    // Stray effects and forks stay too, since no search for errors reads the successes in history files.
     private static bool HasEnded(WorkflowCells cells, long byMs) => !ScheduleClock.Has(cells.Id) && !cells.IsSetAside
         && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= byMs
-        && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects;
+        && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects && !run.IsHaltedByFork;
 
     // Otherwise its parent could come later, and would not find it.
     private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>

@@ -36,6 +36,9 @@ public sealed record ReaderOptions
     /// </summary>
     public bool IsStored { get; init; }
 
+    /// <summary>True for the call of a workflow method, in which a whole workflow may have an undo.</summary>
+    internal bool IsStep { get; init; }
+
     /// <summary>
     /// The highest level that is read. Only tests and the simulator have another than <see cref="LanguageLevel.Spoken"/>.
     /// </summary>

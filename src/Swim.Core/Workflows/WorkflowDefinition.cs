@@ -62,8 +62,11 @@ public sealed record WorkflowDefinition(
     internal TaskDefinition? Method { get; init; }
 
     /// <summary>Its tasks and those of all bodies and compensations in it, each once.</summary>
-    public IEnumerable<TaskDefinition> AllTasks =>
-        Tasks.SelectMany(static task => (task.Flow.Body ?? task.Compensation)?.AllTasks.Prepend(task) ?? [task]);
+    public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => (task.Flow.Body, task.Compensation) switch
+    {
+        ({ } body, { } undo) => body.AllTasks.Concat(undo.AllTasks).Prepend(task),
+        var (body, undo) => (body ?? undo)?.AllTasks.Prepend(task) ?? [task],
+    });
 
     /// <summary>True where something in it has a compensation, or is a saga of its own.</summary>
     internal bool Compensates =>
@@ -168,6 +171,12 @@ public sealed record TaskDefinition(
 
     /// <summary>The body of the child that undoes its effect; null for none.</summary>
     public WorkflowDefinition? Compensation { get; init; }
+
+    /// <summary>True if it runs a workflow method or a child, and so has no attempts that do its work.</summary>
+    internal bool RunsWorkflow => IsReplayed || Flow.Body is not null;
+
+    /// <summary>True if each of its attempts may have an effect that can be undone.</summary>
+    internal bool HasUndoableAttempts => Compensation is not null && !RunsWorkflow;
 
     /// <summary>True where the planner ends it itself.</summary>
     public bool IsControl => ControlTools.Has(Tool);

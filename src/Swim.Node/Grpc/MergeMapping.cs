@@ -49,6 +49,7 @@ internal static class MergeMapping
             LatestUnixMs = report.LatestUnixMs,
             TaskCount = report.TaskCount,
             ConsumerCount = report.ConsumerCount,
+            Fork = report.Fork is { } fork ? ToProto(fork) : null,
         };
         message.Tasks.AddRange(report.Tasks.Select(ToProto));
         message.Consumers.AddRange(report.Consumers.Select(ToProto));
@@ -85,6 +86,17 @@ internal static class MergeMapping
         message.Inputs.AddRange(consumer.Inputs);
         return message;
     }
+
+    private static V1.ForkReport ToProto(Core.Contract.Journals.ForkReport fork) => new()
+    {
+        Kept = { fork.Kept.Select(ToProto) },
+        Lost = { fork.Lost.Select(ToProto) },
+        ForkedChildren = { fork.Children.Select(static child => child.ToString()) },
+        More = fork.IsCut,
+    };
+
+    private static V1.BranchStep ToProto(Core.Contract.Journals.BranchStep step) =>
+        new() { Step = step.Step, Name = step.Name, Source = step.Source, ChildId = $"{step.Child}" };
 
     private static string NodeOf(NodeId node) => node == NodeId.None ? "" : node.ToString();
 }

@@ -54,7 +54,8 @@ internal static class OverviewMapping
 
     private static Concerns BitOf(RunConcern concern) => (Concerns)((1 << (int)concern) >> 1);
 
-    private static EventWait ToProto(AwaitedEvent wait) => new() { Task = wait.Task, Event = wait.Name, Approval = wait.NeedsApproval };
+    private static EventWait ToProto(AwaitedEvent wait) =>
+        new() { Task = wait.Task, Event = wait.Name, Approval = wait.NeedsApproval, WorkflowId = $"{wait.Receiver}" };
 
     private static FirstFailure? ToProto(RunFailure? failure) =>
         failure is null ? null : new() { Task = failure.Task, Tool = failure.Tool, Code = failure.Code, Message = failure.Message };

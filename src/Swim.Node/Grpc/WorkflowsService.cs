@@ -108,6 +108,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override async Task<CancelWorkflowResponse> CancelWorkflow(CancelWorkflowRequest request, ServerCallContext context)
     {
         var command = new CancelCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        if (request.Force) await OperateAsync(new ForceCancelCommand(command.Namespace, command.Id), "", "", context).ConfigureAwait(false);
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         var reply = await _core.AskAsync<CancelAccepted>(command, context).ConfigureAwait(false);
         return new CancelWorkflowResponse { State = (V1.WorkflowState)reply.State };
@@ -294,7 +295,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     public override async Task<OperationResponse> CancelKeepingEffects(CancelWorkflowRequest request, ServerCallContext context)
     {
-        var command = new KeepEffectsCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        OperateCommand command = new KeepEffectsCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        if (request.Force) command = new ForceCancelCommand(command.Namespace, command.Id, KeepsEffects: true);
         return ResponseOf(await OperateAsync(command, "", "", context).ConfigureAwait(false));
     }
 

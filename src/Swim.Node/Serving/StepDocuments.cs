@@ -37,7 +37,7 @@ internal sealed class StepDocuments(WorkflowCompiler compiler, Func<ReadDocument
             if (questions.AreAnsweredAlikeBy(input)) return known;
         }
 
-        var source = new WorkflowSource(written[document], "", null, "");
+        var source = new WorkflowSource(written[document], "", null, "") { IsStep = true };
         var read = admit(await compiler.FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         Pay(source.Length + read.Canonical.Length);
         var index = IndexOf(read.Canonical);

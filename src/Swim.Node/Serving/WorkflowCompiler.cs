@@ -13,6 +13,9 @@ namespace Swim.Node.Serving;
 /// <summary>A workflow as a client or a handler wrote it.</summary>
 internal sealed record WorkflowSource(string Document, string Format, IReadOnlyDictionary<string, string>? Included, string InputJson)
 {
+    /// <inheritdoc cref="ReaderOptions.IsStep"/>
+    public bool IsStep { get; init; }
+
     /// <summary>Characters of all its documents and their paths.</summary>
     public int Length { get; } =
         Document.Length + (Included is { Count: > 0 } ? Included.Sum(static one => one.Key.Length + one.Value.Length) : 0);
@@ -103,11 +106,13 @@ internal sealed class WorkflowCompiler(IApiNode node)
     private async Task<ReadDocument> ReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel)
     {
         var sight = node.Sight;
-        var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() } };
+        var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() }, IsStep = source.IsStep };
         var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) throw Refuse(reading.Errors);
         var read = new ReadDocument(definition) { Questions = options.Input.Questions };
-        if (!_pools.Doubts(definition)) node.Documents.Keep(source, options.Input, sight, read);
+        // A submission of the same text must not find what only a step may have.
+        var isOnlyForSteps = source.IsStep && definition.AllTasks.Any(static task => task is { RunsWorkflow: true, Compensation: not null });
+        if (!isOnlyForSteps && !_pools.Doubts(definition)) node.Documents.Keep(source, options.Input, sight, read);
         return read;
     }
 

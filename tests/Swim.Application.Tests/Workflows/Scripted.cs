@@ -14,6 +14,14 @@ public sealed class Scripted(WorkflowContext wf)
 
     public static void Set(string name, Func<WorkflowContext, Task> body) => Bodies[name] = body;
 
+    /// <summary>Returns the name under which a test calls this body as a child.</summary>
+    public static string Child(Func<WorkflowContext, Task> body)
+    {
+        var name = $"{Guid.NewGuid()}";
+        Set(name, body);
+        return name;
+    }
+
     [SwimWorkflow("scripted")]
     public async Task<string?> RunAsync(string name)
     {
@@ -41,6 +49,14 @@ public sealed class Tools(Effects effects)
     {
         await Task.Yield();
         effects.Add(task, $"release {booking.Seat} of {booking.Guest}: {string.Join(',', booking.Notes)}");
+    }
+
+    [SwimTask("tools:flaky", Attempts = 1)]
+    public int Flaky(int value, TaskContext? task = null)
+    {
+        var isFirst = !effects.Done.Contains($"flaky {value}");
+        effects.Add(task, $"flaky {value}");
+        return isFirst ? throw new TaskFailedException("DOWN", "It is down.") : value;
     }
 
     [SwimTask("tools:fail")]

@@ -74,6 +74,24 @@ public sealed class MethodEndTests
     }
 
     [Fact]
+    public void Force_ends_a_run_that_is_blocked_on_its_way_out_and_drops_the_late_answer()
+    {
+        var run = new HandRun(3);
+        run.Decide(Call(1, hasUndo: true));
+        run.Succeed(run.Take("step"), "7");
+        run.Cluster.Ask(1, new CancelCommand("default", run.Id));
+        run.Fail(run.Take("method"), "BUG");
+        var late = run.Take("method");
+
+        Assert.IsType<Operated>(run.Cluster.Ask(2, new ForceCancelCommand("default", run.Id)));
+        run.Decide(late, Call(2));
+        run.Succeed(run.Take("undo"), "null");
+
+        Assert.Null(run.TryTake("step"));
+        Assert.Equal(WorkflowState.Cancelled, run.View.State);
+    }
+
+    [Fact]
     public void A_run_ends_after_its_open_steps_and_lists_the_effect_that_came_too_late()
     {
         var run = new HandRun();
@@ -89,7 +107,7 @@ public sealed class MethodEndTests
     }
 
     [Fact]
-    public void A_failed_run_is_not_retried_and_is_deleted_with_its_steps()
+    public void A_failed_run_is_deleted_with_its_steps()
     {
         var run = new HandRun();
         run.Decide(Call(1));
@@ -98,7 +116,6 @@ public sealed class MethodEndTests
         run.Decide(new DecisionCommand(CommandKind.Fail, 1) { Code = "DECLINED" });
 
         Assert.Equal(WorkflowState.Failed, run.View.State);
-        Assert.Equal("NOTHING_TO_RETRY", Assert.IsType<Refused>(run.Cluster.Ask(1, new RetryCommand("default", run.Id))).Code);
         Assert.IsType<Operated>(run.Cluster.Ask(1, new DeleteCommand("default", run.Id)));
         Assert.Null(run.Cluster.Replicas[new NodeId(1)].Find(step.Assignment.Dispatch.Attempt.Workflow));
     }

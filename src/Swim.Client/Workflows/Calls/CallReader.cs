@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Text.Json.Nodes;
+using Swim.Client.Flows;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
@@ -9,7 +10,13 @@ using Swim.Client.Values;
 namespace Swim.Client.Workflows.Calls;
 
 /// <summary>A call with its evaluated arguments. <paramref name="Inputs"/> is null for a tool that is named by a text.</summary>
-internal sealed record StepCall(SwimTaskAttribute Task, HandlerInputs? Inputs, JobArguments Arguments, UndoCall? Undo);
+internal sealed record StepCall(SwimTaskAttribute Task, HandlerInputs? Inputs, JobArguments Arguments, UndoCall? Undo)
+{
+    /// <summary>Writes the document of a flow. It is null for any other call.</summary>
+    public Func<StepOptions, string>? WriteFlow { get; init; }
+
+    public bool IsOfWorkflow => WriteFlow is not null || Task.IsWorkflow;
+}
 
 /// <summary>The undo of a call. Its arguments are made from the result of that call.</summary>
 internal sealed record UndoCall(SwimTaskAttribute Task, StepArguments Arguments);
@@ -26,7 +33,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         if (result.IsAssignableTo(typeof(ITaskResult)))
             throw new ArgumentException($"{call.Target} returns a TaskResult. Let it return a value, and make the further calls here.");
         var arguments = JobArguments.Of(handler, call.Values, json, StepDocument.Extra);
-        return new StepCall(Checked(handler.Task), handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
+        return new StepCall(handler.Task, handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
     }
 
     public StepCall Read(string tool, object? arguments)
@@ -36,13 +43,31 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         var names = RecordMembers.Of(input, StepDocument.Extra)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
         var references = new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)JobArguments.ReferenceTo(name))));
-        var task = handlers.Find(tool)?.Settings.Renamed(tool, []) ?? new SwimTaskAttribute(tool);
-        return new StepCall(Checked(task), null, new JobArguments(input, references), null);
+        var task = handlers.Find(tool)?.Settings.Renamed(tool, []) 
+            ?? new SwimTaskAttribute(tool) { IsWorkflow = tool.StartsWith(SwimWorkflowAttribute.Prefix, StringComparison.Ordinal) };
+        return new StepCall(task, null, new JobArguments(input, references), null);
     }
 
-    private static SwimTaskAttribute Checked(SwimTaskAttribute task) => !task.IsWorkflow ? task : throw new ArgumentException(
-        $"{task.Name} is a workflow method, and cannot be a step yet. Await it as a plain method, which makes its steps part of this run, "
-        + "or enqueue it from a handler.");
+    /// <summary>Writing a flow looks for its handlers, which may start threads. So it is done <paramref name="outside"/>.</summary>
+    public StepCall Read<TIn, TOut>(string name, Flow<TIn, TOut> flow, TIn input, LambdaExpression? undo, Action<Action> outside)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        ArgumentNullException.ThrowIfNull(flow);
+        var arguments = new JobArguments($"{{\"{StepDocument.FlowInput}\":{json.Write(input, typeof(TIn))}}}", []);
+        return new StepCall(new SwimTaskAttribute(name), null, arguments, undo is null ? null : ReadUndo(undo)) { WriteFlow = Write };
+
+        string Write(StepOptions step)
+        {
+            var options = new FlowOptions { Name = name, Json = json.Options, Priority = step.Priority, Timeout = step.Timeout };
+            var document = "";
+            outside(() => document = flow.ToDocument(options.For(handlers.Lookup)));
+            return document;
+        }
+    }
+
+    private static SwimTaskAttribute Checked(SwimTaskAttribute undo) => undo.IsWorkflow
+        ? throw new ArgumentException($"The undo {undo.Name} is a workflow method. An undo is never replayed, so name a handler.")
+        : undo;
 
     private UndoCall ReadUndo(LambdaExpression undo)
     {

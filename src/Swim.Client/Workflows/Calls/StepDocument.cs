@@ -14,6 +14,9 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
     /// <summary>The member of the input that has the values of the undo and the limits. A replay does not compare it.</summary>
     public const string Extra = "swim-extra";
 
+    /// <summary>The member of the input that a flow is given.</summary>
+    public const string FlowInput = "input";
+
     private const string Output = $"$OUTPUT[{TaskId}]";
 
     private static readonly Wire Result = new Wire.Computed(static () => Output, IsVariable: true);
@@ -22,6 +25,27 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
 
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public (string Document, string Input) Write()
+    {
+        var task = (call.IsOfWorkflow ? OfWorkflow() : OfHandler()).With("compensate", call.Undo is { } undo ? Write(undo) : null);
+        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = new JsonArray(task), ["output"] = Output }
+            .With("timeout", call.Task.IsWorkflow && options.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
+        return (Spelling.TextOf(document), _extra.Count == 0 ? call.Arguments.InputJson : call.Arguments.InputWith(Extra, _extra));
+    }
+
+    private JsonObject OfWorkflow()
+    {
+        if (options with { Timeout = null, Priority = null, Cleanup = false, AcceptChanged = false } != StepOptions.Default)
+            throw new ArgumentException($"{call.Task.Name} is a workflow. Set retries, limits and breakers for its own steps.");
+        if (options.Timeout is { } timeout && (timeout.TotalMilliseconds < 1 || timeout > Spelling.WaitMax))
+            throw new ArgumentException($"Timeout ({timeout}) must be from 1 ms to {Spelling.WaitMax.Days} days.");
+        var task = new JsonObject { ["id"] = TaskId };
+        if (call.WriteFlow is { } write)
+            return task.With("run", JsonNode.Parse(write(options))).With("input", JobArguments.ReferenceTo(FlowInput));
+        return task.With("tool", call.Task.Name).With("arguments", call.Arguments.References).With("replay", true)
+            .With("priority", Spelling.Of(options.Priority));
+    }
+
+    private JsonObject OfHandler()
     {
         var job = new JobOptions
         {
@@ -37,11 +61,9 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
             .With("priority", Spelling.Of(options.Priority))
             .With("concurrency", ListOf(DeclaredLimit(), options.Concurrency is { } max ? LimitOf(max) : null))
             .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
-            .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = Spelling.AsText(name) } : null)
-            .With("compensate", call.Undo is { } undo ? Write(undo) : null);
+            .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = Spelling.AsText(name) } : null);
         AddPolicy(task["retry"]!.AsObject());
-        var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = new JsonArray(task), ["output"] = Output };
-        return (Spelling.TextOf(document), _extra.Count == 0 ? call.Arguments.InputJson : call.Arguments.InputWith(Extra, _extra));
+        return task;
     }
 
     private static string? FaultIn(StepOptions options) => options switch

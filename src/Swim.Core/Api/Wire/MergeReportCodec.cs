@@ -1,6 +1,7 @@
 using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -60,7 +61,7 @@ internal static class MergeReportCodec
             from.ReadList(static (ref inner) => inner.ReadText(), MergeReport.NamedMax),
             from.ReadOneOf(FlipAnswer.Accepted, FlipAnswer.Open)));
 
-    private static readonly WireForm<MergeReport> Form = new(
+    private static readonly WireForm<MergeReport> Form = new WireForm<MergeReport>(
         7,
         static (ref to, report, level) =>
         {
@@ -73,7 +74,12 @@ internal static class MergeReportCodec
         },
         static (ref from) => new(
             from.ReadList(TaskForm.Read, MergeReport.ShownMax), from.ReadList(ConsumerForm.Read, MergeReport.ShownMax),
-            from.ReadIdFields().OrNull(), from.ReadInt64(), from.ReadInt32(), from.ReadInt32()));
+            from.ReadIdFields().OrNull(), from.ReadInt64(), from.ReadInt32(), from.ReadInt32()))
+        .Then(
+            JournalLimits.Level,
+            static report => report.Fork is not null,
+            static (ref to, report, level) => ForkReport.Form.Write(ref to, report.Fork, level),
+            static (ref from, report) => report with { Fork = from.ReadOptional(ForkReport.Form.Read) });
 
     public static void Write(ref MessagePackWriter writer, MergeReport? report, int level) => Form.Write(ref writer, report, level);
 

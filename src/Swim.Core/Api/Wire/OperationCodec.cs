@@ -1,5 +1,6 @@
 using MessagePack;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Api.Wire;
@@ -17,6 +18,8 @@ internal static class OperationCodec
         Waive = 6,
         KeepEffects = 7,
         Reschedule = 8,
+        Force = 9,
+        ForceKeepingEffects = 10,
     }
 
     public static WireForm<OperateCommand> Form => CommandForm.Of<OperateCommand>(7, Write, Read)
@@ -45,6 +48,7 @@ internal static class OperationCodec
             WaiveCommand => Operation.Waive,
             KeepEffectsCommand => Operation.KeepEffects,
             RescheduleCommand => Operation.Reschedule,
+            ForceCancelCommand force => force.KeepsEffects ? Operation.ForceKeepingEffects : Operation.Force,
             _ => Operation.Delete,
         }));
         writer.Write(retry.Task);
@@ -57,7 +61,7 @@ internal static class OperationCodec
 
     private static OperateCommand Read(ref MessagePackReader reader, string @namespace, WorkflowId id)
     {
-        var operation = reader.ReadOneOf(Operation.Retry, Operation.Reschedule);
+        var operation = reader.ReadOneOf(Operation.Retry, Operation.ForceKeepingEffects);
         var retry = new RetryCommand(@namespace, id, reader.ReadText())
         {
             WithDependents = reader.ReadBoolean(),
@@ -72,6 +76,7 @@ internal static class OperationCodec
             Operation.Waive => new WaiveCommand(@namespace, id, retry.Task),
             Operation.KeepEffects => new KeepEffectsCommand(@namespace, id),
             Operation.Reschedule => new RescheduleCommand(@namespace, id, 0),
+            Operation.Force or Operation.ForceKeepingEffects => new ForceCancelCommand(@namespace, id, operation != Operation.Force),
             _ => new PauseCommand(@namespace, id, operation == Operation.Pause),
         };
         return command with { RequestId = reader.ReadText(), Reason = reader.ReadText(OperateCommand.ReasonBytesMax) };

@@ -1,8 +1,9 @@
 using MessagePack;
+using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>A link in the chain of a journal. Its cell also has a <see cref="StoredDecision"/>, unless it only opens a term.</summary>
+/// <summary>A link in the chain of a journal. Its cell also has a <see cref="StoredDecision"/>, or else opens a term or a retry.</summary>
 /// <param name="Id">It is that of its decision.</param>
 /// <param name="Rank">Numbers begin with 1.</param>
 /// <param name="Previous">The ID of the entry before it, or 0.</param>
@@ -10,6 +11,11 @@ namespace Swim.Core.Cells.Journals;
 internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, int Bytes)
 {
     private const int Fields = 4;
+
+    /// <summary>Set where a retry by hand continues the run: the decisions between the entry with this number and this one are void.</summary>
+    public int? RewindsTo { get; init; }
+
+    public bool IsDecision => Bytes > 0 && RewindsTo is null;
 
     public int Number => Rank.Number;
 
@@ -21,18 +27,23 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
 
     public static (JournalEntry Entry, Blob Body) Read(Subkey key, ref MessagePackReader reader)
     {
-        CellPayloads.Expect(reader.ReadArrayHeader() >= Fields && key is { A: > 0 and < int.MaxValue, C: 0 });
+        var fields = reader.ReadArrayHeader();
+        CellPayloads.Expect(fields >= Fields && key is { A: > 0 and < int.MaxValue, C: 0 });
         var rank = new EntryRank(Term.Read(ref reader), (int)key.A);
         var previous = reader.ReadUInt64();
         var body = Blob.Read(ref reader);
-        return (new JournalEntry(key.B, rank, previous, body.Length), body);
+        return (new JournalEntry(key.B, rank, previous, body.Length) { RewindsTo = fields > Fields ? reader.ReadIndex() : null }, body);
     }
+
+    /// <summary>Returns the ID of the child that runs one of its calls.</summary>
+    public WorkflowId ChildOf(WorkflowId run, int task, int step) => new(Lineage.PlaceOf(run, task, step), StableHash.Of(Id, (ulong)step));
 
     public byte[] Encode(Blob body) => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(Fields);
+        writer.WriteArrayHeader(RewindsTo is null ? Fields : Fields + 1);
         Rank.Term.Write(ref writer);
         writer.Write(Previous);
         body.Write(ref writer);
+        if (RewindsTo is { } number) writer.Write(number);
     });
 }

@@ -1,5 +1,6 @@
 using MessagePack;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
@@ -13,6 +14,7 @@ internal sealed record Intervention(HistoryKind Kind, string By, string Reason, 
         RollbackCommand => 3,
         WaiveCommand => 4,
         RescheduleCommand => 5,
+        ForceCancelCommand => 6,
         _ => 0,
     });
 

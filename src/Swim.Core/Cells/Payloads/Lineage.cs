@@ -29,6 +29,8 @@ internal sealed record Lineage(
     /// <summary>Of an undo: which facts of its effect it answers, as <see cref="UndoFact.Covers"/>. Else 0.</summary>
     public ulong Covers { get; init; }
 
+    public bool BeginsSaga => Saga != 0 && SagaChild == default && Covers == 0;
+
     /// <summary>The first half of a child's ID: in its parent's bucket.</summary>
     public static ulong PlaceOf(WorkflowId parent, int task, int round) =>
         Buckets.Beside(parent.Place, StableHash.Of(StableHash.Of(parent.Place, parent.Content), (ulong)task << 32 | (uint)round));

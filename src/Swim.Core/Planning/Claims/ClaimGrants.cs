@@ -74,7 +74,7 @@ internal sealed class ClaimGrants(
             return true;
         }
 
-        if (cells.IsStep && IsBlockedByMemory(cells.Parent!))
+        if (cells.IsHaltedByFork || (cells.IsStep && !task.IsReplayed && IsBlockedByMemory(cells.Parent!)))
         {
             Pause(cells, task, MemoryPause);
             return true;

@@ -36,7 +36,8 @@ internal sealed class Reopener(ReplicaCall call, RunWriter writes)
     {
         var (cells, task) = (one.Cells, one.Cells.Definition!.Tasks[one.Task]);
         var (status, given) = (cells.StatusOf(one.Task)!, StaleInputs.OfStatus(cells, task, evenCancelled: true)?.Inputs ?? []);
-        WriteKey(one, task, status);
+        // The keys of a workflow method do not depend on its generation.
+        if (!task.IsReplayed) WriteKey(one, task, status);
         var stamp = writes.Tick();
         var next = new TaskStatus(status.Generation + 1, TaskState.Pending, 0, stamp, call.Self, TaskStatusDetail.Empty);
         var follows = status.Detail with { Token = stamp.Value, Result = default, Failure = TaskFailure.None };

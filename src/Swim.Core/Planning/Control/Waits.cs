@@ -4,6 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
@@ -54,7 +55,7 @@ internal sealed class Waits(ReplicaCall call, CellStore store, RunWriter writes,
 
     private void Listen(WorkflowCells cells, TaskDefinition task, TaskStatus status, FollowedWait wait, string name)
     {
-        var root = cells.Root!;
+        var root = cells.Mailbox!;
         var listeners = root.Run!.Memory.Listeners;
         (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
         if (Events.FirstFor(root, name, wait) is not var (stamp, payload))

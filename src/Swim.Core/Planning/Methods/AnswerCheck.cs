@@ -5,6 +5,7 @@ using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Planning.Methods;
 
@@ -72,8 +73,9 @@ internal sealed class AnswerCheck(CellStore store, WorkflowCells root, DecisionR
         var task = root.Method!.Task;
         var body = store.Read(answer.Documents[document]);
         store.Budget.Spend(CallBudget.OfEvaluation);
-        if (ReturnedChildren.WhyNot(root, root, task, body) is { } why) return why;
-        if (body is not { Tasks: [{ IsControl: false, Flow: { When: null, Until: null } }] }) return "must run one tool";
+        if (ReturnedChildren.WhyNot(root.Root!, root, task, body) is { } why) return why;
+        if (body is not { Tasks: [{ Flow: { When: null, Until: null } } and ({ IsControl: false } or { Flow.Body.Group.Kind: GroupKind.Run })] })
+            return "must run one tool or workflow";
         var child = ChildStarts.Inherit(root, task.Index, ReturnedChildren.AsChildOf(task, body)) with { Name = body.Name };
         _children[document] = CanonicalWorkflow.WriteChild(child, 1);
         return store.Read(_children[document]) is null ? "has a document that cannot be run as a step" : null;

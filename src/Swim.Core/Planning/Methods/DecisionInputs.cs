@@ -67,6 +67,16 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
         return new DecisionInput(InputKind.Event, wait.Number) { Json = sent.Payload, EventId = sent.Id };
     }
 
+    // A flow fails with the error of the task that has caused it.
+    private static TaskFailure FailureOf(WorkflowCells child)
+    {
+        if ((child.Run!.FirstFailed() ?? child.Run!.FirstFailedHandler()) is not { } task) return Cancellation;
+        var own = child.StatusOf(task)!.Detail.Failure;
+        return own.Code == FlowCodes.ChildFailed && child.ChildOf(task) is { } inner && inner.Run!.CountOf(TaskState.Failed) > 0
+            ? FailureOf(inner)
+            : own;
+    }
+
     // Results may be large, so an input is made only when its turn has come.
     private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
     {
@@ -93,8 +103,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
             return null;
         }
 
-        if (child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result) return new(InputKind.Succeeded, call.Number) { Json = result };
-        var failure = child.StatusOf(0)?.Detail.Failure ?? Cancellation;
+        if (child.Phase != WorkflowPhase.RollingBack && child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result) return new(InputKind.Succeeded, call.Number) { Json = result };
+        var failure = FailureOf(child);
         return new DecisionInput(InputKind.Failed, call.Number) { Code = failure.Code, Message = failure.Message };
     }
 }

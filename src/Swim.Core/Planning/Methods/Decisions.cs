@@ -57,11 +57,23 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         }
     }
 
-    /// <summary>Ends a run that is stopped before its first decision. That needs no worker.</summary>
-    public void CancelUnbegun(Leadership lead)
+    /// <summary>Ends a run that is stopped before its first decision, or by force.</summary>
+    public void CancelWithoutCode(Leadership lead)
     {
         var decision = new Decision(IdOf(writes.Tick().Value), call.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
         proposer.Append(lead, decision.Id, Blob.Of(new StoredDecision(decision, []).Encode()));
+    }
+
+    /// <summary>Answers a retry by hand. If what the term has brought to light forbids it, the run keeps its end.</summary>
+    public void Rewind(Leadership lead)
+    {
+        var root = lead.Root;
+        var journal = root.Method!.Journal;
+        var goesBack = journal.End is not null && MethodRetry.WhyNot(root) is null;
+        var children = goesBack ? MethodRetry.ChildrenToReopen(root) : [];
+        var retry = new StoredRetry(root.Generation, [.. children.Select(static child => (child.Lineage!.Round, child.Generation))]);
+        var kept = goesBack ? journal.LastCallIn : lead.Tail?.Number ?? 0;
+        proposer.Append(lead, IdOf(writes.Tick().Value), writes.WriteParts(root.Id, retry.Encode()), kept);
     }
 
     private ulong IdOf(ulong token) => Math.Max(1, StableHash.Of(token, call.Self.Value));

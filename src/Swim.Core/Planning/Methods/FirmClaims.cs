@@ -16,15 +16,16 @@ internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook
 {
     /// <summary>True for a claim of which every later planner has to know, or it would overlook an effect or repeat one.</summary>
     public static bool MustBeFirm(WorkflowCells cells, TaskDefinition task) =>
-        (task.Compensation is not null || task.AtMostOnce || cells.IsUndo) && cells.MethodRoot is not null
+        (task.HasUndoableAttempts || task.AtMostOnce || cells.IsUndo) && cells.MethodRoot is not null
         && !InjectedBugs.Is(Mutant.ClaimLeavesUnconfirmed);
 
     /// <summary>Returns true while the tasks of a child wait for this node's term, or for the method's answer to a cancel.</summary>
     public bool HoldsBack(WorkflowCells cells)
     {
         if (cells is not { Lineage: not null, MethodRoot: { IsOpen: true } root }) return false;
-        if (!root.Method!.IsCancelPending && proposer.Lead(root) is not null) return false;
-        root.Method!.Held.Add(cells.Id);
+        var holder = cells.Parent?.AndAncestors().FirstOrDefault(static one => one is { Method.IsCancelPending: true, IsOpen: true });
+        if (holder is null && proposer.Lead(root) is not null) return false;
+        (holder ?? root).Method!.Held.Add(cells.Id);
         return true;
     }
 
@@ -47,7 +48,7 @@ internal sealed class FirmClaims(ReplicaCall call, Proposer proposer, CreditBook
             claim.AwaitsQuorum = false;
             if (held is not null) credits.Unhold(held.Value);
             if (!isFirm || cells.Run!.Stops(task) || claim.StopSent || cells.OwnStep is { State: not StepState.Open }) return;
-            if (!MaySend(cells, claim)) return;
+            if (!MaySend(cells, claim) || root.IsHaltedByFork) return;
             if (ClaimBook.StatusOf(cells, dispatch.Attempt) is null || claim.ExecutorEpoch != dispatch.ExecutorEpoch) return;
             claim.Dispatch = held is null ? dispatch : dispatch with { CreditsUsed = credits.TryUse(held.Value) };
             claim.SentTicks = call.Now.Ticks;

@@ -19,7 +19,7 @@ internal sealed class MethodPlanner(
     ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda, TaskEnds ends)
 {
     private readonly MethodStatuses _statuses = new(call, writes);
-    private readonly StepChildren _children = new(store, writes, agenda);
+    private readonly StepChildren _children = new(call, store, writes, agenda);
     private readonly BlockedRuns _blocked = new(call, store, offers, agenda);
 
     /// <summary>Looks at a task of a run. Returns true if it is now to be planned as any other task is.</summary>
@@ -31,6 +31,8 @@ internal sealed class MethodPlanner(
         var method = run.Method!;
         ReleaseHeld(root, method);
         agenda.Drop(root.Id, Agenda.Timer);
+        if (root.Lineage is not null && Forks.IsUnreported(root)) writes.Write(Forks.MarkOf(root), CellPayloads.Empty);
+        if (root is { IsForced: true, IsOpen: false }) WakeChildren(root);
         if (!run[task.Index].IsTerminal() && NeedsAttempt(root, method, root.StatusOf(task.Index))) return true;
         method.Asked = null;
         return false;
@@ -60,6 +62,13 @@ internal sealed class MethodPlanner(
         _blocked.Tend();
     }
 
+    // After a fork, the run may have ended on one branch while steps of the other are open.
+    private void WakeChildren(WorkflowCells root)
+    {
+        foreach (var child in root.OpenStepChildren().Where(static child => child is { IsOpen: true, Phase: WorkflowPhase.Active }))
+            agenda.Soon(child.Id);
+    }
+
     private void ReleaseHeld(WorkflowCells root, MethodRun method)
     {
         if (method.Held.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.Lead(root) is null))) return;
@@ -76,18 +85,25 @@ internal sealed class MethodPlanner(
     {
         var journal = method.Journal;
         var isStopped = root.Phase != WorkflowPhase.Active;
+        if (root.IsHaltedByFork) return false;
         if (root.HasLostKey && isStopped) ends.Cancel(root, method.Task.Index, status, null);
 
         // Taking a term fetches the entries that are missing.
         if (journal.IsBehind) proposer.Lead(root);
         if (root.HasLostKey || journal.IsBehind || status?.State == TaskState.Succeeded) return false;
+        if (method.IsRetryPending || (root.IsForced && journal.End is null))
+        {
+            Intervene(root, method);
+            return false;
+        }
+
         if (journal.Decisions.Count == 0 && method.Chain.Head == journal.Tail && !isStopped && !root.Run!.IsReady(method.Task)) return false;
 
         var work = _children.Follow(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
         var isDue = journal.End is null
             ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny
-            : work.Touched.Count + work.Stopping.Count == 0;
+            : work.IsDone;
         if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail)
         {
             if (journal.Timers.FirstOrDefault() is { } timer)
@@ -98,12 +114,20 @@ internal sealed class MethodPlanner(
         // A new term may make further entries firm, which the next look carries out.
         var tail = journal.Tail;
         if (proposer.Lead(root) is not { TailSerial: null } lead || lead.Tail != tail) return false;
-        if (journal.Decisions.Count == 0 && isStopped) decisions.CancelUnbegun(lead);
+        if (journal.Decisions.Count == 0 && isStopped) decisions.CancelWithoutCode(lead);
         else if (journal.End is null && MethodStatuses.IsAsking(method, status)) return MayGoOn(root, method, lead, status);
         else if (isDue && journal.End is { } end) _statuses.End(root, end);
         else if (isDue) _statuses.Ask(root);
         else if (!MethodStatuses.IsWaiting(method, status)) _statuses.Wait(root);
         return false;
+    }
+
+    private void Intervene(WorkflowCells root, MethodRun method)
+    {
+        var tail = method.Journal.Tail;
+        if (proposer.Lead(root) is not { TailSerial: null } lead || lead.Tail != tail) return;
+        if (method.IsRetryPending) decisions.Rewind(lead);
+        else decisions.CancelWithoutCode(lead);
     }
 
     // Nobody knows any more what an attempt of another term was told, so its answer could not be stored.

@@ -70,7 +70,7 @@ internal sealed class MethodStatuses(ReplicaCall call, RunWriter writes)
         Write(root, generation, state, 1, TaskStatusDetail.Empty with { Failure = failure });
     }
 
-    private static int AskingGenerationOf(MethodRun method) => 2 * method.Journal.Decisions.Count;
+    private static int AskingGenerationOf(MethodRun method) => 2 * method.Journal.Rounds;
 
     // A status is ahead of the journal only after a fork, or where decisions were lost.
     private static int Next(WorkflowCells root, int generation) => Math.Max(generation, (root.StatusOf(root.Method!.Task.Index)?.Generation ?? 0) + 1);

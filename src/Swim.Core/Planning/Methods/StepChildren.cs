@@ -1,37 +1,44 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Sagas;
 using Swim.Core.Primitives;
+using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>Keeps the children of a workflow method in step with its firm decisions.</summary>
-internal sealed class StepChildren(CellStore store, RunWriter writes, Agenda agenda)
+internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter writes, Agenda agenda)
 {
-    /// <summary>Stops the child of a step that is closed. Returns false while the decision that has started it is on its way.</summary>
+    private readonly EffectWriter _facts = new(call, writes);
+    private readonly Reopener _reopener = new(call, writes);
+
+    /// <summary>Stops the child of a step that is closed. Returns false while the entry that has started it is on its way.</summary>
     public static bool MayPlan(RunWriter writes, WorkflowCells child, WorkflowCells root)
     {
-        var journal = root.Method!.Journal;
-        if (journal.FindStep(child.Lineage!.Round) is null && journal.End is null) return false;
-        var isWanted = child.OwnStep?.State == StepState.Open || InjectedBugs.Is(Mutant.StoppedStepRunsOn);
+        var isForced = root.IsForced || child.Root!.IsForced;
+        if (IsAhead(child, root.Method!.Journal) && !(isForced && child.Root!.HasFork)) return false;
+        var isWanted = (child.OwnStep?.State == StepState.Open && !(isForced && !root.IsOpen)) || InjectedBugs.Is(Mutant.StoppedStepRunsOn);
         if (!isWanted && child.Phase == WorkflowPhase.Active) writes.WriteStop(child, StopCause.Cancelled);
+        if (!isWanted && isForced && child is { Method: not null, IsForced: false }) writes.WriteForce(child);
         return true;
     }
 
     /// <summary>Starts the children that are missing, and notes which have ended or have to stop, as far as the budget goes.</summary>
     public CallWork Follow(WorkflowCells root, Journal journal)
     {
-        var work = journal.Work ??= new CallWork(journal.Steps);
+        var work = journal.Work ??= new CallWork(journal.Steps.Where(step => MayNeedWork(root, step)));
         StoredDecision? decision = null;
         while (work.Touched.Count > 0 && !store.Budget.IsSpent)
         {
             var step = journal.FindStep(work.Touched.Min)!;
             work.Touched.Remove(step.Number);
             store.Budget.Spend(CallBudget.OfItem);
-            if (root.Child(step.Child!.Value) is { } child) Compare(work, step, child);
+            if (root.Child(step.Child!.Value) is { } child) Compare(root, work, step, child);
             else if (step.State == StepState.Open)
             {
                 if (decision?.Decision.Id != step.OpenedBy.Id) decision = StoredDecision.Of(root, step.OpenedBy);
@@ -42,23 +49,77 @@ internal sealed class StepChildren(CellStore store, RunWriter writes, Agenda age
         return work;
     }
 
-    private void Compare(CallWork work, Step step, WorkflowCells child)
+    private static bool IsAhead(WorkflowCells child, Journal journal) =>
+        (journal.FindStep(child.Lineage!.Round) is null && journal.End is null)
+        || Math.Max(child.Lineage.Attempt - 1, child.Entered?.Outer ?? 0) > journal.Generation;
+
+    private static bool MayNeedWork(WorkflowCells root, Step step) =>
+        step.State is StepState.Open or StepState.Stopped || (step.Child is { } id && root.Home!.Find(id)?.Lineage?.BeginsSaga == true);
+
+    private void Compare(WorkflowCells root, CallWork work, Step step, WorkflowCells child)
     {
+        if (step.ReopenedAfter is not null && child is { AwaitsReopening: true, IsOpen: false }) Reopen(child);
         var summary = DerivedRun.Of(child).Summary!;
         var hasEnded = summary.Outcome.IsTerminal();
-        if (step.State == StepState.Open && hasEnded) work.NoteEnd(step, summary.FinishedMs);
-        if (step.State == StepState.Open || hasEnded || InjectedBugs.Is(Mutant.StoppedStepRunsOn)) return;
-        work.Stopping.Add(step.Number);
-        agenda.Soon(child.Id);
+        if (child.IsCalledWorkflow && step.State != StepState.Open) CloseSaga(root, step, child);
+        if (hasEnded && child.IsCalledWorkflow && child.Effects?.IsSettling(child.SagaId) == true)
+        {
+            work.Settling.Add(step.Number);
+            ReviewSaga(child);
+        }
+        else if (step.State == StepState.Open)
+        {
+            if (hasEnded) work.NoteEnd(step, summary.FinishedMs);
+        }
+        else if (!hasEnded && !InjectedBugs.Is(Mutant.StoppedStepRunsOn))
+        {
+            work.Stopping.Add(step.Number);
+            agenda.Soon(child.Id);
+        }
+    }
+
+    // The generation rises even if nothing can run again. The method is then told the same end as before.
+    private void Reopen(WorkflowCells child)
+    {
+        var choice = MethodRetry.ChoiceOf(child);
+        if (choice.Choose() is null) _reopener.Reopen([.. choice.Tasks]);
+        else if (child.Generation < PhaseEntry.GenerationMax) _reopener.Activate(child);
+        store.Budget.Spend(CallBudget.OfEvaluation);
+        foreach (var task in choice.Tasks) agenda.Soon(task.Cells.Id);
+    }
+
+    // A called workflow that has succeeded becomes an effect of its caller, also if that has given it up just then.
+    private void CloseSaga(WorkflowCells root, Step step, WorkflowCells child)
+    {
+        ReviewSaga(child);
+        var hasSucceeded = step.State == StepState.Stopped ? child.Run!.Outcome == WorkflowState.Succeeded : step.State == StepState.Succeeded;
+        if (hasSucceeded && child.Definition!.Tasks is [{ Compensation: not null }])
+            _facts.NoteCall(root, child, () => child.ResultOf(0) ?? child.ReceivedResultUnless(0) ?? default);
+    }
+
+    private void ReviewSaga(WorkflowCells child)
+    {
+        if (child.Effects is { } book && book.Find(child.SagaId) is not null && book.Changes.Sagas.Add(child.SagaId))
+            agenda.Soon(child.RootId);
     }
 
     private void Start(WorkflowCells root, Step step, StoredDecision stored)
     {
-        if (stored.Decision.Commands.ElementAtOrDefault(step.CommandIndex) is not { } call || call.Document >= stored.Documents.Count) return;
+        if (stored.Decision.Commands.ElementAtOrDefault(step.CommandIndex) is not { } made || made.Document >= stored.Documents.Count) return;
         var id = step.Child!.Value;
-        var lineage = new Lineage(root.Id, root.Id, root.Method!.Task.Index, step.Number, 1, step.Key, step.Key, [], default).Encode();
+        var document = stored.Documents[made.Document];
+        var lineage = LineageOf(root, step, isWorkflow: store.Read(document) is { Tasks: [{ RunsWorkflow: true }] });
         store.Budget.Spend(CallBudget.OfEvaluation);
-        writes.WriteChild(id, root.Submission!, stored.Documents[call.Document], call.Json.ToArray(), lineage);
+        writes.WriteChild(id, root.Submission!, document, made.Json.ToArray(), lineage.Encode());
         agenda.Soon(id);
+    }
+
+    // Equal calls of a flow have one path, so that a later one does not take the event which has met an earlier one.
+    private static Lineage LineageOf(WorkflowCells root, Step step, bool isWorkflow)
+    {
+        var lineage = new Lineage(root.RootId, root.Id, root.Method!.Task.Index, step.Number, step.Generation + 1, step.Key, step.Key, [], default);
+        return isWorkflow
+            ? lineage with { Saga = Math.Max(1, step.Key), Path = step.CallHash }
+            : lineage with { Saga = root.SagaId, SagaChild = root.SagaChild };
     }
 }

@@ -34,7 +34,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     public void OnClaimed(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given)
     {
         if (cells.IsUndo) Begin(cells);
-        if (cells.Definition!.Tasks[attempt.Task].Compensation is null || InjectedBugs.Is(Mutant.ClaimsNotRecorded)) return;
+        if (!cells.Definition!.Tasks[attempt.Task].HasUndoableAttempts || InjectedBugs.Is(Mutant.ClaimsNotRecorded)) return;
         var id = new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, attempt.Generation));
         var claim = ClaimOf(cells, attempt, given);
         Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEnd.Awaited : ClaimEnd.Untracked });
@@ -45,7 +45,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     {
         if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) return TryNoteSuccess(cells, ended.Attempt, ended.Outcome.Output);
         var task = cells.Definition!.Tasks[ended.Attempt.Task];
-        return task.Compensation is null || MayGoOn(task, ended) || TryNoteEnd(cells, ended.Attempt);
+        return !task.HasUndoableAttempts || MayGoOn(task, ended) || TryNoteEnd(cells, ended.Attempt);
     }
 
     /// <summary>The attempt has no success, and can have no effect from now on. False where that cannot be noted yet.</summary>
@@ -58,6 +58,15 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var claim = KnownClaimOf(cells, attempt);
         if (claim.End != ClaimEnd.Ended && MayUndoAgain(task, book.Find(id))) Write(cells.Root!, id, claim with { End = ClaimEnd.Ended });
         return true;
+    }
+
+    /// <summary>A workflow that a method has called with an undo has succeeded. That is one effect in the saga of the caller.</summary>
+    public void NoteCall(WorkflowCells caller, WorkflowCells called, Func<ReadOnlyMemory<byte>> result)
+    {
+        var id = new EffectId(caller.SagaId, TaskKeys.Of(called, 0, generation: 0));
+        if (caller.Effects is not { } book || book.Find(id)?.IsDone == true) return;
+        var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteParts(caller.RootId, result()) : Blob.Of(default);
+        Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
     }
 
     /// <summary>True where the compensation of a task names the task's own output.</summary>
@@ -135,7 +144,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     private bool TryNoteSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        if (task.Compensation is null) return true;
+        if (!task.HasUndoableAttempts) return true;
         if (cells.Effects is not { } book) return cells.Root is not null;
         if (InjectedBugs.Is(Mutant.LateSuccessNotRecorded) && cells.Run![task.Index] is not (TaskState.Claimed or TaskState.Running))
             return true;

@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows.Control;
 
@@ -108,6 +109,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     {
         if (book.Find(id) is not { } saga) return true;
         if (!verdicts.TryRenew(saga)) return false;
+        if (root.Method is not null && !book.IsSettling(id)) WakeCaller(verdicts.DecidingOf(saga));
         if (!book.IsDue(saga))
         {
             // The rollback is called off. An undo that has ended would only ask for this look again.
@@ -136,6 +138,14 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         }
 
         return true;
+    }
+
+    private void WakeCaller(WorkflowCells? called)
+    {
+        if (called is not { OwnStep: { } step, Parent: { Method: { Journal.Work: { } work } method } caller }) return;
+        if (!work.Settling.Contains(step.Number)) return;
+        work.Touch(step);
+        agenda.Soon(caller, method.Task.Index);
     }
 
     // An undo of which an end was not noted, that is not wanted any more, or that is missing.

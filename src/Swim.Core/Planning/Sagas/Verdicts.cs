@@ -3,6 +3,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Planning.Sagas;
@@ -36,6 +37,9 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
 
     private static SagaVerdict Of(WorkflowCells child) => child.Run!.Outcome switch
     {
+        // The end that a workflow method has received stands, whatever a merge makes of the child.
+        _ when child.OwnStep?.State == StepState.Succeeded => SagaVerdict.Kept,
+        _ when child.OwnStep?.State == StepState.Failed => SagaVerdict.Due,
         // One that a completion rule has stopped half way has no failure, and no success either.
         WorkflowState.Succeeded when child.Run!.Rules.Elements.All.NotNeeded == 0 || InjectedBugs.Is(Mutant.HalfDoneElementStays) =>
             SagaVerdict.Kept,
@@ -45,12 +49,16 @@ internal sealed class Verdicts(ReplicaCall call, RunWriter writes, WorkflowCells
     private SagaVerdict? Find(Saga saga)
     {
         if (InjectedBugs.Is(Mutant.ElementsRollBackWithWhole) && _book.IsWholeDue) return SagaVerdict.Due;
-        if (DecidingOf(saga) is { } deciding) return Of(deciding);
+        if (DecidingOf(saga) is { } deciding) return MayBeReopened(deciding) ? null : Of(deciding);
         var hasSucceeded = saga.Verdict == SagaVerdict.Kept || ChildrenOf(saga).Any(static child => Of(child) == SagaVerdict.Kept);
         if (!root.Run!.Rules.HasMainEnded) return hasSucceeded ? SagaVerdict.Kept : SagaVerdict.Open;
         if (Followed().TryGetValue(saga.Id, out var other)) return other.IsOpen ? null : Of(other);
         return hasSucceeded ? SagaVerdict.Kept : _isTreeWhole || HasWaitedEnough() ? SagaVerdict.Due : null;
     }
+
+    // The retry of a workflow method reaches its children one level at a time. No undo may get there first.
+    private bool MayBeReopened(WorkflowCells child) => root is { Generation: > 0, Method: not null } && Of(child) == SagaVerdict.Due
+        && child.AndAncestors().Any(static one => one.Method?.IsRetryPending == true || one.AwaitsReopening);
 
     private bool HasWaitedEnough() => _book.Changes.WaitsSinceMs is > 0 and var since && call.Now.WallMs - since >= FlowCodes.LostAfterMs;
 

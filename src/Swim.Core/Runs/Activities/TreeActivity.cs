@@ -19,12 +19,6 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         found = found.With(cells, nowMs, isPaused);
         if (found.Due.Activity == RunActivity.Queued && cells.Predecessor is not null) return new(DueActivity.Waiting, cells);
         if (cells.Run!.Effects is not { } book) return found;
-        foreach (var step in cells.OpenStepChildren())
-        {
-            if (found.Due == DueActivity.Running) break;
-            found = found.With(step, nowMs, isPaused);
-        }
-
         foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started))
         {
             if (found.Due == DueActivity.Running) break;
@@ -54,6 +48,12 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         var found = due.Outranks(Due) ? new TreeActivity(due, cells) : this;
         for (var at = 0; at < own.Children.Count && found.Due != DueActivity.Running; at++)
             found = found.With(cells.Child(own.Children[at]), nowMs, isPaused);
+        foreach (var step in cells.OpenStepChildren())
+        {
+            if (found.Due == DueActivity.Running) break;
+            found = found.With(step, nowMs, isPaused);
+        }
+
         return found;
     }
 }

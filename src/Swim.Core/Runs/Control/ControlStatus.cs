@@ -67,7 +67,7 @@ internal static class ControlStatus
 
         /// <summary>The IDs of the tasks that lead from the top-level workflow to a task, with slashes.</summary>
         public string PathOf(int task) => cells.IsStep
-            ? MethodWords.PathOf(cells.Lineage!.Round)
+            ? MethodWords.PathOf(cells.Parent!, cells.Lineage!.Round)
             : (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
 
         /// <summary>

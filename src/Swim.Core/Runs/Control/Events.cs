@@ -2,11 +2,12 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>Which event meets a wait. Events are cells of the top-level workflow.</summary>
+/// <summary>Which event meets a wait. Events are cells of the top-level workflow, or of the nearest workflow method.</summary>
 internal static class Events
 {
     /// <summary>The event that a started wait is for; null where it is for a time, or while the name cannot be made here.</summary>
@@ -35,7 +36,7 @@ internal static class Events
     public static ulong LastUsed(WorkflowCells cells, int task, int generation)
     {
         var own = UseOf(cells, task, generation, default);
-        var used = cells.Root!.From(CellKind.EventUsed, new Subkey(own.A)).FirstOrDefault(cell => cell.Key.Subkey.C != own.C);
+        var used = cells.Mailbox!.From(CellKind.EventUsed, new Subkey(own.A)).FirstOrDefault(cell => cell.Key.Subkey.C != own.C);
         return used is null || InjectedBugs.Is(Mutant.EventsCountAgain) ? 0 : ~used.Key.Subkey.B;
     }
 

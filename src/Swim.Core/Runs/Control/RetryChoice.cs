@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows.Control;
 
@@ -123,7 +124,7 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (status.State.IsTerminal()) _chosen[(cells.Id, task)] = new Reopening(cells, task, newKey, keepsChild);
         else if (!keepsChild) Refuse("TASK_RUNNING", $"'{cells.PathOf(task)}' has not ended: wait for it, or cancel the workflow.");
         if (cells.Definition!.Tasks[task].Flow.Section == Section.Tasks) AddHandlers(cells);
-        if (cells.Lineage is not { } lineage) return;
+        if (cells is not { Lineage: { } lineage, IsStep: false }) return;
         if (cells.Parent?.ChildIdOf(lineage.Task) == cells.Id) Add(cells.Parent, lineage.Task, newKey: false, keepsChild: true);
         else Refuse("SUPERSEDED", "Its parent does not follow this child any more: retry the parent.");
     }

@@ -4,6 +4,7 @@ using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Reading;
 
 namespace Swim.Core.Runs.Control;
 
@@ -47,10 +48,15 @@ internal sealed class TaskSearch
     private FoundTask? Follow()
     {
         var cells = _top;
-        foreach (var id in _path.Split('/')[..^1])
-            cells = Find(cells, id) is var (home, outer) ? home.ChildOf(outer.Index) ?? home.UndoOf(outer.Index) : null;
+        var ids = _path.Split('/');
+        foreach (var (id, next) in ids.Zip(ids[1..])) cells = Find(cells, id) is { } outer ? Inside(outer, next) : null;
         return Find(cells, _id);
     }
+
+    private static WorkflowCells? Inside(FoundTask outer, string id) =>
+        outer.Task.IsReplayed && id != CompensationReader.TaskId
+            ? outer.Cells
+            : outer.Cells.ChildOf(outer.Task.Index) ?? outer.Cells.UndoOf(outer.Task.Index);
 
     private static FoundTask? Find(WorkflowCells? cells, string id)
     {

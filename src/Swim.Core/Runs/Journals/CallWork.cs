@@ -8,7 +8,7 @@ internal sealed class CallWork
 
     public CallWork(IEnumerable<Step> steps)
     {
-        foreach (var step in steps.Where(static step => step.State is StepState.Open or StepState.Stopped)) Touch(step);
+        foreach (var step in steps) Touch(step);
     }
 
     /// <summary>The calls to look at, because they or their children have changed.</summary>
@@ -16,6 +16,12 @@ internal sealed class CallWork
 
     /// <summary>The calls that are closed, and whose children still run.</summary>
     public HashSet<int> Stopping { get; } = [];
+
+    /// <summary>The calls of workflows that have ended, and may still undo their own steps.</summary>
+    public HashSet<int> Settling { get; } = [];
+
+    /// <summary>True if no call keeps a run from ending.</summary>
+    public bool IsDone => Touched.Count + Stopping.Count + Settling.Count == 0;
 
     /// <summary>The open calls whose children have ended, the earliest first.</summary>
     public IReadOnlyCollection<(long AtMs, int Step)> Ended => _ended;
@@ -28,6 +34,7 @@ internal sealed class CallWork
         if (step.Child is null) return;
         Touched.Add(step.Number);
         Stopping.Remove(step.Number);
+        Settling.Remove(step.Number);
         if (_endedMs.Remove(step.Number, out var atMs)) _ended.Remove((atMs, step.Number));
     }
 

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Runs.Journals;
@@ -10,12 +11,17 @@ internal sealed class EntryChain
     private readonly WorkflowCells _root;
     private readonly Dictionary<Subkey, JournalEntry> _linked = [];
     private readonly SortedSet<Subkey> _loose = [];
+    private readonly List<JournalEntry> _firm = [];
+    private readonly SortedSet<Subkey> _unplacedMarks = [];
+    private readonly SortedDictionary<Subkey, JournalEntry> _lost = [];
+    private FirmEntry? _highestMark;
     private bool _hasNews;
 
     public EntryChain(WorkflowCells root)
     {
         _root = root;
-        foreach (var cell in root.OfKind(CellKind.Term).Concat(root.OfKind(CellKind.JournalEntry))) OnCell(cell.Key);
+        CellKind[] kinds = [CellKind.Term, CellKind.JournalEntry, CellKind.FirmEntry];
+        foreach (var cell in kinds.SelectMany(root.OfKind)) OnCell(cell.Key);
     }
 
     /// <summary>The highest term.</summary>
@@ -23,6 +29,18 @@ internal sealed class EntryChain
 
     /// <summary>The entry with the highest rank, or null.</summary>
     public JournalEntry? Head { get; private set; }
+
+    /// <summary>The branch that counts, up to its last firm entry.</summary>
+    public IReadOnlyList<JournalEntry> Firm => _firm;
+
+    /// <summary>The entries that were firm on other branches. There are none unless the agreement was broken.</summary>
+    public IEnumerable<JournalEntry> Lost => _lost.Values;
+
+    /// <summary>True if one of <see cref="Lost"/> has made a call or ended the run.</summary>
+    public bool HasForked { get; private set; }
+
+    /// <summary>True while an entry is known to be firm, and has not arrived.</summary>
+    public bool IsBehind { get; private set; }
 
     public long HeldBytes => HeldMemory.OfJournal + ((long)(_linked.Count + _loose.Count) * HeldMemory.OfJournalEntry);
 
@@ -32,7 +50,8 @@ internal sealed class EntryChain
     {
         if (key.Kind == CellKind.Term) Term = Term.Max(Term, Term.Of(key.Subkey));
         if (key.Kind == CellKind.JournalEntry && !_linked.ContainsKey(key.Subkey)) _loose.Add(key.Subkey);
-        _hasNews |= key.Kind is CellKind.JournalEntry or CellKind.Chunk;
+        if (key.Kind == CellKind.FirmEntry) OnMark(key.Subkey);
+        _hasNews |= key.Kind is CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk;
     }
 
     /// <summary>Links what has arrived since the last call.</summary>
@@ -45,8 +64,54 @@ internal sealed class EntryChain
             if (TryLink(key)) _loose.Remove(key);
         }
 
+        if (_highestMark is { } mark) FollowMarks(Find(mark.EntryKey));
         return this;
     }
+
+    public bool IsFirm(JournalEntry entry) => entry.Number <= _firm.Count && _firm[entry.Number - 1] == entry;
+
+    private FirmEntry MarkAt(Subkey key) => FirmEntry.Of(_root.Find(CellKind.FirmEntry, key)!);
+
+    private void OnMark(Subkey key)
+    {
+        var mark = MarkAt(key);
+        _unplacedMarks.Add(key);
+        Term = Term.Max(Term, mark.Rank.Term);
+        if (_highestMark is not { } highest || (mark.Rank, mark.Id).CompareTo((highest.Rank, highest.Id)) > 0) _highestMark = mark;
+    }
+
+    private void FollowMarks(JournalEntry? last)
+    {
+        IsBehind = last is null;
+        if (last is null) return;
+        var added = Branch(last).Reverse().ToList();
+        var shared = last.Number - added.Count;
+        if (shared < _firm.Count || added.Exists(entry => _lost.ContainsKey(entry.Key))) SwitchBranch(shared);
+        _firm.AddRange(added);
+        foreach (var key in _unplacedMarks.ToList())
+        {
+            if (Find(MarkAt(key).EntryKey) is not { } marked) continue;
+            _unplacedMarks.Remove(key);
+            foreach (var entry in Branch(marked).TakeWhile(entry => _lost.TryAdd(entry.Key, entry))) HasForked |= HasActed(entry);
+        }
+    }
+
+    private void SwitchBranch(int shared)
+    {
+        _firm.RemoveRange(shared, _firm.Count - shared);
+        _unplacedMarks.UnionWith(_root.OfKind(CellKind.FirmEntry).Select(static cell => cell.Key.Subkey));
+        _lost.Clear();
+        HasForked = false;
+    }
+
+    // Goes back from an entry until it meets the firm ones.
+    private IEnumerable<JournalEntry> Branch(JournalEntry? entry)
+    {
+        for (; entry is not null && !IsFirm(entry); entry = Find(entry.PreviousKey)) yield return entry;
+    }
+
+    private bool HasActed(JournalEntry entry) =>
+        entry.IsDecision && StoredDecision.Of(_root, entry).Decision.Commands.Any(static one => one.Kind == CommandKind.Call || one.EndsRun);
 
     private bool TryLink(Subkey key)
     {

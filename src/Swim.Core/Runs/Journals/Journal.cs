@@ -21,7 +21,6 @@ internal sealed class Journal
     private readonly SortedSet<(long DeadlineMs, int Step)> _timers = [];
     private readonly Dictionary<ulong, int> _equalCalls = [];
     private long _stepBytes;
-    private bool _hasNews = true;
 
     public Journal(WorkflowCells root, int task)
     {
@@ -41,8 +40,20 @@ internal sealed class Journal
     /// <summary>True while an entry is known to be firm, and has not arrived.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>The firm entries without those that only open a term.</summary>
+    /// <summary>The firm decisions, without those that a retry has made void.</summary>
     public IReadOnlyList<JournalEntry> Decisions => _decisions;
+
+    /// <summary>Counts the decisions, void ones too, and each retry twice. The generation of the method's task follows from it.</summary>
+    public int Rounds { get; private set; }
+
+    /// <summary>The generation of the run whose retry it has answered last, or 0.</summary>
+    public int Generation { get; private set; }
+
+    /// <summary>The number of the last entry that has started a call, or 0. A retry continues from there.</summary>
+    public int LastCallIn { get; private set; }
+
+    /// <summary>The number of the entry in which the method was told that its run is to end, or null.</summary>
+    public int? CancelledIn { get; private set; }
 
     /// <summary>The size of all decisions.</summary>
     public long Bytes { get; private set; }
@@ -68,7 +79,7 @@ internal sealed class Journal
     public ReadOnlyMemory<byte> Status { get; private set; }
 
     /// <summary>True once the method was told that its run is to end.</summary>
-    public bool IsCancelled { get; private set; }
+    public bool IsCancelled => CancelledIn is not null;
 
     /// <summary>The command with which the method has ended, or null.</summary>
     public DecisionCommand? End { get; private set; }
@@ -86,28 +97,42 @@ internal sealed class Journal
     public void OnCell(in CellKey key)
     {
         if (key.Kind == CellKind.Event) Inbox.Add(key.Subkey);
-        _hasNews |= key.Kind == CellKind.FirmEntry;
     }
 
-    /// <summary>Takes in the entries that have become firm. Returns another journal if they lie on another branch.</summary>
+    /// <summary>Takes in the entries that have become firm. Returns another journal if they lie on another branch, or go back.</summary>
     public Journal Refresh(EntryChain chain)
     {
-        if (!_hasNews || _root.Find(CellKind.FirmEntry, default) is not { } cell) return this;
-        var entry = chain.Find(FirmEntry.Of(cell).EntryKey);
-        _hasNews = IsBehind = entry is null;
-        if (IsBehind) return this;
+        IsBehind = chain.IsBehind;
+        if (chain.Firm is not [.., var last] || last == Tail) return this;
+        var entries = new Stack<(JournalEntry Entry, bool IsVoid)>();
+        var keptUpTo = int.MaxValue;
+        for (var number = last.Number; number > (Tail?.Number ?? 0); number--)
+        {
+            entries.Push((chain.Firm[number - 1], number > keptUpTo));
+            keptUpTo = Math.Min(keptUpTo, chain.Firm[number - 1].RewindsTo ?? int.MaxValue);
+        }
 
-        var entries = new Stack<JournalEntry>();
-        for (; entry is not null && entry.Number > (Tail?.Number ?? 0); entry = chain.Find(entry.PreviousKey)) entries.Push(entry);
-        if (entry != Tail) return new Journal(_root, _task).Refresh(chain);
-        foreach (var next in entries) Apply(next);
+        if (Tail is not null && (keptUpTo < int.MaxValue || !chain.IsFirm(Tail))) return new Journal(_root, _task).Refresh(chain);
+        foreach (var (entry, isVoid) in entries)
+        {
+            Tail = entry;
+            if (entry.IsDecision) Rounds++;
+            if (entry.IsDecision && !isVoid && End is null) Apply(entry);
+            if (entry.RewindsTo is not null) Apply(StoredRetry.Of(_root, entry));
+        }
+
         return this;
+    }
+
+    private void Apply(StoredRetry retry)
+    {
+        Rounds += 2;
+        Generation = Math.Max(Generation, retry.Generation);
+        foreach (var (number, generation) in retry.Steps) FindStep(number)?.ReopenedAfter = generation;
     }
 
     private void Apply(JournalEntry entry)
     {
-        Tail = entry;
-        if (entry.Bytes == 0 || End is not null) return;
         var decision = StoredDecision.Of(_root, entry).Decision;
         _decisions.Add(entry);
         _positions[entry.Id] = _decisions.Count;
@@ -119,11 +144,12 @@ internal sealed class Journal
         foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);
         foreach (var input in decision.Inputs) Apply(entry, input);
         for (var at = 0; at < decision.Commands.Count && End is null; at++) Apply(entry, decision.Commands[at], at);
+        if (End is null && decision.Commands.Any(static command => command.Kind == CommandKind.Call)) LastCallIn = entry.Number;
     }
 
     private void Apply(JournalEntry entry, DecisionInput input)
     {
-        IsCancelled |= input.Kind == InputKind.Cancelled;
+        if (input.Kind == InputKind.Cancelled) CancelledIn ??= entry.Number;
         if (FindStep(input.Step) is not { } step) return;
         if (input.Kind == InputKind.Event) Inbox.Receive(step.Name, input.EventId);
         if (step.State != StepState.Open) return;
@@ -150,8 +176,10 @@ internal sealed class Journal
         _equalCalls[call] = earlier + 1;
         return new Step(command, entry, index)
         {
-            Child = new WorkflowId(Lineage.PlaceOf(_root.Id, _task, command.Step), StableHash.Of(entry.Id, (ulong)command.Step)),
+            Child = entry.ChildOf(_root.Id, _task, command.Step),
             Key = StableHash.Of(call, (ulong)earlier),
+            CallHash = call,
+            Generation = Generation,
         };
     }
 
@@ -173,6 +201,7 @@ internal sealed class Journal
     private void Close(Step step, StepState state)
     {
         step.State = state;
+        step.ClosedIn = Tail!.Number;
         _open.Remove(step.Number);
         _timers.Remove((step.DeadlineMs, step.Number));
         if (step.AwaitsEvent) Inbox.Close(step);

@@ -23,9 +23,19 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     /// <summary>The journal, or null if nobody has needed it here yet.</summary>
     public Journal? JournalIfRead => _journal is null ? null : Journal;
 
-    /// <summary>Why the last decision has failed, while the next attempt has not begun. It is null unless the run is blocked.</summary>
-    public TaskFailure? Block =>
-        root.StatusOf(task.Index) is { State: TaskState.RetryWait, Detail.Failure: { Code.Length: > 0 } failure } ? failure : null;
+    /// <summary>Why the run is blocked, or null. A failed decision counts until its next attempt begins.</summary>
+    public TaskFailure? Block => root.StatusOf(task.Index) switch
+    {
+        _ when root.IsHaltedByFork => Forks.BlockOf(root),
+        { State: TaskState.RetryWait, Detail.Failure: { Code.Length: > 0 } failure } => failure,
+        _ => null,
+    };
+
+    /// <summary>True if its own history has forked. That takes two terms, so most runs need not be read to tell.</summary>
+    public bool HasForked => (_chain is not null || root.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked;
+
+    /// <summary>True from a retry by hand until the journal has answered it.</summary>
+    public bool IsRetryPending => root.Generation > 0 && root.Generation > Journal.Generation && !root.Run![task.Index].IsTerminal();
 
     /// <summary>True from a cancel or the run's timeout until the method has been told of it.</summary>
     public bool IsCancelPending => root.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, End: null };
@@ -52,7 +62,9 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     {
         _chain?.OnCell(key);
         _journal?.OnCell(key);
-        return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk or CellKind.Event;
+        if (key.Kind == CellKind.ForcedCancel) Doubt();
+        return key.Kind is CellKind.Term or CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk or CellKind.Event
+            or CellKind.ForcedCancel;
     }
 
     public void OnChildEnded(int step)

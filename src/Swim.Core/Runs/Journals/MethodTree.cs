@@ -3,6 +3,7 @@ using Swim.Core.Cells.Journals;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Journals;
 
@@ -20,6 +21,24 @@ internal static class MethodTree
         /// <summary>True for a child of a workflow method.</summary>
         public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Method: not null };
 
+        /// <summary>True for a step that runs a workflow method or a flow. It is a saga of its own.</summary>
+        public bool IsCalledWorkflow => cells is { Lineage.BeginsSaga: true, Definition.Group.Kind: GroupKind.Run };
+
+        /// <summary>The run that stores its events: the nearest workflow method from here upwards, or else the top-level workflow.</summary>
+        public WorkflowCells? Mailbox =>
+            cells.MethodRoot is null ? cells.Root : cells.AndAncestors().FirstOrDefault(static one => one.Method is not null) ?? cells.Root;
+
+        /// <summary>True for a run that is to end without its code.</summary>
+        public bool IsForced => cells.Find(CellKind.ForcedCancel, new Subkey((ulong)cells.Generation)) is not null;
+
+        /// <summary>True for the child of a call that a retry by hand has yet to open again.</summary>
+        public bool AwaitsReopening => cells.OwnStep is { State: StepState.Open } step && cells.Generation <= step.ReopenedAfter;
+
+        public IEnumerable<WorkflowCells> AndAncestors()
+        {
+            for (var one = cells; one is not null; one = one.Parent) yield return one;
+        }
+
         /// <summary>The call that this child runs. It is null while no firm decision here names the child.</summary>
         public Step? OwnStep =>
             cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id ? step : null;
@@ -29,7 +48,9 @@ internal static class MethodTree
             cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry && !InjectedBugs.Is(Mutant.RivalsDecideApart);
 
         /// <summary>Returns a limit of its tree. The run of a method may pass it by half after a cancel, so that it can clean up.</summary>
-        public long WithReserve(long limit) => cells.MethodRoot is { Phase: not WorkflowPhase.Active } ? limit + (limit / 2) : limit;
+        public long WithReserve(long limit) => cells.MethodRoot is not null && cells.Mailbox!.Phase != WorkflowPhase.Active
+            ? limit + (limit / 2)
+            : limit;
 
         /// <summary>Returns the children of its calls that are here, in the order of the calls.</summary>
         public IEnumerable<WorkflowCells> StepChildren() =>

@@ -3,6 +3,7 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Journals;
@@ -16,6 +17,9 @@ internal static class MethodWords
 
     /// <summary>Returns the name by which commands take a step as their task.</summary>
     public static string PathOf(int step) => FormattableString.Invariant($"{StepPrefix}{step}");
+
+    /// <summary>Returns the path of a step from the top-level workflow.</summary>
+    public static string PathOf(WorkflowCells run, int step) => run.IsStep ? $"{run.PathOf(0)}/{PathOf(step)}" : PathOf(step);
 
     /// <summary>Returns the step of a run that has this path, or null.</summary>
     public static Step? FindStep(WorkflowCells root, string path) =>
@@ -42,8 +46,9 @@ internal static class MethodWords
 
     public static string Where(Step step) => step.Source.Length == 0 ? "" : $" ({step.Source})";
 
-    public static string OfBlock(TaskFailure block) =>
-        $"{block.Code}: {block.Message.TrimEnd('.')}. Nothing is lost: correct the cause, and the run continues when the workers change.";
+    public static string OfBlock(TaskFailure block) => block.Code == Forks.Code
+        ? $"{block.Code}: {block.Message}"
+        : $"{block.Code}: {block.Message.TrimEnd('.')}. Nothing is lost: correct the cause, and the run continues when the workers change.";
 
     /// <summary>Returns a warning for a run past half of a limit, or null.</summary>
     public static string? OfSize(Journal journal) => !IsLarge(journal)
@@ -69,7 +74,7 @@ internal static class MethodWords
         _ => $"{PathOf(input.Step)} ({EnumName.Lower(input.Kind)})",
     };
 
-    private static string Of(DecisionCommand command) => command.Kind switch
+    public static string Of(DecisionCommand command) => command.Kind switch
     {
         CommandKind.Call => $"calls {command.Name} as {PathOf(command.Step)}",
         CommandKind.Wait => $"waits for {OfWait(command.Name, command.DeadlineMs)} as {PathOf(command.Step)}",

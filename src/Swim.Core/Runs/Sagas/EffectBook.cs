@@ -61,7 +61,8 @@ internal sealed class EffectBook
     /// <summary>The effects of all sagas that are due.</summary>
     public IEnumerable<Effect> DueEffects => Sagas.Where(IsDue).SelectMany(static saga => saga.Effects);
 
-    private bool IsAllDue => _root.Cause == StopCause.RolledBack;
+    // What a method's child has completed is undone by the undo of its call, and would otherwise be undone twice.
+    private bool IsAllDue => _root is { Cause: StopCause.RolledBack, Definition.Method: null };
 
     private bool KeepsEffects => _root.Cause == StopCause.KeepEffects && !InjectedBugs.Is(Mutant.KeepEffectsIgnored);
 
@@ -73,6 +74,10 @@ internal sealed class EffectBook
     public StopCause WhyBegun(ulong saga) => saga == Saga.Whole || IsAllDue
         ? _root.Phase == WorkflowPhase.RollingBack ? _root.Cause : StopCause.None
         : Find(saga)?.Begun ?? StopCause.None;
+
+    /// <summary>True while an undo of that element can run, or may still turn out to be owed.</summary>
+    public bool IsSettling(ulong saga) =>
+        Find(saga) is { Debts.Busy: > 0 } found && (IsDue(found) || (Undecided.Contains(saga) && !KeepsEffects));
 
     public Saga? Find(ulong saga) => _sagas.GetValueOrDefault(saga);
 

@@ -13,8 +13,8 @@ internal static class SagaTree
     {
         public bool IsUndo => cells.Definition?.Group?.Kind == GroupKind.Undo;
 
-        /// <summary>True for an element of a loop with <c>rollback: each</c>.</summary>
-        public bool IsElement => cells.Definition?.Group?.Kind == GroupKind.Saga;
+        /// <summary>True for an element of a loop with <c>rollback: each</c>, and for a workflow that a method has called.</summary>
+        public bool IsElement => cells.Definition?.Group?.Kind == GroupKind.Saga || cells.IsCalledWorkflow;
 
         /// <summary>The saga within which it rolls back; that of its effect for an undo.</summary>
         public ulong SagaId => cells.Lineage?.Saga ?? Saga.Whole;
@@ -40,7 +40,7 @@ internal static class SagaTree
             cells.Relative(id) is { IsUndo: true, Parent: not null } undo && undo.RootId == cells.RootId ? undo : null;
 
         /// <summary>The undo of a task that was started last; null for none.</summary>
-        public WorkflowCells? UndoOf(int task) => cells.Effects?.Find(cells.SagaId)?.Effects
+        public WorkflowCells? UndoOf(int task) => cells.Effects?.Find((cells.IsStep ? cells.Parent! : cells).SagaId)?.Effects
             .Where(effect => effect.Attempts.Any(attempt => attempt.Workflow == cells.Id && attempt.Task == task))
             .SelectMany(static effect => effect.Children).Select(cells.Undo).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);
     }

@@ -8,11 +8,15 @@ internal static class MethodReader
     private static readonly string[] Allowed =
         ["id", "tool", "arguments", "depends_on", "timeout_ms", "priority", "fairness", "capabilities", "placement", "replay"];
 
+    /// <summary>True where a task with <c>run</c> or <c>replay</c> may have <c>compensate</c>.</summary>
+    public static bool MayUndoWorkflow(ReadingContext context) => context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
+
     public static bool ReadMark(ReadingContext context, ObjectFields task)
     {
         if (task.Boolean("replay") != true) return false;
         context.Need(LanguageLevel.OfMethods);
-        task.Refuse(TaskReader.Fields.Except(Allowed), "does not go with 'replay': set it for the steps of the method, or remove it.");
+        var refused = TaskReader.Fields.Except(MayUndoWorkflow(context) ? [.. Allowed, "compensate"] : Allowed);
+        task.Refuse(refused, "does not go with 'replay': set it for the steps of the method, or remove it.");
         return true;
     }
 
@@ -20,14 +24,15 @@ internal static class MethodReader
     public static WorkflowDefinition Complete(ReadingContext context, PlacedNode place, WorkflowDefinition body)
     {
         if (context.Level < LanguageLevel.OfMethods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;
-        if (FaultOf(body) is not { } fault) return body with { Method = body.Tasks[^1], IsInSaga = true };
+        var isStep = context.Options.IsStored && body is { Group.Kind: GroupKind.Run, Tasks.Count: 1 };
+        if (FaultOf(body, isStep) is not { } fault) return body with { Method = body.Tasks[^1], IsInSaga = true };
         context.Invalid(place, $"A task with 'replay' {fault}.");
         return body;
     }
 
-    private static string? FaultOf(WorkflowDefinition body)
+    private static string? FaultOf(WorkflowDefinition body, bool isStep)
     {
-        if (body.Group is not null || !StandsAlone(body.Tasks)) return "must be the only task of a submitted document, apart from one delay before it";
+        if ((body.Group is not null && !isStep) || !StandsAlone(body.Tasks)) return "must be the only task of a submitted document, apart from one delay before it";
         if (!body.Tasks[^1].Need.IsForHandler) return "needs the name of a workflow method as its tool, such as workflows:checkout";
         if (body.Consistency != WorkflowConsistency.Any || body.OnWinnerChange != WinnerChangePolicy.Accept)
             return "has one history by itself: remove 'consistency' and 'on_winner_change'";

@@ -84,6 +84,9 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 
     private TaskDraft ReadAction(TaskDraft draft, string? action, ObjectFields fields, List<TaskWait> waits)
     {
+        var runsWorkflow = action == "run" || fields.Has("$body");
+        if (runsWorkflow && MethodReader.MayUndoWorkflow(context) && fields.TryGet("compensate", out var undo))
+            draft = draft with { Compensation = new CompensationReader(context).Read(draft, undo, waits) };
         if (context.Options.IsStored && fields.Text("tool") is ControlTools.Run or ControlTools.Wait)
             return ReadStored(draft, fields, waits);
         RefuseMisplaced(action, fields);
@@ -96,14 +99,15 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         };
     }
 
-    private static void RefuseMisplaced(string? action, ObjectFields fields)
+    private void RefuseMisplaced(string? action, ObjectFields fields)
     {
         if (action != "run") fields.Refuse(["input"], new Wording("goes with 'run'.", "arguments"));
         if (action is "run" or "wait_for") fields.Refuse(["output"], "goes with 'tasks', or with a loop: remove it.");
         if (action is not (null or "tool") || fields.PlaceOf("tool").Node.Value == ControlTools.Fail)
         {
             fields.Refuse(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");
-            fields.Refuse(["compensate"], "undoes what a tool did: move it to the tasks that have the effects.");
+            if (action != "run" || !MethodReader.MayUndoWorkflow(context))
+                fields.Refuse(["compensate"], "undoes what a tool did: move it to the tasks that have the effects.");
         }
 
         if (action is not (null or "tool")) fields.Refuse(["arguments"], "goes with 'tool'; 'run' takes 'input'.");

@@ -1,0 +1,71 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>
+/// Notices and reports a history with two firm branches. The whole tree halts until a person has looked, since one branch might refund
+/// what the other has shipped.
+/// </summary>
+internal static class Forks
+{
+    public const string Code = "FORKED";
+
+    private const int NameBytesMax = 128;
+
+    extension(WorkflowCells cells)
+    {
+        /// <summary>True for a run whose history has forked, and for the top-level workflow above one.</summary>
+        public bool HasFork => cells.MayHave(CellKind.FirmEntry) && cells.Method is { } method
+            && (method.HasForked || (cells.MayHave(CellKind.ChildForked) && cells.OfKind(CellKind.ChildForked).Any()));
+
+        /// <summary>True from a fork in its tree until a forced cancel.</summary>
+        public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork)) && !root.IsForced;
+    }
+
+    public static TaskFailure BlockOf(WorkflowCells run) => new(
+        Code,
+        $"The run has had two histories, so no further step or undo starts. Compare them with 'swim merges {run.RootId}', "
+        + $"and end it with 'swim cancel --force {run.RootId}'. Add --keep-effects to undo nothing.",
+        Retryable: false);
+
+    public static CellKey MarkOf(WorkflowCells child) => new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
+
+    /// <summary>True for a child with a fork of which its top-level workflow has no mark yet.</summary>
+    public static bool IsUnreported(WorkflowCells child) =>
+        child is { HasFork: true, Root: { } root } && root.Find(CellKind.ChildForked, MarkOf(child).Subkey) is null;
+
+    /// <summary>Adds the first calls of each branch to the merge report of a run.</summary>
+    public static MergeReport AddTo(MergeReport report, WorkflowCells run)
+    {
+        if (!run.HasFork) return report;
+        var chain = run.Method!.Chain;
+        var kept = chain.Lost.FirstOrDefault() is { } first ? chain.Firm.Skip(first.Number - 1) : [];
+        var marks = run.OfKind(CellKind.ChildForked);
+        var children = marks.Take(ForkReport.ShownMax + 1).Select(static cell => new WorkflowId(cell.Key.Subkey.A, cell.Key.Subkey.B));
+        var latestMs = marks.Concat(run.OfKind(CellKind.FirmEntry)).Max(static cell => cell.Timestamp.PhysicalMs);
+        return report with
+        {
+            Fork = new ForkReport(StepsOf(run, kept), StepsOf(run, chain.Lost), [.. children]).Cut(ForkReport.ShownMax),
+            LatestUnixMs = Math.Max(report.LatestUnixMs, latestMs),
+        };
+    }
+
+    private static List<BranchStep> StepsOf(WorkflowCells run, IEnumerable<JournalEntry> branch)
+    {
+        var steps = from entry in branch
+                    where entry.IsDecision
+                    from command in StoredDecision.Of(run, entry).Decision.Commands
+                    where command.Kind == CommandKind.Call || command.EndsRun
+                    select command.EndsRun ? new BranchStep(0, Clip(MethodWords.Of(command)), "", null) : CallOf(run, entry, command);
+        return [.. steps.Take(ForkReport.ShownMax + 1)];
+    }
+
+    private static BranchStep CallOf(WorkflowCells run, JournalEntry entry, DecisionCommand call) =>
+        new(call.Step, Clip(call.Name), Clip(call.Source), entry.ChildOf(run.Id, run.Method!.Task.Index, call.Step));
+
+    private static string Clip(string text) => CellPayloads.Clip(text, NameBytesMax);
+}

@@ -1,0 +1,66 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>
+/// Says what a retry by hand means for the run of a workflow method. It continues from the last decision that made a call. Going further
+/// back would repeat calls with other arguments.
+/// </summary>
+internal static class MethodRetry
+{
+    private const string Anew = "Enqueue a new run, with another key.";
+
+    /// <summary>Returns why the tree of a method cannot take this command, or null.</summary>
+    public static Refused? WhyNot(WorkflowCells cells, RetryCommand command) => cells switch
+    {
+        { Lineage: not null } => Refuse("IS_CHILD", $"A step is retried with its run: swim retry {cells.RootId}"),
+        { IsOpen: true } => Refuse("NOTHING_TO_RETRY", "The run has not ended. If it is blocked, it tries again by itself."),
+        { Run.Outcome: WorkflowState.Succeeded } => Refuse("NOTHING_TO_RETRY", "The run has succeeded."),
+        _ when command.NewKey || (command.Task.Length > 0 && command.Task != cells.Method!.Task.Id) =>
+            Refuse("RETRY_ALL", $"A workflow method is retried as a whole, and with the same keys: swim retry {cells.Id}"),
+        { Method.Journal.IsBehind: true } => new(RefusalReason.Unavailable, "INCOMPLETE", "This node lacks a part of the journal. Try again."),
+        _ => WhyNot(cells),
+    };
+
+    /// <summary>Returns why the journal of a run that has ended cannot go back, or null.</summary>
+    public static Refused? WhyNot(WorkflowCells run)
+    {
+        var journal = run.Method!.Journal;
+        if (run.Root!.HasFork) return Refuse(Forks.Code, $"Its history has forked. {Anew}");
+        if (run.Effects?.WhyBegun(run.SagaId) != StopCause.None) return RetryChoice.RolledBack;
+        if (journal.End?.Kind == CommandKind.Return) return Refuse("NOTHING_TO_RETRY", "The method has returned.");
+        if (journal.CancelledIn <= journal.LastCallIn) return TooLate(run, "after it was told to stop");
+        if (journal.FindStep(journal.End?.Step ?? 0) is { } fatal)
+        {
+            var named = $"{MethodWords.PathOf(fatal.Number)}{MethodWords.Where(fatal)}";
+            if (fatal.ClosedIn <= journal.LastCallIn) return TooLate(run, $"after {named} had failed");
+            if (fatal.Child is null && fatal.OpenedBy.Number <= journal.LastCallIn) return TooLate(run, $"during the expired wait {named}");
+        }
+
+        return ChildrenToReopen(run).Select(static child => child.Method is null ? ChoiceOf(child).Choose() : WhyNot(child))
+            .FirstOrDefault(static refusal => refusal is not null);
+    }
+
+    /// <summary>Returns the children without a success whose ends the method had not seen at its last call.</summary>
+    public static IEnumerable<WorkflowCells> ChildrenToReopen(WorkflowCells run)
+    {
+        var journal = run.Method!.Journal;
+        return from step in journal.Steps
+               where step.ClosedIn > journal.LastCallIn && step.State != StepState.Succeeded
+               let child = step.Child is { } id ? run.Child(id) : null
+               where child is { IsOpen: false, Run.Outcome: not WorkflowState.Succeeded }
+               select child;
+    }
+
+    public static RetryChoice ChoiceOf(WorkflowCells child) => new(child, new RetryCommand("", child.Id));
+
+    private static Refused TooLate(WorkflowCells run, string when) =>
+        Refuse("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} has made a call {when}, and cannot go back behind that. {Anew}");
+
+    private static Refused Refuse(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
+}
