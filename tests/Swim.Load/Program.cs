@@ -7,7 +7,7 @@ using Swim.Node;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
-// An application under load, for `scripts/bench.sh peers`. It is also built with the packages of 0.3.1, so it uses only what they have.
+// An application under load, for `scripts/bench.sh peers`. It is also built with the packages of older releases, without Sequences.cs.
 //   swim-load node DIRECTORY [SEED]   a node with a handler; its load goes through its own client
 //   swim-load client HOST:PORT        the load alone, over gRPC
 const string Job = """{"tasks":[{"id":"a","tool":"load:noop"}]}""";
@@ -26,6 +26,9 @@ if (args is ["client", var server])
 var builder = Host.CreateEmptyApplicationBuilder(null);
 builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds) = (args[1], 0, args[2..]))
     .Configure(static worker => worker.Slots = 64)
+#if !OLDER
+    .AddTasks<Sequences.Counter>().AddWorkflows<Sequences>()
+#endif
     .AddTask("load:noop", static () => Task.FromResult(1));
 using var host = builder.Build();
 await host.StartAsync();
@@ -35,6 +38,14 @@ await Rounds.ServeAsync($"{address}", (work, number) => RunAsync(own, work, numb
 
 static async Task RunAsync(SwimClient client, string work, int number)
 {
+#if !OLDER
+    if (work is not ("job" or "dag"))
+    {
+        await Sequences.RunAsync(client, work, number);
+        return;
+    }
+#endif
+
     var request = new SubmitWorkflowRequest { Document = work == "job" ? Job : Dag, InputJson = $$"""{"i":{{number}}}""" };
     var ended = await client.RunAsync(request);
     if (ended.State != WorkflowState.Succeeded) throw new InvalidOperationException($"A workflow ended as {ended.State}.");

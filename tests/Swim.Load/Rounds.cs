@@ -7,7 +7,7 @@ namespace Swim.Load;
 
 /// <summary>
 /// Runs rounds of load as its standard input asks. A line <c>WORK IN_FLIGHT SECONDS</c> is answered by a line of JSON. Each caller begins
-/// its next workflow when it has seen the end of its last.
+/// its next workflow when it has seen the end of its last. With 0 seconds it runs one, and the growth of the live heap is measured.
 /// </summary>
 internal static class Rounds
 {
@@ -29,6 +29,7 @@ internal static class Rounds
 
     private static async Task<string> RunAsync(Func<int, Task> runOne, int inFlight, TimeSpan length)
     {
+        var live = LiveBytes();
         var compiled = JitInfo.GetCompilationTime();
         var allocated = GC.GetTotalAllocatedBytes();
         var paused = GC.GetTotalPauseDuration();
@@ -46,13 +47,16 @@ internal static class Rounds
             compilingSeconds = (JitInfo.GetCompilationTime() - compiled).TotalSeconds,
             pausedSeconds = (GC.GetTotalPauseDuration() - paused).TotalSeconds,
             allocatedBytes = GC.GetTotalAllocatedBytes() - allocated,
+            keptBytes = LiveBytes() - live,
         });
+
+        long LiveBytes() => length == TimeSpan.Zero ? GC.GetTotalMemory(forceFullCollection: true) : 0;
     }
 
     private static async Task<List<double>> CallAsync(Func<int, Task> runOne, Stopwatch clock, TimeSpan length)
     {
         var times = new List<double>();
-        for (var start = clock.Elapsed; start < length; start = clock.Elapsed)
+        for (var start = clock.Elapsed; start < length || times.Count == 0; start = clock.Elapsed)
         {
             await runOne(Interlocked.Increment(ref _last));
             times.Add((clock.Elapsed - start).TotalMilliseconds);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# tests/peers/serve.sh hangfire|bullmq|restate|temporal DIRECTORY: starts that engine on loopback, and runs rounds of load on it as
+# tests/peers/serve.sh hangfire|bullmq|restate|dbos|temporal DIRECTORY: starts that engine on loopback, and runs rounds of load on it as
 # tests/Swim.Load/Rounds.cs describes, until standard input ends. Where a program is missing, the first line says so.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../eng/env.sh"
@@ -45,7 +45,7 @@ install_modules() {
     npm install --prefix "$HERE/node" --no-package-lock --ignore-scripts --no-audit --no-fund --loglevel error </dev/null >&2
 }
 
-hangfire() {
+start_postgres() {
   local tools data="$DIRECTORY" user=()
   tools="$(compgen -G '/usr/lib/postgresql/*/bin' | tail -1)" || lacks "PostgreSQL is not installed: it comes with Debian's postgresql"
   # PostgreSQL refuses to run as root, and another user may not reach the checkout.
@@ -55,11 +55,21 @@ hangfire() {
     data="$scratch"
     user=(setpriv --reuid postgres --regid postgres --clear-groups env -C /)
   fi
-  build_dotnet
   "${user[@]}" "$tools/initdb" -D "$data/db" -U postgres -A trust >/dev/null
   start "${user[@]}" "$tools/postgres" -D "$data/db" -p "$PORT" -c listen_addresses=127.0.0.1 -c unix_socket_directories=
   until_holds "PostgreSQL is ready" "$tools/pg_isready" -q -h 127.0.0.1 -p "$PORT" >&2
+}
+
+hangfire() {
+  start_postgres
+  build_dotnet
   run_dotnet hangfire
+}
+
+dbos() {
+  install_modules
+  start_postgres
+  node "$HERE/node/dbos.mjs" "$PORT"
 }
 
 bullmq() {
@@ -91,6 +101,7 @@ case "$1" in
   hangfire) hangfire ;;
   bullmq) bullmq ;;
   restate) restate ;;
+  dbos) dbos ;;
   temporal) temporal_dev ;;
   *) lacks "there is no engine $1" ;;
 esac

@@ -21,13 +21,17 @@ internal sealed class Engine(IReadOnlyList<LoadProcess> loading, params IReadOnl
     /// Lets each run rounds in turn, so that all meet the same moods of the machine. What an engine does between its rounds counts toward
     /// its processor time: it may have put off a checkpoint or a collection.
     /// </summary>
-    public static async Task<Figures[]> AlternateAsync(string work, params (Engine Engine, int InFlight)[] sides)
+    public static Task<Figures[]> AlternateAsync(string work, params (Engine Engine, int InFlight)[] sides) =>
+        AlternateAsync(Array.ConvertAll(sides, side => (side.Engine, side.InFlight, work)));
+
+    /// <summary>The same, with a work for each side. The processor time of an engine counts for all its sides.</summary>
+    public static async Task<Figures[]> AlternateAsync(params (Engine Engine, int InFlight, string Work)[] sides)
     {
         var before = Array.ConvertAll(sides, static side => side.Engine.ProcessorTime);
         var rounds = Array.ConvertAll(sides, static _ => new List<Round>());
         for (var turn = 0; turn < RoundCount * sides.Length; turn++)
         {
-            var (engine, inFlight) = sides[turn % sides.Length];
+            var (engine, inFlight, work) = sides[turn % sides.Length];
             rounds[turn % sides.Length].Add(await engine.RunAsync(work, inFlight, RoundLength));
         }
 
@@ -45,11 +49,11 @@ internal sealed class Engine(IReadOnlyList<LoadProcess> loading, params IReadOnl
         }
     }
 
-    /// <summary>One round. Its processes share the workflows in flight; times of workflows are those of the first.</summary>
+    /// <summary>One round. Its processes share the workflows in flight; times of workflows are those of the last.</summary>
     public async Task<Round> RunAsync(string work, int inFlight, TimeSpan length)
     {
         var all = await Task.WhenAll(loading.Select((one, at) => one.RunAsync(work, (inFlight + at) / loading.Count, length)));
-        return all[0] with
+        return all[^1] with
         {
             Count = all.Sum(static one => one.Count),
             Seconds = all.Max(static one => one.Seconds),

@@ -5,7 +5,7 @@ namespace Swim.Benchmarks.Peers;
 
 /// <summary>What one process has counted in one round.</summary>
 internal sealed record Round(
-    int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, double PausedSeconds, long AllocatedBytes);
+    int Count, double Seconds, double P50Ms, double P99Ms, double CompilingSeconds, double PausedSeconds, long AllocatedBytes, long KeptBytes);
 
 /// <summary>A process that runs rounds of load when it is asked to, as <c>tests/Swim.Load/Rounds.cs</c> describes.</summary>
 internal sealed class LoadProcess : IDisposable

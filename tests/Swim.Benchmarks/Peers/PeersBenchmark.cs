@@ -9,19 +9,24 @@ namespace Swim.Benchmarks.Peers;
 /// <param name="directory">For the data of all engines.</param>
 /// <param name="today">The load, built with this version.</param>
 /// <param name="older">The load, built with 0.3.1.</param>
+/// <param name="last">The load, built with the last release.</param>
 /// <param name="peerScript">Starts another engine with its load.</param>
-internal sealed class PeersBenchmark(string directory, string today, string older, string peerScript)
+internal sealed partial class PeersBenchmark(string directory, string today, string older, string last, string peerScript)
 {
     private const int InFlight = 64;
     private static readonly string[] Works = ["job", "dag"];
 
     private static readonly (string Name, string Work, double? Aim)[] Peers =
-        [("hangfire", "job", 30), ("bullmq", "dag", 10), ("restate", "dag", 10), ("temporal", "dag", null)];
+    [
+        ("hangfire", "job", 30), ("bullmq", "dag", 10), ("restate", "dag", 10), ("temporal", "dag", null),
+        ("restate", FiveInMethod, 3), ("dbos", FiveInMethod, 3),
+    ];
 
     private readonly List<Measure> _measures = [];
     private readonly Stack<LoadProcess> _running = [];
 
-    public static IReadOnlyList<string> Parts { get; } = ["one", "three", "fresh", .. Peers.Select(static peer => peer.Name)];
+    public static IReadOnlyList<string> Parts { get; } =
+        ["one", "three", "fresh", "methods", .. Peers.Select(static peer => peer.Name).Distinct()];
 
     /// <summary>The engines that could not be run, each with the reason.</summary>
     public List<string> NotRun { get; } = [];
@@ -32,6 +37,7 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
         if (parts.Contains("three")) await RunPartAsync(ThreeNodesAsync);
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh", hasProfiles: false));
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh_with_pgo", hasProfiles: true));
+        if (parts.Contains("methods")) await MethodsAsync();
         if (Peers.Any(peer => parts.Contains(peer.Name))) await RunPartAsync(() => OthersAsync(parts));
         return _measures;
     }
@@ -80,7 +86,6 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
     private async Task OthersAsync(IReadOnlyCollection<string> parts)
     {
         var own = new Engine([await StartNodeAsync(today)]);
-        await own.WarmAsync(Works);
         foreach (var (name, work, aim) in Peers.Where(peer => parts.Contains(peer.Name)))
         {
             using var process = await LoadProcess.StartAsync(new ProcessStartInfo(peerScript, [name, NewDirectory()]));
@@ -91,6 +96,7 @@ internal sealed class PeersBenchmark(string directory, string today, string olde
 
     private async Task CompareWithPeerAsync(string id, string work, Engine peer, Engine own, double? aim)
     {
+        await own.WarmAsync(work);
         await peer.WarmAsync(work, work, work);
         var figures = await Engine.AlternateAsync(work, (peer, InFlight), (own, InFlight));
         Add($"{id}/its_per_s", figures[0].PerSecond, "wf/s", Better.Lower);

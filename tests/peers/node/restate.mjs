@@ -1,4 +1,5 @@
-// node restate.mjs PORT: [a, b] -> c -> [d, e] as durable steps of Restate. Its ingress is on PORT, and its admin API on the next.
+// node restate.mjs PORT: [a, b] -> c -> [d, e], or five in a row, as durable steps of Restate.
+// Its ingress is on PORT, and its admin API on the next.
 import { createServer } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker, isMainThread, workerData } from "node:worker_threads";
@@ -22,7 +23,11 @@ async function serveSteps(port) {
     await restate.RestatePromise.all([step("d"), step("e")]);
     return 1;
   };
-  const services = [restate.workflow({ name: "dag", handlers: { run } })];
+  const count = async (context, number) => {
+    for (let step = 0; step < 5; step++) number = await context.run("next", async () => number + 1);
+    return number;
+  };
+  const services = [restate.workflow({ name: "dag", handlers: { run } }), restate.workflow({ name: "count", handlers: { run: count } })];
   createServer(restate.createEndpointHandler({ services, logger: () => {} })).listen(port, "127.0.0.1");
 }
 
@@ -50,7 +55,7 @@ if (isMainThread) {
   new Worker(new URL(import.meta.url), { workerData: port + 3, stdout: true }).stdout.resume();
   await untilDone(() => post(port + 1, "/deployments", { uri: `http://127.0.0.1:${port + 3}`, force: true }));
   await untilDone(() => post(port, `/dag/first-${Date.now()}/run`, 0));
-  await serve(port, (number) => post(port, `/dag/${number}/run`, number));
+  await serve(port, (number, work) => post(port, `/${work === "dag" ? "dag" : "count"}/${number}/run`, number));
 } else {
   await serveSteps(workerData);
 }

@@ -21,8 +21,8 @@ async function run(runOne, inFlight, seconds) {
 export async function serve(address, runOne) {
   console.log(`ready ${address}`);
   for await (const line of createInterface({ input: process.stdin })) {
-    const [, inFlight, seconds] = line.split(" ");
-    console.log(JSON.stringify(await run(runOne, Number(inFlight), Number(seconds))));
+    const [work, inFlight, seconds] = line.split(" ");
+    console.log(JSON.stringify(await run((number) => runOne(number, work), Number(inFlight), Number(seconds))));
   }
   process.exit(0);
 }
