@@ -45,7 +45,7 @@ internal sealed partial class Explainer
     {
         if (cells.MethodRoot is not { } root || (current == TaskState.Running && !task.IsReplayed)) return null;
         if (cells.IsHaltedByFork) return Of(task, current, WaitReason.Retry, $"Blocked by {MethodWords.OfBlock(Forks.BlockOf(root))}");
-        if ((agreement.WhyStalled(root) ?? agreement.WhyStalled(cells.Mailbox!)) is { } why)
+        if ((agreement.WhyStalled(root) ?? agreement.WhyStalled(cells.NearestRun ?? root)) is { } why)
             return Of(task, current, WaitReason.Majority, $"Waits for a quorum. {why}");
         if (!task.IsReplayed || cells.StatusOf(task.Index) is not { } status) return null;
         if (cells.Method!.Block is not { } block || status.Detail.RetryAtUnixMs <= call.Now.WallMs) return null;

@@ -20,7 +20,7 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
 
     /// <summary>Returns the nearest run of a workflow method from the workflow upwards, or null unless that is open.</summary>
     public static WorkflowCells? RunOf(WorkflowCells cells) =>
-        cells.Mailbox is { Method: not null, IsOpen: true } root && !InjectedBugs.Is(Mutant.SignalAckedUnconfirmed) ? root : null;
+        cells.NearestRun is { IsOpen: true } root && !InjectedBugs.Is(Mutant.SignalAckedUnconfirmed) ? root : null;
 
     /// <summary>A forced cancel is not refused for a lost decision, since it is the remedy for that.</summary>
     public Refused? WhyNot(WorkflowCells? run, bool isForced = false)
@@ -31,12 +31,14 @@ internal sealed class FirmChanges(ReplicaCall call, RunWriter writes, Duties dut
     }
 
     /// <summary>Goes on with <paramref name="then"/> once the event, or else the phase, is firm. Without such a run it goes on at once.</summary>
-    public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then, EventValue? sent = null)
+    public Reply? Await(Origin asker, WorkflowCells? run, Func<Reply?> then, (WorkflowCells Mailbox, EventValue Value)? sent = null)
     {
         if (run is null) return then();
 
         // A repeated request may find what an earlier planner has written. Votes do not cover such a cell while it lies beyond a gap.
-        var cell = sent is null ? run.OfKind(CellKind.PhaseEntered).LastOrDefault() : run.From(CellKind.Event, sent.KeyAt(default)).FirstOrDefault();
+        var cell = sent is var (mailbox, value)
+            ? mailbox.From(CellKind.Event, value.KeyAt(default)).FirstOrDefault()
+            : run.OfKind(CellKind.PhaseEntered).LastOrDefault();
         if (cell is not null && cell.Dot.Seq > run.Home!.Context.SeenUpTo(cell.Dot.Writer)) writes.Write(cell.Key, PayloadOf(cell));
         agreement.Proposer.Confirm(run, isFirm => asker.Answer(call, isFirm ? then() : Unconfirmed));
         return null;

@@ -49,9 +49,6 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
         if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.WhyNot(cells, command) is { } unfit) return unfit;
         // What a failed undo holds back comes first.
         if (((undos.Count > 0 ? null : choice.Choose()) ?? WhyNotStart(command)) is { } refusal) return refusal;
-        // What they were decided on is copied, in the one record.
-        var copied = choice.Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
-        if (copied > WorkflowLimits.TasksMax) return Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         var tasks = choice.Tasks.Where(static task => !task.KeepsChild).ToList();
         var steps = undos.Count == 0 && cells.Method is not null ? MethodRetry.ChildrenToReopen(cells).ToList() : [];
         var paths = tasks.Select(static task => task.Cells.PathOf(task.Task)).Concat(steps.Select(static step => step.PathOf(0)))
@@ -151,6 +148,7 @@ internal sealed class Operations(ReplicaCall call, RunWriter writes, WorkflowCel
         if (cells.IsOpen) return Refuse("WORKFLOW_RUNNING", "The workflow has not ended: cancel it first.");
         if (cells.Run!.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires))
             return Refuse(RollbackView.FailedCode, "An undo of this workflow has failed. Use 'swim retry' or 'swim waive' first.");
+        if (cells.IsHaltedByFork) return Refuse(Forks.Code, Forks.BlockOf(cells).Message);
         // Children that nothing follows are left to the collector.
         foreach (var one in cells.Tree().Where(static one => !one.IsOpen).Reverse())
             writes.Write(

@@ -39,7 +39,7 @@ internal sealed class WorkflowChanges(
         var isKnown = Signals.IsKnown(cells.Mailbox!, sent);
         if (!isKnown && Signals.TryStore(writes, cells.Mailbox!, sent) is { } unstored) return unstored;
         var wait = waits.For(asker, cells.Root!) with { Existing = isKnown };
-        return firm.Await(asker, run, () => waits.Add(wait), sent);
+        return firm.Await(asker, run, () => waits.Add(wait), (cells.Mailbox!, sent));
     }
 
     public Reply? Operate(Origin asker, OperateCommand command)

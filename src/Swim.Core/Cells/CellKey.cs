@@ -173,7 +173,7 @@ public enum CellKind : byte
     /// <summary>Presence, of a workflow method's run: an entry of its journal. Subkey (number, ID).</summary>
     JournalEntry = 0x94,
 
-    /// <summary>Presence, of a workflow method's run: it is to end without its code. Subkey (generation of the workflow).</summary>
+    /// <summary>Presence, of a workflow method's run: it is to end without its code. Subkey (generation, 1 if a fork was known).</summary>
     ForcedCancel = 0x95,
 
     /// <summary>Presence, of a top-level workflow: the history of a method in its tree has forked. Subkey (ID of that child).</summary>

@@ -8,6 +8,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Collection;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
@@ -90,7 +91,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
 
     /// <summary>Has the run of a workflow method end without its code.</summary>
     public void WriteForce(WorkflowCells run) =>
-        Write(new CellKey(run.Id, CellKind.ForcedCancel, new Subkey((ulong)run.Generation)), CellPayloads.Empty);
+        Write(new CellKey(run.Id, CellKind.ForcedCancel, Forks.KeyOfForce(run)), CellPayloads.Empty);
 
     /// <summary>Writes what an attempt was decided on, in the record of its claim.</summary>
     public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)

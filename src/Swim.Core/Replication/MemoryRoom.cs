@@ -118,7 +118,8 @@ internal sealed class MemoryRoom(ReplicaCall call, CellStore store)
     public TaskFailure? FailureOfWorkflow(WorkflowCells cells, long bytes)
     {
         var total = cells.TreeBytes + bytes;
-        if (Find(cells.Bucket, owner => total > cells.WithReserve(owner.Shares.OfWorkflow)) is not var (node, report)) return null;
+        if (Find(cells.Bucket, owner => total > owner.Shares.OfWorkflow && total > cells.WithReserve(owner.Shares.OfWorkflow))
+            is not var (node, report)) return null;
         return new TaskFailure(
             MemoryShares.NotEnough,
             $"The workflow and its children would take over {MemoryShares.Text(report.Shares.OfWorkflow)}, a quarter of the memory of "

@@ -126,6 +126,39 @@ public sealed class ChildTests
     }
 
     [Fact]
+    public async Task Each_call_of_a_flow_needs_its_own_signal()
+    {
+        await using var cluster = MethodCluster.Start();
+        var flow = Flow.Identity<int>().WaitFor(Scripted.Number);
+        var run = await cluster.RunAsync(async wf =>
+            await BookAsync(wf, $"{await wf.CallAsync("ask", flow, 1)}{await wf.CallAsync("ask", flow, 2)}"));
+
+        foreach (var number in new[] { 4, 2 })
+        {
+            var open = Assert.Single((await cluster.Client.GetStatusAsync(new() { WorkflowId = run.Id })).OpenSteps);
+            await cluster.Client.Workflow(open.ChildId).SignalAsync(Scripted.Number, number);
+            await cluster.SettleAsync();
+        }
+
+        Assert.Equal(["42"], cluster.Effects().Done);
+    }
+
+    [Fact]
+    public async Task A_child_whose_undo_has_failed_says_so_to_its_parent()
+    {
+        await using var cluster = MethodCluster.Start();
+        var child = Scripted.Child(async wf =>
+        {
+            await wf.CallAsync((Tools t) => t.Note("seat"), undo: t => t.Flaky(1));
+            throw new TaskFailedException("FULL", "No room.");
+        });
+
+        var run = await cluster.RunAsync(wf => CallAsync(wf, child));
+
+        Assert.Equal("ROLLBACK_FAILED", (await run.StatusAsync()).Tasks[0].Error.Code);
+    }
+
+    [Fact]
     public async Task An_endless_recursion_of_children_blocks_the_deepest()
     {
         await using var cluster = MethodCluster.Start();

@@ -39,6 +39,11 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
     public StepCall Read(string tool, object? arguments)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(tool);
+        for (var type = arguments?.GetType(); type is { IsGenericType: true }; type = type.BaseType)
+        {
+            if (type.GetGenericTypeDefinition() == typeof(Flow<,>)) throw new ArgumentException("Give the flow its input as a third argument.");
+        }
+
         var input = arguments is null ? "{}" : json.Write(arguments, arguments.GetType());
         var names = RecordMembers.Of(input, StepDocument.Extra)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");

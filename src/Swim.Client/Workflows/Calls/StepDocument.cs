@@ -24,9 +24,10 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
     private readonly JsonArray _extra = [];
 
     /// <exception cref="ArgumentException">An option is out of range.</exception>
-    public (string Document, string Input) Write()
+    public (string Document, string Input) Write(bool isReplay)
     {
-        var task = (call.IsOfWorkflow ? OfWorkflow() : OfHandler()).With("compensate", call.Undo is { } undo ? Write(undo) : null);
+        var task = isReplay ? [] : call.IsOfWorkflow ? OfWorkflow() : OfHandler();
+        task.With("compensate", call.Undo is { } undo ? Write(undo) : null);
         var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = new JsonArray(task), ["output"] = Output }
             .With("timeout", call.Task.IsWorkflow && options.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
         return (Spelling.TextOf(document), _extra.Count == 0 ? call.Arguments.InputJson : call.Arguments.InputWith(Extra, _extra));

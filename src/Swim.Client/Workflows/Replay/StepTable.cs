@@ -39,7 +39,7 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
             // A replay writes an undo too, because a query among its arguments may change the method's state.
             var (document, input) = Draft.IsReplay && call.Undo is null
                 ? ("", call.Arguments.InputJson)
-                : new StepDocument(call, options, json.Options).Write();
+                : new StepDocument(call, options, json.Options).Write(Draft.IsReplay);
             var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = at, Options = options, InputJson = input };
             return Open(step, document, cancel);
         }

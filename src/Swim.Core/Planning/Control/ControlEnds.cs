@@ -86,7 +86,7 @@ internal sealed class ControlEnds(ReplicaCall call, CellStore store, RunWriter w
     private void Write(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlEnd end, ulong token)
     {
         var detail = status.Detail with { Token = token, Result = default, Failure = TaskFailure.None };
-        if ((end.Failure ?? writes.Memory.FailureOf(cells, end.Json.Length)) is { } failure)
+        if ((end.Failure ?? writes.Memory.FailureOfResult(cells, end.Json.Length)) is { } failure)
         {
             ends.Fail(cells.Id, task.Index, status with { State = TaskState.Running, Detail = detail }, failure.Code, failure.Message);
             return;

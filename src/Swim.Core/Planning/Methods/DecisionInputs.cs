@@ -6,6 +6,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -105,6 +106,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
 
         if (child.Phase != WorkflowPhase.RollingBack && child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result) return new(InputKind.Succeeded, call.Number) { Json = result };
         var failure = FailureOf(child);
+        if (child is { IsCalledWorkflow: true, Effects: { } book } && child.OwnSagas().Any(saga => book.Find(saga)?.Debts.Failed > 0))
+            failure = new(RollbackView.FailedCode, $"It has ended with {failure.Code}, and one of its undos has failed.", Retryable: false);
         return new DecisionInput(InputKind.Failed, call.Number) { Code = failure.Code, Message = failure.Message };
     }
 }

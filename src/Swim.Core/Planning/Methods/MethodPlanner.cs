@@ -18,6 +18,8 @@ namespace Swim.Core.Planning.Methods;
 internal sealed class MethodPlanner(
     ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda, TaskEnds ends)
 {
+    private const long ForkPauseMs = 5_000;
+
     private readonly MethodStatuses _statuses = new(call, writes);
     private readonly StepChildren _children = new(call, store, writes, agenda);
     private readonly BlockedRuns _blocked = new(call, store, offers, agenda);
@@ -32,7 +34,7 @@ internal sealed class MethodPlanner(
         ReleaseHeld(root, method);
         agenda.Drop(root.Id, Agenda.Timer);
         if (root.Lineage is not null && Forks.IsUnreported(root)) writes.Write(Forks.MarkOf(root), CellPayloads.Empty);
-        if (root is { IsForced: true, IsOpen: false }) WakeChildren(root);
+        if (root.IsForced && method.HasTaskEnded) WakeChildren(root);
         if (!run[task.Index].IsTerminal() && NeedsAttempt(root, method, root.StatusOf(task.Index))) return true;
         method.Asked = null;
         return false;
@@ -85,7 +87,13 @@ internal sealed class MethodPlanner(
     {
         var journal = method.Journal;
         var isStopped = root.Phase != WorkflowPhase.Active;
-        if (root.IsHaltedByFork) return false;
+        if (root.IsHaltedByFork)
+        {
+            // Nothing else would wake a child of the lost branch after the forced cancel.
+            agenda.After(ForkPauseMs, root.Id, Agenda.Timer);
+            return false;
+        }
+
         if (root.HasLostKey && isStopped) ends.Cancel(root, method.Task.Index, status, null);
 
         // Taking a term fetches the entries that are missing.

@@ -22,7 +22,8 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
     {
         var isForced = root.IsForced || child.Root!.IsForced;
         if (IsAhead(child, root.Method!.Journal) && !(isForced && child.Root!.HasFork)) return false;
-        var isWanted = (child.OwnStep?.State == StepState.Open && !(isForced && !root.IsOpen)) || InjectedBugs.Is(Mutant.StoppedStepRunsOn);
+        var isWanted = (child.OwnStep?.State == StepState.Open && !(isForced && child.Root!.HasFork))
+            || InjectedBugs.Is(Mutant.StoppedStepRunsOn);
         if (!isWanted && child.Phase == WorkflowPhase.Active) writes.WriteStop(child, StopCause.Cancelled);
         if (!isWanted && isForced && child is { Method: not null, IsForced: false }) writes.WriteForce(child);
         return true;
@@ -61,11 +62,17 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         if (step.ReopenedAfter is not null && child is { AwaitsReopening: true, IsOpen: false }) Reopen(child);
         var summary = DerivedRun.Of(child).Summary!;
         var hasEnded = summary.Outcome.IsTerminal();
-        if (child.IsCalledWorkflow && step.State != StepState.Open) CloseSaga(root, step, child);
-        if (hasEnded && child.IsCalledWorkflow && child.Effects?.IsSettling(child.SagaId) == true)
+        if (child.IsCalledWorkflow && step.State != StepState.Open) 
         {
-            work.Settling.Add(step.Number);
-            ReviewSaga(child);
+            ReviewSaga(child, child.SagaId);
+            _facts.NoteCall(child);
+        }
+
+        if (hasEnded && child is { IsCalledWorkflow: true, Effects: { } book }
+            && child.OwnSagas().LastOrDefault(book.IsSettling) is > 0 and var saga)
+        {
+            work.Settling[step.Number] = saga;
+            ReviewSaga(child, saga);
         }
         else if (step.State == StepState.Open)
         {
@@ -88,19 +95,9 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         foreach (var task in choice.Tasks) agenda.Soon(task.Cells.Id);
     }
 
-    // A called workflow that has succeeded becomes an effect of its caller, also if that has given it up just then.
-    private void CloseSaga(WorkflowCells root, Step step, WorkflowCells child)
+    private void ReviewSaga(WorkflowCells child, ulong saga)
     {
-        ReviewSaga(child);
-        var hasSucceeded = step.State == StepState.Stopped ? child.Run!.Outcome == WorkflowState.Succeeded : step.State == StepState.Succeeded;
-        if (hasSucceeded && child.Definition!.Tasks is [{ Compensation: not null }])
-            _facts.NoteCall(root, child, () => child.ResultOf(0) ?? child.ReceivedResultUnless(0) ?? default);
-    }
-
-    private void ReviewSaga(WorkflowCells child)
-    {
-        if (child.Effects is { } book && book.Find(child.SagaId) is not null && book.Changes.Sagas.Add(child.SagaId))
-            agenda.Soon(child.RootId);
+        if (child.Effects is { } book && book.Find(saga) is not null && book.Changes.Sagas.Add(saga)) agenda.Soon(child.RootId);
     }
 
     private void Start(WorkflowCells root, Step step, StoredDecision stored)
@@ -114,12 +111,11 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         agenda.Soon(id);
     }
 
-    // Equal calls of a flow have one path, so that a later one does not take the event which has met an earlier one.
     private static Lineage LineageOf(WorkflowCells root, Step step, bool isWorkflow)
     {
         var lineage = new Lineage(root.RootId, root.Id, root.Method!.Task.Index, step.Number, step.Generation + 1, step.Key, step.Key, [], default);
         return isWorkflow
-            ? lineage with { Saga = Math.Max(1, step.Key), Path = step.CallHash }
+            ? lineage with { Saga = Math.Max(1, step.Key) }
             : lineage with { Saga = root.SagaId, SagaChild = root.SagaChild };
     }
 }

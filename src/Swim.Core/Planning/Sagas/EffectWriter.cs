@@ -5,6 +5,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
@@ -60,12 +61,23 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         return true;
     }
 
-    /// <summary>A workflow that a method has called with an undo has succeeded. That is one effect in the saga of the caller.</summary>
-    public void NoteCall(WorkflowCells caller, WorkflowCells called, Func<ReadOnlyMemory<byte>> result)
+    /// <summary>
+    /// A workflow that a method has called with an undo is one effect of its caller, once it has succeeded and its step is closed. That holds
+    /// for a late success too, unless its own saga undoes it.
+    /// </summary>
+    public void NoteCall(WorkflowCells called)
     {
+        if (called is not { Definition.Tasks: [{ Compensation: not null }], OwnStep: { } step, Parent: { Effects: { } book } caller }) return;
+        var isEffect = step.State switch
+        {
+            StepState.Succeeded => true,
+            StepState.Open => false,
+            _ => called.Run!.Outcome == WorkflowState.Succeeded && (step.State == StepState.Stopped || book.Find(called.SagaId) is null),
+        };
         var id = new EffectId(caller.SagaId, TaskKeys.Of(called, 0, generation: 0));
-        if (caller.Effects is not { } book || book.Find(id)?.IsDone == true) return;
-        var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteParts(caller.RootId, result()) : Blob.Of(default);
+        if (!isEffect || book.WhyBegun(called.SagaId) != StopCause.None || book.Find(id)?.IsDone == true) return;
+        var result = called.ResultOf(0) ?? called.ReceivedResultUnless(0) ?? default;
+        var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteParts(caller.RootId, result) : Blob.Of(default);
         Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
     }
 

@@ -54,6 +54,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     public void OnEnded(WorkflowCells child)
     {
         if (child is not { Root: { } root, Effects: { } book }) return;
+        if (child.IsCalledWorkflow) Facts.NoteCall(child);
         if (child.IsUndo) _undos.NoteEnd(root, child);
         if (child.IsUndo && book.Find(Undos.EffectOf(child)) is { } effect) book.Changes.Effects.Add(effect.Id);
         book.Changes.Sagas.Add(child.SagaId);
@@ -109,7 +110,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     {
         if (book.Find(id) is not { } saga) return true;
         if (!verdicts.TryRenew(saga)) return false;
-        if (root.Method is not null && !book.IsSettling(id)) WakeCaller(verdicts.DecidingOf(saga));
+        if (root.Method is not null && !book.IsSettling(id)) WakeCaller(verdicts.DecidingOf(saga)?.Mailbox, id);
         if (!book.IsDue(saga))
         {
             // The rollback is called off. An undo that has ended would only ask for this look again.
@@ -140,10 +141,10 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         return true;
     }
 
-    private void WakeCaller(WorkflowCells? called)
+    private void WakeCaller(WorkflowCells? called, ulong saga)
     {
         if (called is not { OwnStep: { } step, Parent: { Method: { Journal.Work: { } work } method } caller }) return;
-        if (!work.Settling.Contains(step.Number)) return;
+        if (work.Settling.GetValueOrDefault(step.Number) != saga) return;
         work.Touch(step);
         agenda.Soon(caller, method.Task.Index);
     }

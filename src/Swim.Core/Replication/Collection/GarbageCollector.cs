@@ -6,6 +6,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Writers;
 using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Core.Replication.Collection;
 
@@ -214,6 +215,7 @@ internal sealed class GarbageCollector(
         if (cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // It is the only record of a debt.
         if (run.Effects?.Debts.Failed > 0 && !InjectedBugs.Is(Mutant.DebtExpires)) return false;
+        if (cells.IsHaltedByFork) return false;
         var last = cells.All.Max(static cell => cell.Timestamp);
         if (nowMs - last.PhysicalMs <= retentionMs) return false;
         return InjectedBugs.Is(Mutant.CollectedUnheard) || (last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version));

@@ -7,7 +7,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs.Control;
 
-/// <summary>Which event meets a wait. Events are cells of the top-level workflow, or of the nearest workflow method.</summary>
+/// <summary>Which event meets a wait. Events are cells of the top-level workflow, or of one that a workflow method has called.</summary>
 internal static class Events
 {
     /// <summary>The event that a started wait is for; null where it is for a time, or while the name cannot be made here.</summary>

@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Control;
@@ -41,6 +42,9 @@ internal sealed class RetryChoice(WorkflowCells target, RetryCommand command)
         if (_chosen.Count == 0 && _rolledBack > 0) _refusal ??= RolledBack;
         if (_chosen.Count == 0 && _refusal is null)
             Refuse("NOTHING_TO_RETRY", command.Task.Length == 0 ? WhyNoneFailed() : "The task has not run.");
+        // What they were decided on is copied, in the one record.
+        var copied = Tasks.Where(static one => one.KeepsChild).Sum(static one => one.Cells.Definition!.Tasks[one.Task].Inputs.Count);
+        if (copied > WorkflowLimits.TasksMax) Refuse("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         return _refusal;
     }
 

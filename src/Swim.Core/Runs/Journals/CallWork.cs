@@ -17,8 +17,8 @@ internal sealed class CallWork
     /// <summary>The calls that are closed, and whose children still run.</summary>
     public HashSet<int> Stopping { get; } = [];
 
-    /// <summary>The calls of workflows that have ended, and may still undo their own steps.</summary>
-    public HashSet<int> Settling { get; } = [];
+    /// <summary>The calls of workflows that have ended, each with a saga of its own that may still undo steps.</summary>
+    public Dictionary<int, ulong> Settling { get; } = [];
 
     /// <summary>True if no call keeps a run from ending.</summary>
     public bool IsDone => Touched.Count + Stopping.Count + Settling.Count == 0;

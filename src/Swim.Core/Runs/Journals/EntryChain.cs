@@ -42,6 +42,9 @@ internal sealed class EntryChain
     /// <summary>True while an entry is known to be firm, and has not arrived.</summary>
     public bool IsBehind { get; private set; }
 
+    /// <summary>True if an entry that was firm in any term has not arrived. A forced cancel may have passed over it.</summary>
+    public bool LacksFirmEntry => _unplacedMarks.Count > 0;
+
     public long HeldBytes => HeldMemory.OfJournal + ((long)(_linked.Count + _loose.Count) * HeldMemory.OfJournalEntry);
 
     public JournalEntry? Find(Subkey key) => _linked.GetValueOrDefault(key);

@@ -23,7 +23,8 @@ internal static class Forks
             && (method.HasForked || (cells.MayHave(CellKind.ChildForked) && cells.OfKind(CellKind.ChildForked).Any()));
 
         /// <summary>True from a fork in its tree until a forced cancel.</summary>
-        public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork)) && !root.IsForced;
+        public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork)) 
+            && root.Find(CellKind.ForcedCancel, KeyOfForce(root)) is null;
     }
 
     public static TaskFailure BlockOf(WorkflowCells run) => new(
@@ -31,6 +32,9 @@ internal static class Forks
         $"The run has had two histories, so no further step or undo starts. Compare them with 'swim merges {run.RootId}', "
         + $"and end it with 'swim cancel --force {run.RootId}'. Add --keep-effects to undo nothing.",
         Retryable: false);
+
+    /// <summary>A forced cancel settles a fork only if that was known by then.</summary>
+    public static Subkey KeyOfForce(WorkflowCells run) => new((ulong)run.Generation, run.HasFork ? 1UL : 0);
 
     public static CellKey MarkOf(WorkflowCells child) => new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
 
@@ -54,15 +58,15 @@ internal static class Forks
         };
     }
 
-    private static List<BranchStep> StepsOf(WorkflowCells run, IEnumerable<JournalEntry> branch)
-    {
-        var steps = from entry in branch
-                    where entry.IsDecision
-                    from command in StoredDecision.Of(run, entry).Decision.Commands
-                    where command.Kind == CommandKind.Call || command.EndsRun
-                    select command.EndsRun ? new BranchStep(0, Clip(MethodWords.Of(command)), "", null) : CallOf(run, entry, command);
-        return [.. steps.Take(ForkReport.ShownMax + 1)];
-    }
+    private static List<BranchStep> StepsOf(WorkflowCells run, IEnumerable<JournalEntry> branch) =>
+        [.. AllStepsOf(run, branch).Take(ForkReport.ShownMax + 1)];
+
+    private static IEnumerable<BranchStep> AllStepsOf(WorkflowCells run, IEnumerable<JournalEntry> branch) =>
+        from entry in branch
+        where entry.IsDecision
+        from command in StoredDecision.Of(run, entry).Decision.Commands
+        where command.Kind == CommandKind.Call || command.EndsRun
+        select command.EndsRun ? new BranchStep(0, Clip(MethodWords.Of(command)), "", null) : CallOf(run, entry, command);
 
     private static BranchStep CallOf(WorkflowCells run, JournalEntry entry, DecisionCommand call) =>
         new(call.Step, Clip(call.Name), Clip(call.Source), entry.ChildOf(run.Id, run.Method!.Task.Index, call.Step));

@@ -178,7 +178,6 @@ internal sealed class Journal
         {
             Child = entry.ChildOf(_root.Id, _task, command.Step),
             Key = StableHash.Of(call, (ulong)earlier),
-            CallHash = call,
             Generation = Generation,
         };
     }

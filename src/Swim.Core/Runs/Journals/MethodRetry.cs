@@ -32,6 +32,7 @@ internal static class MethodRetry
     {
         var journal = run.Method!.Journal;
         if (run.Root!.HasFork) return Refuse(Forks.Code, $"Its history has forked. {Anew}");
+        if (run.Method!.Chain.LacksFirmEntry) return Refuse("DECISION_LOST", $"One of its decisions is missing. {Anew}");
         if (run.Effects?.WhyBegun(run.SagaId) != StopCause.None) return RetryChoice.RolledBack;
         if (journal.End?.Kind == CommandKind.Return) return Refuse("NOTHING_TO_RETRY", "The method has returned.");
         if (journal.CancelledIn <= journal.LastCallIn) return TooLate(run, "after it was told to stop");

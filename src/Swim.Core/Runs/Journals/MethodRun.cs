@@ -35,10 +35,13 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     public bool HasForked => (_chain is not null || root.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked;
 
     /// <summary>True from a retry by hand until the journal has answered it.</summary>
-    public bool IsRetryPending => root.Generation > 0 && root.Generation > Journal.Generation && !root.Run![task.Index].IsTerminal();
+    public bool IsRetryPending => root.Generation > 0 && root.Generation > Journal.Generation && !HasTaskEnded;
+
+    /// <summary>After a fork, this can be true while the journal has no end.</summary>
+    public bool HasTaskEnded => root.Run![task.Index].IsTerminal();
 
     /// <summary>True from a cancel or the run's timeout until the method has been told of it.</summary>
-    public bool IsCancelPending => root.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, End: null };
+    public bool IsCancelPending => root.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, End: null } && !HasTaskEnded;
 
     /// <summary>The decision that this node has asked for last, as the planner. It is null once that can no longer be stored.</summary>
     public AskedDecision? Asked { get; set; }

@@ -3,6 +3,7 @@ using Swim.Core.Cells.Journals;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Runs.Journals;
@@ -24,15 +25,23 @@ internal static class MethodTree
         /// <summary>True for a step that runs a workflow method or a flow. It is a saga of its own.</summary>
         public bool IsCalledWorkflow => cells is { Lineage.BeginsSaga: true, Definition.Group.Kind: GroupKind.Run };
 
-        /// <summary>The run that stores its events: the nearest workflow method from here upwards, or else the top-level workflow.</summary>
+        /// <summary>The workflow that stores its events: the nearest called one from here upwards, or else the top-level one.</summary>
         public WorkflowCells? Mailbox =>
-            cells.MethodRoot is null ? cells.Root : cells.AndAncestors().FirstOrDefault(static one => one.Method is not null) ?? cells.Root;
+            cells.MethodRoot is null ? cells.Root : cells.AndAncestors().FirstOrDefault(static one => one.IsCalledWorkflow) ?? cells.Root;
+
+        /// <summary>The nearest run of a workflow method from here upwards, or null.</summary>
+        public WorkflowCells? NearestRun =>
+            cells.MethodRoot is null ? null : cells.AndAncestors().FirstOrDefault(static one => one.Method is not null);
 
         /// <summary>True for a run that is to end without its code.</summary>
-        public bool IsForced => cells.Find(CellKind.ForcedCancel, new Subkey((ulong)cells.Generation)) is not null;
+        public bool IsForced => cells.OfTask(CellKind.ForcedCancel, cells.Generation).Any();
 
         /// <summary>True for the child of a call that a retry by hand has yet to open again.</summary>
-        public bool AwaitsReopening => cells.OwnStep is { State: StepState.Open } step && cells.Generation <= step.ReopenedAfter;
+        public bool AwaitsReopening => cells.OwnStep is { State: StepState.Open } step && cells.Generation == step.ReopenedAfter;
+
+        /// <summary>Returns the saga of a called workflow, and those of the elements in a flow.</summary>
+        public IEnumerable<ulong> OwnSagas() =>
+            cells.Method is null ? cells.Tree().Where(static one => one.IsElement).Select(static one => one.SagaId) : [cells.SagaId];
 
         public IEnumerable<WorkflowCells> AndAncestors()
         {
@@ -48,9 +57,10 @@ internal static class MethodTree
             cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry && !InjectedBugs.Is(Mutant.RivalsDecideApart);
 
         /// <summary>Returns a limit of its tree. The run of a method may pass it by half after a cancel, so that it can clean up.</summary>
-        public long WithReserve(long limit) => cells.MethodRoot is not null && cells.Mailbox!.Phase != WorkflowPhase.Active
-            ? limit + (limit / 2)
-            : limit;
+        public long WithReserve(long limit) =>
+            cells.MethodRoot is not null && cells.AndAncestors().Any(static one => one is { Method: not null, Phase: not WorkflowPhase.Active })
+                ? limit + (limit / 2)
+                : limit;
 
         /// <summary>Returns the children of its calls that are here, in the order of the calls.</summary>
         public IEnumerable<WorkflowCells> StepChildren() =>

@@ -41,13 +41,10 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>The idempotency keys of its child are made from this.</summary>
     public ulong Key { get; init; }
 
-    /// <summary>It is the same for all calls with this name and these arguments.</summary>
-    public ulong CallHash { get; init; }
-
     /// <summary>The generation of the run in which the call was made.</summary>
     public int Generation { get; init; }
 
-    /// <summary>A retry by hand wants its child to begin again, unless that is past this generation.</summary>
+    /// <summary>A retry by hand wants its child to begin again, while that is in this generation.</summary>
     public int? ReopenedAfter { get; set; }
 
     /// <summary>The number of the entry that has closed it, or 0.</summary>
