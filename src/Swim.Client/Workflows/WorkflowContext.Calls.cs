@@ -18,12 +18,14 @@ public sealed partial class WorkflowContext
     /// <param name="line">The compiler fills this in.</param>
     /// <exception cref="StepFailedException">The step's last attempt has failed.</exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
+    [OverloadResolutionPriority(1)]
     public Task<TOut> CallAsync<TTasks, TOut>(
         Expression<Func<TTasks, Task<TOut>>> call, StepOptions? options = null, Expression<Func<TTasks, TOut, object?>>? undo = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Call<TOut>(call, options, undo, new(file, line), cancel);
 
     /// <summary>Runs an asynchronous handler as a step.</summary>
+    [OverloadResolutionPriority(1)]
     public Task<TOut> CallAsync<TTasks, TOut>(
         Expression<Func<TTasks, ValueTask<TOut>>> call, StepOptions? options = null, Expression<Func<TTasks, TOut, object?>>? undo = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
@@ -68,7 +70,7 @@ public sealed partial class WorkflowContext
         Call<TOut>(call, options, undo, new(file, line), cancel);
 
     /// <summary>Runs a synchronous handler as a step, with an undo that returns nothing.</summary>
-    [OverloadResolutionPriority(-1)]
+    [OverloadResolutionPriority(-2)]
     public Task<TOut> CallAsync<TTasks, TOut>(
         Expression<Func<TTasks, TOut>> call, StepOptions? options = null, Expression<Action<TTasks, TOut>>? undo = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>

@@ -28,28 +28,28 @@ public sealed partial class WorkflowContext
         CallFlow(name, flow, input, undo, options, new(file, line), cancel);
 
     /// <summary>Runs a step with an undo of another class, as in <c>undo: (Depot d, Parcel p) => d.RecallAsync(p.Id)</c>.</summary>
-    [OverloadResolutionPriority(-2)]
+    [OverloadResolutionPriority(-3)]
     public Task<TOut> CallAsync<TCalled, TOut, TTasks>(
         Expression<Func<TCalled, Task<TOut>>> call, Expression<Func<TTasks, TOut, object?>> undo, StepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Call<TOut>(call, options, undo, new(file, line), cancel);
 
     /// <summary>Runs a step with an undo of another class that returns nothing.</summary>
-    [OverloadResolutionPriority(-3)]
+    [OverloadResolutionPriority(-4)]
     public Task<TOut> CallAsync<TCalled, TOut, TTasks>(
         Expression<Func<TCalled, Task<TOut>>> call, Expression<Action<TTasks, TOut>> undo, StepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Call<TOut>(call, options, undo, new(file, line), cancel);
 
     /// <summary>Runs a step without a result, with an undo of another class.</summary>
-    [OverloadResolutionPriority(-2)]
+    [OverloadResolutionPriority(-3)]
     public Task CallAsync<TCalled, TTasks>(
         Expression<Func<TCalled, Task>> call, Expression<Func<TTasks, object?>> undo, StepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Call<NoResult>(call, options, undo, new(file, line), cancel);
 
     /// <summary>Runs a step without a result, with an undo of another class that returns nothing.</summary>
-    [OverloadResolutionPriority(-3)]
+    [OverloadResolutionPriority(-4)]
     public Task CallAsync<TCalled, TTasks>(
         Expression<Func<TCalled, Task>> call, Expression<Action<TTasks>> undo, StepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>

@@ -15,7 +15,7 @@ internal readonly struct RunCopy(WorkflowCells root)
         ? [root]
         : [root, .. root.Rivals.Where(static rival => rival.Method is not null)];
 
-    public Term Term => _contenders.Max(static one => one.Method!.Chain.Term);
+    public Term Term => HasRivals ? _contenders.Max(static one => one.Method!.Chain.Term) : root.Method!.Chain.Term;
 
     public EntryRank Head => _contenders.Max(HeadOf);
 

@@ -34,7 +34,7 @@ public sealed partial class WorkflowCells
     internal int EventCount => _flow?.Events ?? 0;
 
     /// <summary>True for the run of a workflow method that has begun.</summary>
-    internal bool HasFirmEntry => MayHave(CellKind.FirmEntry) && OfKind(CellKind.FirmEntry).Any();
+    internal bool HasFirmEntry => _flow?.HasFirmEntry == true;
 
     /// <summary>How often it was reopened after its end.</summary>
     internal int Generation => _flow?.Generation ?? 0;
@@ -69,6 +69,7 @@ public sealed partial class WorkflowCells
             case CellKind.Lineage when MayTakeLineage: Descend(CellPayloads.Read(cell, Lineage.Read)); break;
             case CellKind.Event when isNew: (_flow ??= new()).Events++; break;
             case CellKind.PhaseEntered: Enter(CellPayloads.Read(cell, (ref from) => PhaseEntry.Read(cell, ref from))); break;
+            case CellKind.FirmEntry: (_flow ??= new()).HasFirmEntry = true; break;
             case CellKind.SagaVerdict: (_flow ??= new()).HasVerdicts = true; break;
             case CellKind.Reopened: (_flow ??= new()).HasRetries = true; break;
             case CellKind.Paused: (_flow ??= new()).IsPaused = CellPayloads.Read(cell, static (ref from) => from.ReadBoolean()); break;
@@ -101,6 +102,8 @@ public sealed partial class WorkflowCells
         public int Generation { get; set; }
 
         public int Events { get; set; }
+
+        public bool HasFirmEntry { get; set; }
 
         public bool HasVerdicts { get; set; }
 

@@ -149,11 +149,12 @@ public sealed class ChildTests
         await using var cluster = MethodCluster.Start();
         var child = Scripted.Child(async wf =>
         {
-            await wf.CallAsync((Tools t) => t.Note("seat"), undo: t => t.Flaky(1));
+            await wf.CallAsync((Depot d) => d.SendAsync(1), undo: (d, _) => d.SayLateAsync(1));
             throw new TaskFailedException("FULL", "No room.");
         });
 
         var run = await cluster.RunAsync(wf => CallAsync(wf, child));
+        await cluster.AdvanceAsync(TimeSpan.FromDays(1));
 
         Assert.Equal("ROLLBACK_FAILED", (await run.StatusAsync()).Tasks[0].Error.Code);
     }

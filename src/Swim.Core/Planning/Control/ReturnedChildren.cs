@@ -72,7 +72,7 @@ internal sealed class ReturnedChildren(ReplicaCall call, CellStore store, RunWri
         if (body.IsInSaga && parent.CleansUp(task)) return "uses 'compensate', but runs as an undo or to clean up";
         if (body.Secrets.Except(root.Definition.Secrets).FirstOrDefault() is { } secret)
             return $"names {secret}, which the submitted one does not";
-        return GuardedTools.Of(body).FirstOrDefault(tool => root.Submitter?.Grants.MayUse(tool) == false) is { } missing
+        return root.Submitter?.Grants is { } grants && GuardedTools.Of(body).FirstOrDefault(tool => !grants.MayUse(tool)) is { } missing
             ? $"uses {missing}, for which the submitter had no grant"
             : null;
     }

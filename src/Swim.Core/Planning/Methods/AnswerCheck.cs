@@ -10,7 +10,8 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>Checks the answer of a workflow method against its journal, and makes the children of its calls. It serves one answer.</summary>
-internal sealed class AnswerCheck(CellStore store, WorkflowCells root, DecisionRequest request, DecisionAnswer answer)
+internal sealed class AnswerCheck(
+    CellStore store, StepDefinitions definitions, WorkflowCells root, DecisionRequest request, DecisionAnswer answer)
 {
     public const string Invalid = "INVALID_DECISION";
     public const string TooLarge = "JOURNAL_TOO_LARGE";
@@ -76,8 +77,7 @@ internal sealed class AnswerCheck(CellStore store, WorkflowCells root, DecisionR
         if (ReturnedChildren.WhyNot(root.Root!, root, task, body) is { } why) return why;
         if (body is not { Tasks: [{ Flow: { When: null, Until: null } } and ({ IsControl: false } or { Flow.Body.Group.Kind: GroupKind.Run })] })
             return "must run one tool or workflow";
-        var child = ChildStarts.Inherit(root, task.Index, ReturnedChildren.AsChildOf(task, body)) with { Name = body.Name };
-        _children[document] = CanonicalWorkflow.WriteChild(child, 1);
+        _children[document] = definitions.Of(root, answer.Documents[document], body);
         return store.Read(_children[document]) is null ? "has a document that cannot be run as a step" : null;
     }
 }

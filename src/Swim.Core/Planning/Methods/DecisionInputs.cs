@@ -28,8 +28,7 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     /// <summary>The time that the method sees in its next decision.</summary>
     public long TimeMs => Math.Max(wallMs + journal.AheadMs, journal.TimeMs);
 
-    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending || DueTimers.Any()
-        || journal.Inbox.Deliverable.Any();
+    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending || journal.NextDeadlineMs <= TimeMs || journal.Inbox.HasDeliverable;
 
     private IEnumerable<Step> DueTimers => journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs);
 

@@ -18,6 +18,7 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
     private const int BytesOfChild = HeldMemory.OfWorkflow + HeldMemory.OfRun + HeldMemory.OfTask + HeldMemory.OfStep + 1_500;
 
     private readonly MethodStatuses _statuses = new(call, writes);
+    private readonly StepDefinitions _definitions = new();
 
     /// <summary>The arguments of every attempt. The method gets its own with the first input.</summary>
     public static byte[] NoArguments => [.. "{}"u8];
@@ -85,7 +86,7 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
             return new(AnswerCheck.TooLarge, $"One decision exceeds {JournalLimits.DecisionBytesMax} bytes: start fewer calls at once.", false);
         if (DecisionAnswer.Decode(output) is not { } answer)
             return new(AnswerCheck.Invalid, $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
-        var check = new AnswerCheck(store, root, request, answer);
+        var check = new AnswerCheck(store, _definitions, root, request, answer);
         if (check.FindFault() is { } fault) return fault;
         var body = check.Stored.Encode();
         if (WhyNoRoom(root, check.Stored, body.Length) is { } full) return full;

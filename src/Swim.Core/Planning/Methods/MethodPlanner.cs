@@ -114,8 +114,7 @@ internal sealed class MethodPlanner(
             : work.IsDone;
         if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail)
         {
-            if (journal.Timers.FirstOrDefault() is { } timer)
-                agenda.After(timer.DeadlineMs - journal.AheadMs - call.Now.WallMs, root.Id, Agenda.Timer);
+            if (journal.NextDeadlineMs is { } dueMs) agenda.After(dueMs - journal.AheadMs - call.Now.WallMs, root.Id, Agenda.Timer);
             return false;
         }
 

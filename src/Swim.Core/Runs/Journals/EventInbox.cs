@@ -26,6 +26,8 @@ internal sealed class EventInbox(WorkflowCells root)
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
         _metInOrder.Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
 
+    public bool HasDeliverable => _met.Count > 0;
+
     public bool HasEventFor(Step wait) => wait.AwaitsEvent && _met.ContainsKey(StableHash.Of(wait.Name));
 
     public Step? WaitFor(string name) => _waits.GetValueOrDefault(StableHash.Of(name));

@@ -19,7 +19,7 @@ internal static class Forks
     extension(WorkflowCells cells)
     {
         /// <summary>True for a run whose history has forked, and for the top-level workflow above one.</summary>
-        public bool HasFork => cells.MayHave(CellKind.FirmEntry) && cells.Method is { } method
+        public bool HasFork => cells is { HasFirmEntry: true, Method: { } method }
             && (method.HasForked || (cells.MayHave(CellKind.ChildForked) && cells.OfKind(CellKind.ChildForked).Any()));
 
         /// <summary>True from a fork in its tree until a forced cancel.</summary>

@@ -73,6 +73,8 @@ internal sealed class Journal
     /// <summary>The open waits that have a deadline, the earliest first.</summary>
     public IEnumerable<Step> Timers => _timers.Select(timer => _steps[timer.Step - 1]);
 
+    public long? NextDeadlineMs => _timers.Count > 0 ? _timers.Min.DeadlineMs : null;
+
     public EventInbox Inbox { get; }
 
     /// <summary>The JSON that the method has published last. It is empty until then.</summary>

@@ -1,0 +1,29 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>Writes the definitions of the children that calls start. Most calls repeat a few small documents, so it remembers those.</summary>
+internal sealed class StepDefinitions
+{
+    private const int CountMax = 128;
+    private const int BytesMax = 2_048;
+
+    private readonly Dictionary<(ulong Hash, int Level, Priority Priority), (byte[] Document, byte[] Child)> _known = [];
+
+    /// <summary>The <paramref name="body"/> is what the document reads as.</summary>
+    public byte[] Of(WorkflowCells run, byte[] document, WorkflowDefinition body)
+    {
+        var task = run.Method!.Task;
+        var key = (StableHash.Of(document), run.Level, task.Scheduling.Priority);
+        if (_known.TryGetValue(key, out var known) && known.Document.AsSpan().SequenceEqual(document)) return known.Child;
+        var inherited = ChildStarts.Inherit(run, task.Index, ReturnedChildren.AsChildOf(task, body));
+        var child = CanonicalWorkflow.WriteChild(inherited with { Name = body.Name }, 1);
+        if (_known.Count == CountMax) _known.Clear();
+        if (document.Length <= BytesMax) _known[key] = (document, child);
+        return child;
+    }
+}
