@@ -1,0 +1,63 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Swim.Analyzers.CodeFixes;
+
+/// <summary>Writes the expression that takes the place of a banned one.</summary>
+internal static class Replacements
+{
+    /// <summary>Returns null where a person has to decide.</summary>
+    public static ExpressionSyntax? For(IOperation use)
+    {
+        if (use is IInvocationOperation { TargetMethod.Name: "ConfigureAwait", Syntax: InvocationExpressionSyntax call })
+            return OnOwnScheduler(use, call);
+        if (use.Receiver() is IConditionalAccessInstanceOperation || ContextName.At(use) is not { } wf) return null;
+        var text = (use.Member()?.ShortName(), use) switch
+        {
+            ("DateTime.Now" or "DateTime.UtcNow", _) => $"{wf}.Now.UtcDateTime",
+            ("DateTime.Today", _) => $"{wf}.Now.UtcDateTime.Date",
+            ("DateTimeOffset.Now" or "DateTimeOffset.UtcNow", _) => $"{wf}.Now",
+            ("TimeProvider.GetUtcNow" or "TimeProvider.GetLocalNow", IInvocationOperation { Parent: not IExpressionStatementOperation }) => $"{wf}.Now",
+            ("Guid.NewGuid", IInvocationOperation) => $"{wf}.NewGuid()",
+            ("Guid.NewGuid", _) => $"{wf}.NewGuid",
+            ("Task.Delay", IInvocationOperation) when use.Argument(1)?.Type?.Name != "TimeProvider" => Delay(use, wf),
+            ("Thread.Sleep", IInvocationOperation) when CanAwait(use) => $"await {Delay(use, wf)}",
+            _ => null,
+        };
+        return text is null ? null : SyntaxFactory.ParseExpression(text);
+    }
+
+    private static string Delay(IOperation use, string wf)
+    {
+        var length = use.Argument(0)!;
+        var time = length.Type?.SpecialType == SpecialType.System_Int32
+            ? $"{NameOf(use.SemanticModel!.Compilation.GetTypeByMetadataName("System.TimeSpan"), use)}.FromMilliseconds({length.Syntax})"
+            : length.Syntax.ToString();
+        return use.Argument(1) is { } token ? $"{wf}.DelayAsync({time}, {token.Syntax})" : $"{wf}.DelayAsync({time})";
+    }
+
+    private static bool CanAwait(IOperation use) =>
+        use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart) is IMethodSymbol { IsAsync: true }
+        && !use.Ancestors().OfType<ILockOperation>().Any();
+
+    private static ExpressionSyntax OnOwnScheduler(IOperation use, InvocationExpressionSyntax call)
+    {
+        var setting = use.Arguments().OrderBy(static argument => argument.Parameter?.Ordinal).Last().Value;
+        if (!BannedMembers.PassesFalse(use))
+        {
+            var options = $"{setting.Syntax} | {NameOf(setting.Type, use)}.ContinueOnCapturedContext";
+            return call.ReplaceNode(setting.Syntax, SyntaxFactory.ParseExpression(options));
+        }
+
+        // Without the call the expression has another type, which only an await is sure to accept.
+        var isAwaited = call.Parent is AwaitExpressionSyntax or CommonForEachStatementSyntax or UsingStatementSyntax;
+        return isAwaited && call is { ArgumentList.Arguments.Count: 1, Expression: MemberAccessExpressionSyntax access }
+            ? access.Expression
+            : call.ReplaceNode(setting.Syntax, SyntaxFactory.ParseExpression("true"));
+    }
+
+    private static string? NameOf(ITypeSymbol? type, IOperation place) =>
+        type?.ToMinimalDisplayString(place.SemanticModel!, place.Syntax.SpanStart);
+}

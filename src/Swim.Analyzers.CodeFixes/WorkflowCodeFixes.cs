@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using System.Composition;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CodeActions;
+using Microsoft.CodeAnalysis.CodeFixes;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Swim.Analyzers.CodeFixes;
+
+/// <summary>Offers the context's clock, IDs and delays, and corrects <c>ConfigureAwait</c>.</summary>
+[ExportCodeFixProvider(LanguageNames.CSharp), Shared]
+public sealed class WorkflowCodeFixes : CodeFixProvider
+{
+    private static readonly Dictionary<string, string> Titles = new()
+    {
+        [Rules.Clock.Id] = "Use the workflow's time, in UTC",
+        [Rules.NewId.Id] = "Use the workflow's NewGuid",
+        [Rules.Timer.Id] = "Use the workflow's DelayAsync",
+        [Rules.ConfigureAwait.Id] = "Stay on the workflow's scheduler",
+    };
+
+    /// <inheritdoc/>
+    public override ImmutableArray<string> FixableDiagnosticIds { get; } = [.. Titles.Keys];
+
+    /// <inheritdoc/>
+    public override FixAllProvider GetFixAllProvider() => WellKnownFixAllProviders.BatchFixer;
+
+    /// <inheritdoc/>
+    public override async Task RegisterCodeFixesAsync(CodeFixContext context)
+    {
+        if (await context.Document.GetSemanticModelAsync(context.CancellationToken).ConfigureAwait(false) is not { } model) return;
+        var root = await model.SyntaxTree.GetRootAsync(context.CancellationToken).ConfigureAwait(false);
+        var node = root.FindNode(context.Span, getInnermostNodeForTie: true);
+        if (model.GetOperation(node, context.CancellationToken) is not { } use || Replacements.For(use) is not { } replacement) return;
+        foreach (var diagnostic in context.Diagnostics)
+        {
+            var action = CodeAction.Create(
+                Titles[diagnostic.Id], _ => Task.FromResult(context.Document.WithSyntaxRoot(Replace(root, node, replacement))), diagnostic.Id);
+            context.RegisterCodeFix(action, diagnostic);
+        }
+    }
+
+    // In 'new { DateTime.UtcNow }' and in tuples, the expression also gives a member its name, which has to stay.
+    private static SyntaxNode Replace(SyntaxNode root, SyntaxNode old, ExpressionSyntax replacement)
+    {
+        SyntaxNode? named = (old.TryGetInferredMemberName(), old.Parent) switch
+        {
+            ({ } name, AnonymousObjectMemberDeclaratorSyntax { NameEquals: null }) =>
+                SyntaxFactory.AnonymousObjectMemberDeclarator(SyntaxFactory.NameEquals(name), replacement),
+            ({ } name, ArgumentSyntax { NameColon: null, Parent: TupleExpressionSyntax }) =>
+                SyntaxFactory.Argument(replacement).WithNameColon(SyntaxFactory.NameColon(name)),
+            _ => null,
+        };
+        return named is null ? root.ReplaceNode(old, replacement.WithTriviaFrom(old)) : root.ReplaceNode(old.Parent!, named.WithTriviaFrom(old));
+    }
+}

@@ -1,0 +1,61 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Swim.Analyzers;
+
+/// <summary>Finds waits for events that nobody reads. Losing a race is harmless, unless the method then waits for the same event again.</summary>
+internal static class AbandonedWaits
+{
+    public const string Method = "WaitForAsync";
+
+    /// <summary>Returns null if the wait is read, or if the code is too involved to tell.</summary>
+    public static string? RemedyFor(IInvocationOperation wait)
+    {
+        if (wait.Consumer() is IExpressionStatementOperation or ISimpleAssignmentOperation { Target: IDiscardOperation }) return "Await it";
+        return IsRepeatedAfterLosing(wait)
+            ? "When it loses in Task.WhenAny, keep its task for the next round, or cancel it with a token"
+            : null;
+    }
+
+    private static bool IsRepeatedAfterLosing(IInvocationOperation wait)
+    {
+        // A timeout or a token may end the wait, and a computed event may differ each time.
+        if (wait.Arguments.Count(static argument => argument.ArgumentKind == ArgumentKind.Explicit) > 1) return false;
+        if (wait.Argument(0).Member() is not IFieldSymbol { IsStatic: true, IsReadOnly: true } name) return false;
+        if (Race.Of(wait) is not { } race) return false;
+
+        var model = wait.SemanticModel!;
+        var path = race.AfterLosing().TakeWhile(static statement => statement is not ContinueStatementSyntax).ToList();
+        foreach (var statement in path)
+        {
+            if (race.UsesWait(statement)) return false;
+            if (!statement.Contains(wait.Syntax) && WaitsFor(name, statement, model)) return true;
+            if (statement.DescendantNodesAndSelf().Any(IsExit)) return false;
+        }
+
+        var conditions = race.Block.DescendantNodes().OfType<IfStatementSyntax>().Select(static choice => choice.Condition);
+        var written = path.Concat<SyntaxNode>(conditions).SelectMany(code => model.AnalyzeDataFlow(code).WrittenInside).ToList();
+        return race.Block.Parent switch
+        {
+            CommonForEachStatementSyntax => true,
+            ForStatementSyntax loop => loop.Condition is null || IsUnchanged(loop.Condition, written, model),
+            WhileStatementSyntax loop => IsUnchanged(loop.Condition, written, model),
+            DoStatementSyntax loop => IsUnchanged(loop.Condition, written, model),
+            _ => false,
+        };
+    }
+
+    private static bool WaitsFor(IFieldSymbol name, StatementSyntax statement, SemanticModel model) =>
+        statement is ExpressionStatementSyntax or LocalDeclarationStatementSyntax or ReturnStatementSyntax
+        && model.GetOperation(statement).Descendants().Any(use => use.Member()?.Name == Method && name.Is(use.Argument(0).Member()));
+
+    private static bool IsExit(SyntaxNode node) => node.Kind() is SyntaxKind.ReturnStatement or SyntaxKind.BreakStatement
+        or SyntaxKind.ThrowStatement or SyntaxKind.ThrowExpression or SyntaxKind.GotoStatement or SyntaxKind.YieldBreakStatement;
+
+    private static bool IsUnchanged(ExpressionSyntax condition, List<ISymbol> written, SemanticModel model) =>
+        condition.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
+            .Select(name => model.GetSymbolInfo(name).Symbol)
+            .All(symbol => symbol is ILocalSymbol or IParameterSymbol or IFieldSymbol { IsConst: true } && !written.Exists(symbol.Is));
+}

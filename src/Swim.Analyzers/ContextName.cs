@@ -1,0 +1,48 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Swim.Analyzers;
+
+/// <summary>Finds the name by which a piece of code can reach its context.</summary>
+internal static class ContextName
+{
+    /// <summary>Returns null if there is none, as in a static lambda.</summary>
+    public static string? At(IOperation use)
+    {
+        var model = use.SemanticModel!;
+        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext).OrderBy(static one => one.Name, StringComparer.Ordinal).ToList();
+        var found = Candidates(model.GetEnclosingSymbol(use.Syntax.SpanStart), visible, use.Syntax).FirstOrDefault();
+        if (found is null) return null;
+        return SyntaxFacts.GetKeywordKind(found.Name) == SyntaxKind.None ? found.Name : "@" + found.Name;
+    }
+
+    private static IEnumerable<ISymbol> Candidates(ISymbol? owner, List<ISymbol> visible, SyntaxNode place)
+    {
+        var type = owner?.ContainingType;
+        var hasThis = !place.Ancestors().Any(static node => node is ConstructorInitializerSyntax);
+        for (; owner is not (null or ITypeSymbol); owner = owner.ContainingSymbol)
+        {
+            foreach (var parameter in visible.Where(one => owner.Is(one.ContainingSymbol))) yield return parameter;
+            if (owner.IsStatic) yield break;
+            hasThis &= owner is IMethodSymbol;
+        }
+
+        // Members come first, because the compiler warns of a primary constructor's parameter that is both stored and captured.
+        var own = visible.Where(one => type.SelfAndBases().Any(holder => holder.Is(one.ContainingType))).ToList();
+        foreach (var member in own.Where(one => hasThis && one is not IParameterSymbol)) yield return member;
+        foreach (var parameter in own.OfType<IParameterSymbol>()) yield return parameter;
+    }
+
+    private static bool IsContext(ISymbol symbol)
+    {
+        var type = symbol switch
+        {
+            IParameterSymbol parameter => parameter.Type,
+            IFieldSymbol field => field.Type,
+            IPropertySymbol property => property.Type,
+            _ => null,
+        };
+        return !symbol.IsStatic && type.FullName() == WorkflowScope.ContextType;
+    }
+}

@@ -1,0 +1,59 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Swim.Analyzers;
+
+/// <summary>An awaited <c>Task.WhenAny</c>, seen from one wait that takes part in it and begins in the same block.</summary>
+internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode entry, List<ExpressionSyntax> rivals)
+{
+    public BlockSyntax Block => block;
+
+    /// <summary>Returns null unless a race is the first use of the wait.</summary>
+    public static Race? Of(IInvocationOperation wait)
+    {
+        if (wait.Syntax.FirstAncestorOrSelf<StatementSyntax>()?.Parent is not BlockSyntax block) return null;
+        var entry = wait.Syntax.Parent?.Parent is VariableDeclaratorSyntax variable
+            ? Mentions(block, variable.Identifier.Text).FirstOrDefault()
+            : wait.Syntax;
+        if (entry?.Parent?.Parent?.Parent is not InvocationExpressionSyntax { Parent: AwaitExpressionSyntax } call) return null;
+        if (wait.SemanticModel!.GetOperation(call).Member()?.ShortName() != "Task.WhenAny") return null;
+        if (call.FirstAncestorOrSelf<StatementSyntax>() is not { } start || start.Parent != block) return null;
+        if (start is not (IfStatementSyntax or ExpressionStatementSyntax or LocalDeclarationStatementSyntax)) return null;
+        return new(block, start, entry, [.. call.ArgumentList.Arguments.Select(static one => one.Expression).Where(one => one != entry)]);
+    }
+
+    /// <summary>Returns the rest of the block from the race on, without the branches that only run if the wait has won.</summary>
+    public IEnumerable<StatementSyntax> AfterLosing() => block.Statements.SkipWhile(statement => statement != start).SelectMany(Follow);
+
+    public bool UsesWait(StatementSyntax statement) => Mentions(statement, entry.ToString()).Any(name => name != entry);
+
+    private static IEnumerable<SyntaxNode> Mentions(SyntaxNode code, string variable) =>
+        code.DescendantNodes().OfType<IdentifierNameSyntax>().Where(name => name.Identifier.Text == variable);
+
+    private static bool IsSame(SyntaxNode one, SyntaxNode other) => SyntaxFactory.AreEquivalent(one, other);
+
+    private IEnumerable<StatementSyntax> Follow(StatementSyntax? statement) => statement switch
+    {
+        null => [],
+        BlockSyntax inner => inner.Statements.SelectMany(Follow),
+        IfStatementSyntax choice when ValueAfterLosing(choice.Condition) is { } holds => Follow(holds ? choice.Statement : choice.Else?.Statement),
+        _ => [statement],
+    };
+
+    private bool? ValueAfterLosing(ExpressionSyntax condition) => condition switch
+    {
+        PrefixUnaryExpressionSyntax not when not.IsKind(SyntaxKind.LogicalNotExpression) => !ValueAfterLosing(not.Operand),
+        MemberAccessExpressionSyntax { Name.Identifier.Text: "IsCompleted" or "IsCompletedSuccessfully" } state => HasWon(state.Expression),
+        BinaryExpressionSyntax test when test.IsKind(SyntaxKind.EqualsExpression) => HasWon(test.Left) ?? HasWon(test.Right),
+        BinaryExpressionSyntax test when test.IsKind(SyntaxKind.NotEqualsExpression) => !(HasWon(test.Left) ?? HasWon(test.Right)),
+        _ => null,
+    };
+
+    private bool? HasWon(ExpressionSyntax task)
+    {
+        if (IsSame(task, entry)) return false;
+        return rivals.Count == 1 && IsSame(task, rivals[0]) ? true : null;
+    }
+}

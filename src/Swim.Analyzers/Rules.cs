@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+
+namespace Swim.Analyzers;
+
+/// <summary>The rules of docs/reference/analyzer.md. Each message takes what was found, and then the remedy.</summary>
+internal static class Rules
+{
+    public static readonly DiagnosticDescriptor Clock =
+        Create("SWIM001", "Workflow code reads a clock", "gives another time when the workflow is replayed");
+
+    public static readonly DiagnosticDescriptor NewId =
+        Create("SWIM002", "Workflow code makes a random ID", "gives another ID when the workflow is replayed");
+
+    public static readonly DiagnosticDescriptor Random =
+        Create("SWIM003", "Workflow code uses random values", "gives other values when the workflow is replayed");
+
+    public static readonly DiagnosticDescriptor Timer =
+        Create("SWIM004", "Workflow code uses a real timer", "uses a timer that a workflow cannot replay");
+
+    public static readonly DiagnosticDescriptor OtherThread =
+        Create("SWIM005", "Workflow code uses another thread", "moves workflow code to another thread, which blocks the run");
+
+    public static readonly DiagnosticDescriptor ConfigureAwait =
+        Create("SWIM006", "An await leaves the workflow's scheduler", "leaves the workflow's scheduler here, which blocks the run");
+
+    public static readonly DiagnosticDescriptor Blocking =
+        Create("SWIM007", "Workflow code blocks its thread", "blocks the workflow's only thread, so no step can end");
+
+    public static readonly DiagnosticDescriptor AsyncVoid =
+        Create("SWIM008", "Workflow code is async void", "is 'async void', which blocks the run");
+
+    public static readonly DiagnosticDescriptor InputOutput =
+        Create("SWIM009", "Workflow code does I/O", "reaches outside of the workflow, and would do so again in each replay");
+
+    public static readonly DiagnosticDescriptor AbandonedWait = Create(
+        "SWIM010", "A wait for an event is abandoned", "is left open, so it swallows a signal, or a second wait blocks the run",
+        DiagnosticSeverity.Warning);
+
+    public static ImmutableArray<DiagnosticDescriptor> All { get; } =
+        [Clock, NewId, Random, Timer, OtherThread, ConfigureAwait, Blocking, AsyncVoid, InputOutput, AbandonedWait];
+
+    private static DiagnosticDescriptor Create(string id, string title, string harm, DiagnosticSeverity severity = DiagnosticSeverity.Error) =>
+        new(id, title, "{0} " + harm + ". {1}.", "Swim.Workflows", severity, isEnabledByDefault: true);
+}

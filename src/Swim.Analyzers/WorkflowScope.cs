@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Swim.Analyzers;
+
+/// <summary>Decides which code of a compilation runs inside a workflow. In doubt it does not, since a false error stops a build.</summary>
+internal sealed class WorkflowScope
+{
+    public const string ContextType = "Swim.Client.Workflows.WorkflowContext";
+
+    private const string WorkflowAttribute = "Swim.Client.Workflows.SwimWorkflowAttribute";
+    private const string HandlerAttribute = "Swim.Client.SwimTaskAttribute";
+
+    private readonly INamedTypeSymbol _context;
+    private readonly ConcurrentDictionary<ISymbol, bool> _members = new(SymbolEqualityComparer.Default);
+
+    private WorkflowScope(INamedTypeSymbol context) => _context = context;
+
+    /// <summary>Returns null if the compilation does not know the client.</summary>
+    public static WorkflowScope? Of(Compilation compilation) =>
+        compilation.GetTypeByMetadataName(ContextType) is { } context ? new(context) : null;
+
+    public static bool IsWorkflowMethod(ISymbol? member) => HasAttribute(member, WorkflowAttribute);
+
+    public bool IsContext(ITypeSymbol? type) => _context.Is(type);
+
+    public bool IsCallOfContext(IOperation? operation) =>
+        operation is IInvocationOperation call && IsContext(call.TargetMethod.ContainingType);
+
+    /// <summary>Tells whether a member, lambda or local function is workflow code.</summary>
+    public bool Contains(ISymbol? symbol)
+    {
+        while (symbol is IMethodSymbol { MethodKind: MethodKind.AnonymousFunction or MethodKind.LocalFunction } function)
+        {
+            if (TakesContext(function)) return true;
+            symbol = function.ContainingSymbol;
+        }
+
+        return symbol is IMethodSymbol or IFieldSymbol or IPropertySymbol && _members.GetOrAdd(symbol, ContainsMember);
+    }
+
+    /// <summary>Tells whether a workflow evaluates this operation of that member.</summary>
+    public bool Evaluates(IOperation operation, ISymbol member) =>
+        Contains(operation.EnclosingFunction() ?? member) && !operation.Ancestors().Any(outer => OnlyNames(outer, operation));
+
+    private static bool HasAttribute(ISymbol? member, string name) => member is IMethodSymbol method
+        && DeclarationsOf(method).SelectMany(static one => one.GetAttributes()).Any(one => one.AttributeClass.FullName() == name);
+
+    private static IEnumerable<ISymbol> DeclarationsOf(IMethodSymbol method)
+    {
+        var type = method.ContainingType;
+        var contracts = type.AllInterfaces.SelectMany(static contract => contract.GetMembers());
+        for (var current = method; current is not null; current = current.OverriddenMethod)
+        {
+            yield return current;
+            foreach (var contract in contracts.Where(one => current.Is(type.FindImplementationForInterfaceMember(one))))
+                yield return contract;
+        }
+    }
+
+    private bool TakesContext(IMethodSymbol method) => method.Parameters.Any(parameter => IsContext(parameter.Type));
+
+    private bool ContainsMember(ISymbol member)
+    {
+        if (member is IMethodSymbol method && TakesContext(method)) return true;
+        if (member.IsStatic || member.ContainingType is not { } type) return false;
+        if (IsContext(type.ExtensionParameter?.Type)) return true;
+        return type.InstanceConstructors.Any(TakesContext) && (ServesOnlyWorkflows(type) || IsWorkflowMethod(member));
+    }
+
+    private bool ServesOnlyWorkflows(INamedTypeSymbol type) =>
+        type.InstanceConstructors.All(constructor => constructor.IsImplicitlyDeclared || TakesContext(constructor))
+        && !type.SelfAndBases().SelectMany(static one => one.GetMembers()).Any(static one => !one.IsStatic && HasAttribute(one, HandlerAttribute));
+
+    // The lambda of a step only names its handler, but the arguments are evaluated. Other expression trees may run anywhere.
+    private bool OnlyNames(IOperation outer, IOperation operation)
+    {
+        if (outer is INameOfOperation) return true;
+        if (outer is not IAnonymousFunctionOperation || outer.Parent?.Type.FullName() != "System.Linq.Expressions.Expression") return false;
+        return !IsCallOfContext(outer.Consumer()?.Parent) || operation.Consumer()?.Parent?.Parent == outer;
+    }
+}
