@@ -19,7 +19,7 @@ public sealed class ScopeTests
     [InlineData("static class A { extension(WorkflowContext wf) { object B => [|Now|]; static object C() => Now; } }")]
     [InlineData("class A { void B() { Func<WorkflowContext, object> f = wf => [|Now|]; _ = Now; object C(WorkflowContext wf) => [|Now|]; } }")]
     [InlineData("class A(WorkflowContext wf) { void B() { var f = static () => [|Now|]; object C() => [|Now|]; } }")]
-    [InlineData("class A(WorkflowContext wf) { Task B() => wf.CallAsync((Bank b) => b.PayAsync([|Now|]), undo: (b, _) => b.PayAsync([|Now|])); }")]
+    [InlineData("class A(WorkflowContext wf) { Task B() => wf.CallAsync((Bank b) => b.PayAsync([|Now|]), undo: (Bank b, int _) => b.PayAsync([|Now|])); }")]
     [InlineData("class A(WorkflowContext wf) { System.Linq.Expressions.Expression<Func<object>> B() => () => Now.Year; }")]
     [InlineData("class WorkflowContext; class A(WorkflowContext wf) { object B() => Now; }")]
     public Task Only_workflow_code_is_checked(string code) => Sample.AssertFindsAsync("SWIM001", "using static System.DateTime; " + code);
