@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
-using Microsoft.CodeAnalysis.Operations;
 
 namespace Swim.Analyzers;
 
@@ -16,7 +15,7 @@ public sealed class WorkflowSuppressor : DiagnosticSuppressor
         new("SWIM101", "CA2007", "Workflow code must stay on its own scheduler."),
         new("SWIM102", "CA2008", "In workflow code, the current scheduler is the right one."),
         new("SWIM103", "CA1849", "CancelAsync would run workflow code on another thread."),
-        new("SWIM104", "CA2016", "A token would move a semaphore's wait to another thread, or cancel a clean-up step."),
+        new("SWIM104", "CA2016", "A token would move a semaphore's wait to another thread."),
         new("SWIM105", "CA5394", "Only a seeded Random can be replayed."),
         new("SWIM106", "CA1822", "A workflow method cannot be static."),
     ];
@@ -44,11 +43,8 @@ public sealed class WorkflowSuppressor : DiagnosticSuppressor
         return rule switch
         {
             "CA1849" => type == BannedMembers.TokenSource,
-            "CA2016" => type == BannedMembers.Semaphore || (scope.IsCallOfContext(call) && call.Descendants().Any(SetsCleanup)),
+            "CA2016" => type == BannedMembers.Semaphore,
             _ => true,
         };
     }
-
-    private static bool SetsCleanup(IOperation operation) =>
-        operation is ISimpleAssignmentOperation assignment && assignment.Target.Member()?.ShortName() == "StepOptions.Cleanup";
 }

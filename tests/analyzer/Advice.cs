@@ -18,7 +18,7 @@ public sealed class Workflows(WorkflowContext wf)
         source.Cancel();
         stream.Flush(); // CA1849
         await wf.CallAsync("bank:close", options: new() { Cleanup = true });
-        await wf.CallAsync("bank:pay"); // CA2016
+        await stream.FlushAsync(); // CA2016
     }
 
     public static async Task HandleAsync(SemaphoreSlim gate, CancellationTokenSource source, CancellationToken token)
