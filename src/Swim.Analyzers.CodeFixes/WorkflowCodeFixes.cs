@@ -24,7 +24,7 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
     public override ImmutableArray<string> FixableDiagnosticIds { get; } = [.. Titles.Keys];
 
     /// <inheritdoc/>
-    public override FixAllProvider GetFixAllProvider() => WellKnownFixAllProviders.BatchFixer;
+    public override FixAllProvider GetFixAllProvider() => FixAllProvider.Create(FixAllAsync);
 
     /// <inheritdoc/>
     public override async Task RegisterCodeFixesAsync(CodeFixContext context)
@@ -39,6 +39,24 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
                 Titles[diagnostic.Id], _ => Task.FromResult(context.Document.WithSyntaxRoot(Replace(root, node, replacement))), diagnostic.Id);
             context.RegisterCodeFix(action, diagnostic);
         }
+    }
+
+    // Mistakes may be nested, as in 'Task.Delay(end - DateTime.UtcNow)'. So they are fixed one by one, from the inside out.
+    private static async Task<Document?> FixAllAsync(FixAllContext context, Document document, ImmutableArray<Diagnostic> diagnostics)
+    {
+        var cancel = context.CancellationToken;
+        if (await document.GetSyntaxRootAsync(cancel).ConfigureAwait(false) is not { } original) return null;
+        var mistakes = diagnostics.Select(one => original.FindNode(one.Location.SourceSpan, getInnermostNodeForTie: true)).ToList();
+        document = document.WithSyntaxRoot(original.TrackNodes(mistakes));
+        foreach (var mistake in mistakes.OrderBy(static one => one.Span.Length))
+        {
+            var model = (await document.GetSemanticModelAsync(cancel).ConfigureAwait(false))!;
+            var root = await model.SyntaxTree.GetRootAsync(cancel).ConfigureAwait(false);
+            if (root.GetCurrentNode(mistake) is not { } node || model.GetOperation(node, cancel) is not { } use) continue;
+            if (Replacements.For(use) is { } replacement) document = document.WithSyntaxRoot(Replace(root, node, replacement));
+        }
+
+        return document;
     }
 
     // In 'new { DateTime.UtcNow }' and in tuples, the expression also gives a member its name, which has to stay.

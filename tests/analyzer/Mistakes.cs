@@ -13,5 +13,7 @@ public sealed class Mistakes(WorkflowContext wf)
         wf.SetStatus(Guid.NewGuid()); // SWIM002
         await Task.Delay(100); // SWIM004
         await wf.CallAsync("bank:pay").ConfigureAwait(false); // SWIM006
+        await Task.Delay( // SWIM004
+            wf.Now.AddDays(1) - DateTimeOffset.UtcNow); // SWIM001
     }
 }
