@@ -27,6 +27,7 @@ alone() {
 # What is built here need not be built in there, where nothing can be fetched.
 scripts/swim.sh --version
 build_project samples/shop/App
+build_project samples/recipes
 # What the documents leave out, whatever context is in use on this machine.
 export SWIM_SERVER=127.0.0.1:7400
 failed=()

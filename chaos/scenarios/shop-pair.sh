@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sourced by chaos/run.sh: the sample shop on two instances that find each other through PostgreSQL, with a staging cluster on the same
-# database. It has a load and a check of its own, since it sees only what the shop's customers and its bank see.
+# database. It has a load and a check of its own, since it sees only what the shop's customers and its bank see. Each order starts a
+# job (its mail), a flow (its demand) and a workflow method (its charge). After a kill, only the method waits for the instance to return.
 # shellcheck disable=SC2034 # chaos/run.sh reads these variables.
 
 declare -rA SHOP_PORT=([a]=7510 [b]=7520 [staging]=7530)
@@ -86,12 +87,13 @@ survivor_requests() { awk -v kind="$1" '($2 " " $3) ~ kind && $2 !~ "-" $1 && $3
 failures() { awk '$4 != $(NF - 1) { count++; print > "/dev/stderr" } END { print count + 0 }'; }
 slowest_ms() { awk '$NF > most { most = $NF } END { printf "%.0f\n", most * 1000 }'; }
 
-# acts CLUSTER PATTERN: how often its bank or mail provider has acted.
+# acts CLUSTER PATTERN: how often its bank, supplier or mail provider has acted.
 acts() { find "$WORK/ledger-$1" -type f -name "$2" | wc -l; }
 
 is_all_shipped() {
   (($(sql "SELECT count(*) FROM \"Orders\" WHERE \"State\" <> 'shipped'") + $(sql 'SELECT count(*) FROM "SwimOutbox"') == 0 &&
-    $(acts production '*.mail') >= $(sql 'SELECT count(*) FROM "Orders"')))
+    $(acts production '*.mail') >= $(sql 'SELECT count(*) FROM "Orders"') &&
+    $(acts production '*.demand') >= $(sql 'SELECT count(*) FROM "Orders"')))
 }
 
 go_back_to_one() {
@@ -109,7 +111,8 @@ check_shop() {
   prove orders "$orders" "$(awk '$4 == 200 && $(NF - 1) == 200' "$WORK"/requests-* | wc -l)"
   prove charges "$(acts production '*.charge')" "$orders" "$orders"
   prove mails "$(acts production '*.mail')" "$orders" "$orders"
-  prove run_by_staging $(($(acts staging '*.charge') + $(acts staging '*.mail'))) 0 0
+  prove demands "$(acts production '*.demand')" "$orders" "$orders"
+  prove run_by_staging $(($(acts staging '*.charge') + $(acts staging '*.mail') + $(acts staging '*.demand'))) 0 0
   prove requests_in_stops "$(survivor_requests TERM | wc -l)"
   prove failed_in_stops "$(survivor_requests TERM | failures)" 0 0
   note slowest_in_stops_ms "$(survivor_requests TERM | slowest_ms)"

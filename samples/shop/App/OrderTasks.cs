@@ -7,14 +7,8 @@ namespace Shop;
 /// <summary>The steps of a checkout. Each may run twice, so each does no harm then.</summary>
 internal sealed class OrderTasks(ShopDb db, Outside outside, SwimClient swim, ILogger<OrderTasks> log)
 {
-    [SwimTask("shop:check")]
-    public static void Check(bool isApproved)
-    {
-        if (!isApproved) throw new TaskFailedException("REJECTED", "The order was rejected.") { Retryable = false };
-    }
-
-    [SwimTask("shop:charge", Attempts = 5, Timeout = "10m")]
-    public async Task Charge(Guid orderId, TaskContext task)
+    [SwimTask("shop:charge", Attempts = 5, Timeout = "10m", Concurrency = 20)]
+    public async Task Charge(Guid orderId, TaskContext task = null!)
     {
         var order = await db.Orders.SingleAsync(one => one.Id == orderId);
         log.LogInformation("Charging {Amount}", order.Amount);
@@ -33,7 +27,7 @@ internal sealed class OrderTasks(ShopDb db, Outside outside, SwimClient swim, IL
     }
 
     [SwimTask("shop:refund")]
-    public async Task Refund(Guid orderId, TaskContext task)
+    public async Task Refund(Guid orderId, TaskContext task = null!)
     {
         var order = await EndAsync(orderId, "refunded");
         await outside.DoOnceAsync("refund", task.IdempotencyKey, $"{order.Amount}", task.CancellationToken);

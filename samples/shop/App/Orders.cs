@@ -11,13 +11,14 @@ internal sealed record NewOrder(string Email, string Item, string Card, decimal 
 /// <summary>The endpoints. Any instance answers for any order.</summary>
 internal static class Orders
 {
-    /// <summary>The order, its mail and its checkout are saved together, or not at all.</summary>
+    /// <summary>The order and the work that it starts are saved together, or not at all.</summary>
     public static async Task<string> PlaceAsync(NewOrder wish, ShopDb db)
     {
         var order = new Order(Guid.NewGuid(), wish.Email, wish.Item, wish.Card, wish.Amount);
         db.Add(order);
         db.Enqueue<Mailer>(m => m.Send(order.Email, $"Thank you for ordering a {order.Item}.", default!));
-        db.Enqueue(Checkout.Whole, new Purchase(order.Id, order.Amount > 1_000), new() { Name = "checkout", Key = KeyOf(order.Id) });
+        db.Enqueue<Checkout>(c => c.RunAsync(order.Id, order.Amount), new() { Key = KeyOf(order.Id) });
+        db.Enqueue(Stock.ReportDemand, order.Item, new() { Name = "demand" });
         await db.SaveChangesAsync();
         return order.Id.ToString();
     }

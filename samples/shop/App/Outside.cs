@@ -1,7 +1,7 @@
 namespace Shop;
 
 /// <summary>
-/// Stands for the bank and the mail provider, which act once for each idempotency key. Each act is a file in the folder LEDGER.
+/// Stands for the bank, the supplier and the mail provider, which act once for each idempotency key. Each act is a file in LEDGER.
 /// </summary>
 internal sealed class Outside(IConfiguration configuration)
 {

@@ -13,7 +13,9 @@ builder.Services.AddDbContext<ShopDb>((all, db) =>
     else db.UseSqlite($"Data Source={all.GetRequiredService<Outside>().Folder}/shop.db");
 });
 builder.Services.AddSwimNode()
+    .AddWorkflows<Checkout>()
     .AddTasks<OrderTasks>()
+    .AddTasks<Stock>()
     .AddTasks<Mailer>()
     .AddSchedule<Mailer>("digest", "0 2 * * *", m => m.SendDigest(SwimJob.Tick), new() { Zone = "Europe/Berlin" })
     .AddOutbox<ShopDb>();

@@ -17,7 +17,24 @@ public sealed class FaultTests
         Assert.Equal("shipped", await shop.CreateClient().GetStringAsync(order));
         Assert.Single(shop.Done("charge"));
         Assert.Single(shop.Done("mail"));
+        Assert.Equal(["book: 1"], shop.Done("demand"));
     });
+
+    [Theory, InlineData(2, "placed"), InlineData(3, "shipped")]
+    public async Task After_a_crash_jobs_and_flows_go_on_and_the_checkout_needs_most_instances(int instances, string meanwhile)
+    {
+        await using var shop = new TestShop(new() { Nodes = instances });
+        await shop.Cluster.KillAsync(1);
+
+        var order = await shop.OrderAsync(20);
+        Assert.Single(shop.Done("mail"));
+        Assert.Single(shop.Done("demand"));
+        Assert.Equal(meanwhile, await shop.CreateClient().GetStringAsync(order));
+        await shop.Cluster.HealAsync();
+
+        Assert.Equal("shipped", await shop.CreateClient().GetStringAsync(order));
+        Assert.Single(shop.Done("charge"));
+    }
 
     [Fact]
     public Task A_rejected_order_is_refunded_once_whatever_fails() => SwimTestCluster.ExploreAsync(6, new() { Nodes = 3 }, async options =>

@@ -1,0 +1,31 @@
+namespace Recipes;
+
+internal static class Program
+{
+    public static IReadOnlyDictionary<string, IRecipe> All { get; } = new Dictionary<string, IRecipe>(StringComparer.OrdinalIgnoreCase)
+    {
+        ["saga"] = new SagaRecipe(),
+        ["polling"] = new PollingRecipe(),
+        ["subscription"] = new SubscriptionRecipe(),
+        ["timer"] = new TimerRecipe(),
+        ["cart"] = new CartRecipe(),
+        ["fan-out"] = new FanOutRecipe(),
+        ["agent"] = new AgentRecipe(),
+    };
+
+    private static async Task<int> Main(string[] args)
+    {
+        switch (args)
+        {
+            case ["order-server"]:
+                await OrderServer.RunAsync();
+                return 0;
+            case [var name] when All.TryGetValue(name, out var recipe):
+                await TemporaryNode.RunAsync(recipe.AddTo, recipe.RunAsync, new Outside(Console.Out));
+                return 0;
+            default:
+                await Console.Error.WriteLineAsync($"Name one recipe: {string.Join(", ", All.Keys)}.");
+                return 2;
+        }
+    }
+}

@@ -1,0 +1,172 @@
+using Recipes;
+
+namespace Swim.Application.Tests.Samples;
+
+/// <summary>Runs the methods of samples/recipes on the test cluster, which also replays them.</summary>
+public sealed class RecipeTests
+{
+    private readonly Outside _outside = new(TextWriter.Null);
+
+    [Fact]
+    public async Task A_trip_that_is_paid_stays_booked()
+    {
+        await using var cluster = Start(new SagaRecipe());
+
+        var run = await cluster.Client.EnqueueAsync((Trip t) => t.BookAsync("Oslo", "4242"));
+
+        Assert.Equal("flight-Oslo and hotel-Oslo", await run.ResultAsync());
+        Assert.Equal(["Booked flight-Oslo", "Booked hotel-Oslo", "Charged 400"], _outside.Lines);
+    }
+
+    [Fact]
+    public async Task A_trip_that_is_not_paid_is_cancelled_once_and_in_reverse_despite_crashes()
+    {
+        await using var cluster = Start(new SagaRecipe());
+        cluster.KillAfter("agency:book");
+        cluster.KillAfter("agency:cancel");
+
+        var run = await cluster.Client.EnqueueAsync<Trip>(t => t.BookAsync("Oslo", "declined"));
+
+        Assert.Equal(WorkflowState.Failed, (await run.EndAsync()).State);
+        Assert.Equal(["Booked flight-Oslo", "Booked hotel-Oslo", "Cancelled hotel-Oslo", "Cancelled flight-Oslo"], _outside.Lines);
+    }
+
+    [Fact]
+    public async Task Polling_slows_down_and_gives_up_after_a_day()
+    {
+        await using var cluster = Start(new PollingRecipe());
+        var run = await cluster.Client.EnqueueAsync((Export e) => e.RunAsync(1_000));
+
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(50));
+        Assert.Equal(1 + 5, _outside.Lines.Length);
+        await cluster.AdvanceAsync(TimeSpan.FromHours(25));
+
+        Assert.Contains("EXPORT_TOO_SLOW", (await Assert.ThrowsAsync<WorkflowFailedException>(() => run.ResultAsync())).Message);
+        Assert.Equal(1 + 12 + 23, _outside.Lines.Length);
+    }
+
+    [Fact]
+    public async Task A_subscription_renews_once_despite_a_crash_and_ends_when_the_customer_has_left()
+    {
+        await using var cluster = Start(new SubscriptionRecipe());
+        var start = cluster.Time.GetUtcNow().AddMonths(-11);
+        cluster.KillAfter("billing:renew");
+        await cluster.Client.EnqueueAsync<Subscription>(s => s.RunAsync("Ada", start, 0));
+
+        await cluster.AdvanceAsync(TimeSpan.FromDays(32));
+        _outside.Say("Ada has left");
+        await cluster.AdvanceAsync(TimeSpan.FromDays(31));
+
+        Assert.Equal([.. Enumerable.Range(1, 13).Select(static month => $"Charged Ada for month {month}"), "Ada has left"], _outside.Lines);
+    }
+
+    [Fact]
+    public async Task A_subscription_outlives_failed_charges_and_keeps_the_end_of_the_month()
+    {
+        await using var cluster = Start(new SubscriptionRecipe(), static swim => swim.Use(static (task, next) =>
+            task.HandlerName == "billing:charge" ? throw new TaskFailedException("DECLINED", "No.") { Retryable = false } : next()));
+        var start = new DateTimeOffset(2025, 10, 31, 12, 0, 0, TimeSpan.Zero);
+        await cluster.Client.EnqueueAsync<Subscription>(s => s.RunAsync("Ada", start, 0));
+
+        await cluster.AdvanceAsync(TimeSpan.FromDays(30));
+        Assert.Equal("Sent Ada an invoice for month 3", _outside.Lines[^1]);
+        await cluster.AdvanceAsync(TimeSpan.FromDays(1));
+
+        Assert.Equal("Sent Ada an invoice for month 4", _outside.Lines[^1]);
+    }
+
+    [Theory, InlineData(2), InlineData(9)]
+    public async Task The_last_signal_decides_when_the_timer_fires(int hours)
+    {
+        await using var cluster = Start(new TimerRecipe());
+        var now = cluster.Time.GetUtcNow();
+        var run = await cluster.Client.EnqueueAsync<Reminder>(r => r.RunAsync("tea", now.AddHours(5)));
+
+        await run.SignalAsync(Reminder.Moved, now.AddHours(1));
+        await run.SignalAsync(Reminder.Moved, now.AddHours(hours));
+        await cluster.RestartAsync();
+        await cluster.AdvanceAsync(TimeSpan.FromHours(hours, -1));
+        Assert.Empty(_outside.Lines);
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(["Reminder: tea"], _outside.Lines);
+    }
+
+    [Fact]
+    public async Task A_cart_shows_its_items_ignores_nonsense_and_is_ordered_after_a_crash()
+    {
+        await using var cluster = Start(new CartRecipe());
+        var cart = await cluster.Client.EnqueueAsync<Cart>(c => c.RunAsync("Ada"));
+        CartChange?[] changes = [new(Checkout: true), new("Tea", 2), new("jam", 1), null, new(new string('x', 41), 1), new("jam", 0)];
+
+        foreach (var change in changes) await cart.SignalAsync(Cart.Changed, change);
+        await cluster.RestartAsync();
+        Assert.Equal(new() { ["Tea"] = 2 }, await cart.StatusAsync<Dictionary<string, int>>());
+        await cart.SignalAsync(Cart.Changed, new CartChange("Tea", 3));
+        await cart.SignalAsync(Cart.Changed, new CartChange(Checkout: true));
+
+        Assert.Equal("ordered", await cart.ResultAsync<string>());
+        Assert.Equal(["Ada ordered 3 Tea"], _outside.Lines);
+    }
+
+    [Fact]
+    public async Task A_cart_is_abandoned_a_week_after_its_last_change()
+    {
+        await using var cluster = Start(new CartRecipe());
+        var cart = await cluster.Client.EnqueueAsync<Cart>(c => c.RunAsync("Ada"));
+
+        await cluster.AdvanceAsync(TimeSpan.FromDays(3));
+        await cart.SignalAsync(Cart.Changed, new CartChange("tea", 1));
+        await cluster.AdvanceAsync(TimeSpan.FromDays(6));
+        Assert.Equal(WorkflowState.Running, (await cart.StatusAsync()).State);
+        await cluster.AdvanceAsync(TimeSpan.FromDays(1));
+
+        Assert.Equal("abandoned", await cart.ResultAsync<string>());
+    }
+
+    [Fact]
+    public async Task An_album_has_three_photos_in_work_and_leaves_out_a_bad_one()
+    {
+        await using var cluster = Start(new FanOutRecipe());
+        string[] good = [.. Enumerable.Range(1, 8).Select(static number => $"{number}.jpg")];
+        string[] photos = [.. good, "notes.txt"];
+
+        var run = await cluster.Client.EnqueueAsync((Album a) => a.PublishAsync(photos));
+
+        Assert.Equal<string?>([.. good.Select(static photo => $"/album/small-{photo}"), null], (await run.ResultAsync()).AsEnumerable());
+        var inWork = 0;
+        Assert.Equal(3, _outside.Lines.Max(line => inWork += line.StartsWith("Resized", StringComparison.Ordinal) ? 1 : -1));
+    }
+
+    [Fact]
+    public async Task An_agent_takes_silence_for_a_refusal_and_a_late_answer_approves_no_later_call()
+    {
+        var refund = new ToolCall("refund", new() { ["order"] = 7 });
+        await using var cluster = Start(new AgentRecipe { Model = new ScriptedModel(refund, refund) });
+        var run = await cluster.Client.EnqueueAsync((Agent a) => a.RunAsync("Help"));
+
+        await cluster.AdvanceAsync(TimeSpan.FromHours(25));
+        await run.Workflow.SignalAsync(Agent.Approval.For(0), new Verdict(true));
+        await cluster.AdvanceAsync(TimeSpan.FromHours(25));
+
+        Assert.Equal("That was not approved. That was not approved.", await run.ResultAsync());
+    }
+
+    [Fact]
+    public async Task An_agent_that_finds_no_answer_is_ended()
+    {
+        var model = new ScriptedModel([.. Enumerable.Repeat(new ToolCall("guess", []), Agent.TurnsMax)]);
+        await using var cluster = Start(new AgentRecipe { Model = model });
+
+        var run = await cluster.Client.EnqueueAsync((Agent a) => a.RunAsync("Help"));
+
+        Assert.Contains("TOO_MANY_TURNS", (await Assert.ThrowsAsync<WorkflowFailedException>(() => run.ResultAsync())).Message);
+    }
+
+    private SwimTestCluster Start(IRecipe recipe, Action<SwimBuilder>? more = null) => new(swim =>
+    {
+        swim.Services.AddSingleton(_outside);
+        recipe.AddTo(swim);
+        more?.Invoke(swim);
+    });
+}
