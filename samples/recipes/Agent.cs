@@ -26,27 +26,31 @@ internal sealed class Agent(WorkflowContext wf)
     }
 
     // The code decides what the model may do. Refusals and errors go back to the model as text.
-    private async Task<string> UseToolAsync(ToolCall call, int turn) => call.Tool switch
+    private async Task<string> UseToolAsync(ToolCall call, int turn)
     {
-        "find" => await CallAsync(call, new() { Attempts = 3, NonRetryable = ["MCP_TOOL_ERROR"] }),
-        "refund" => await IsApprovedAsync(call, turn) ? await CallAsync(call, new() { AtMostOnce = true }) : "That was not approved.",
-        _ => "There is no such tool.",
-    };
+        // A call that lacks an argument of the tool's schema counts as a bug, and would block the run.
+        if (call.Arguments.GetValueOrDefault("order") is not JsonValue given || !given.TryGetValue(out int order))
+            return "The argument 'order' must be a whole number.";
+        if (call.Tool == "find") return await CallAsync("find", order, new() { Attempts = 3, NonRetryable = ["MCP_TOOL_ERROR"] });
+        if (call.Tool != "refund") return "There is no such tool.";
+        if (!await IsApprovedAsync(order, turn)) return "That was not approved.";
+        return await CallAsync("refund", order, new() { AtMostOnce = true });
+    }
 
     // Each turn has its own event, so a late or repeated answer approves no other call.
-    private async Task<bool> IsApprovedAsync(ToolCall call, int turn)
+    private async Task<bool> IsApprovedAsync(int order, int turn)
     {
-        wf.SetStatus(new Proposal(turn, call));
+        wf.SetStatus(new Proposal(turn, $"refund order {order}"));
         var answer = await wf.TryWaitForAsync(Approval.For(turn), TimeSpan.FromDays(1));
         wf.SetStatus<Proposal?>(null);
         return answer is (true, { Approved: true });
     }
 
-    private async Task<string> CallAsync(ToolCall call, StepOptions options)
+    private async Task<string> CallAsync(string tool, int order, StepOptions options)
     {
         try
         {
-            return (await wf.CallAsync<ToolOutput>($"mcp/orders:{call.Tool}", call.Arguments, options)).Text;
+            return (await wf.CallAsync<ToolOutput>($"mcp/orders:{tool}", new { order }, options)).Text;
         }
         catch (StepFailedException failed)
         {
@@ -55,7 +59,7 @@ internal sealed class Agent(WorkflowContext wf)
     }
 }
 
-internal sealed record ToolCall(string Tool, JsonObject Arguments);
+internal sealed record ToolCall(string Tool, Dictionary<string, JsonNode?> Arguments);
 
 internal sealed record ToolOutput(string Text);
 
@@ -63,7 +67,7 @@ internal sealed record Turn(ToolCall Call, string Result);
 
 internal sealed record Reply(string Text, ToolCall? Call = null);
 
-internal sealed record Proposal(int Turn, ToolCall Call);
+internal sealed record Proposal(int Turn, string Action);
 
 internal sealed record Verdict(bool Approved);
 
@@ -98,7 +102,7 @@ internal sealed class AgentRecipe : IRecipe
         Proposal? proposal;
         while ((proposal = await run.Workflow.StatusAsync<Proposal>()) is null) await Task.Delay(50);
 
-        outside.Say($"Approving {proposal.Call.Tool} {proposal.Call.Arguments.ToJsonString()}");
+        outside.Say($"Approving: {proposal.Action}");
         await run.Workflow.SignalAsync(Agent.Approval.For(proposal.Turn), new Verdict(true));
         outside.Say(await run.ResultAsync());
     }

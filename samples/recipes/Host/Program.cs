@@ -2,7 +2,7 @@ namespace Recipes;
 
 internal static class Program
 {
-    public static IReadOnlyDictionary<string, IRecipe> All { get; } = new Dictionary<string, IRecipe>(StringComparer.OrdinalIgnoreCase)
+    private static readonly Dictionary<string, IRecipe> All = new(StringComparer.OrdinalIgnoreCase)
     {
         ["saga"] = new SagaRecipe(),
         ["polling"] = new PollingRecipe(),

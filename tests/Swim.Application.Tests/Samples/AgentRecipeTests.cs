@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using Recipes;
+using Swim.Application.Tests.Workflows;
+using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
 
 namespace Swim.Application.Tests.Samples;
@@ -25,7 +27,24 @@ public sealed class AgentRecipeTests
 
         var answer = await RunAsync(calls);
 
-        Assert.Matches(@"^There is no such tool\. MCP_TOOL_ERROR: .*no such order\.( [A-Z_]+: .+){2} Order 7 is lost", answer);
+        Assert.Matches(@"^There is no such tool\. MCP_TOOL_ERROR: .*no such order\.( The argument .+){2} Order 7 is lost", answer);
+    }
+
+    [Fact]
+    public async Task A_call_without_a_required_argument_blocks_the_run()
+    {
+        await using var app = await TestApp.NodeAsync(static swim => new AgentRecipe().AddTo(swim.AddWorkflows<Scripted>()));
+        Scripted.Set(nameof(AgentRecipeTests), static async wf =>
+        {
+            // After the first call, the server has started and its schemas are known.
+            await wf.CallAsync("mcp/orders:find", new { order = 7 });
+            await wf.CallAsync("mcp/orders:find");
+        });
+
+        var run = await app.Client.EnqueueAsync<Scripted>(s => s.RunAsync(nameof(AgentRecipeTests)));
+
+        await TestCluster.UntilAsync("the run is blocked", async () =>
+            (await app.Client.GetStatusAsync(new() { WorkflowId = run.Id })).BlockedCode == "INVALID_DECISION");
     }
 
     private static ToolCall Call(string tool, JsonNode order) => new(tool, new() { ["order"] = order });
