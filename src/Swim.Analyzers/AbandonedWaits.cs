@@ -8,7 +8,7 @@ namespace Swim.Analyzers;
 /// <summary>Finds waits for events that nobody reads. Losing a race is harmless, unless the method then waits for the same event again.</summary>
 internal static class AbandonedWaits
 {
-    public const string Method = "WaitForAsync";
+    public static bool IsWait(ISymbol? member) => member?.Name is "WaitForAsync" or "TryWaitForAsync";
 
     /// <summary>Returns null if the wait is read, or if the code is too involved to tell.</summary>
     public static string? RemedyFor(IInvocationOperation wait)
@@ -49,7 +49,7 @@ internal static class AbandonedWaits
 
     private static bool WaitsFor(IFieldSymbol name, StatementSyntax statement, SemanticModel model) =>
         statement is ExpressionStatementSyntax or LocalDeclarationStatementSyntax or ReturnStatementSyntax
-        && model.GetOperation(statement).Descendants().Any(use => use.Member()?.Name == Method && name.Is(use.Argument(0).Member()));
+        && model.GetOperation(statement).Descendants().Any(use => IsWait(use.Member()) && name.Is(use.Argument(0).Member()));
 
     private static bool IsExit(SyntaxNode node) => node.Kind() is SyntaxKind.ReturnStatement or SyntaxKind.BreakStatement
         or SyntaxKind.ThrowStatement or SyntaxKind.ThrowExpression or SyntaxKind.GotoStatement or SyntaxKind.YieldBreakStatement;

@@ -48,7 +48,7 @@ internal static class BannedMembers
 
         new(Rules.OtherThread, Task, "Run", CallDirectly),
         new(Rules.OtherThread, Task, "WhenEach", "Use Task.WhenAny in a loop"),
-        new(Rules.OtherThread, "System.Threading.Tasks.Parallel", "*", CallDirectly),
+        new(Rules.OtherThread, "System.Threading.Tasks.Parallel", "*", "Use wf.ForEachAsync or wf.MapAsync"),
         new(Rules.OtherThread, "System.Linq.ParallelEnumerable", "AsParallel", Remove),
         new(Rules.OtherThread, "System.Threading.Thread", "Start UnsafeStart", CallDirectly),
         new(Rules.OtherThread, "System.Threading.ThreadPool", "*QueueUserWorkItem", CallDirectly),

@@ -40,7 +40,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
             var remedy = ban.Remedy.Replace("wf.", $"{ContextName.At(use) ?? "WorkflowContext"}.");
             context.ReportDiagnostic(Diagnostic.Create(ban.Rule, use.Syntax.GetLocation(), $"'{member.ShortName()}'", remedy));
         }
-        else if (member.Name == AbandonedWaits.Method && scope.IsCallOfContext(use)
+        else if (AbandonedWaits.IsWait(member) && scope.IsCallOfContext(use)
             && AbandonedWaits.RemedyFor((IInvocationOperation)use) is { } remedy)
         {
             context.ReportDiagnostic(Diagnostic.Create(Rules.AbandonedWait, use.Syntax.GetLocation(), "This wait", remedy));

@@ -3,7 +3,7 @@ namespace Swim.Analyzers.Tests;
 public sealed class AbandonedWaitTests
 {
     [Theory]
-    [InlineData("_ = [|WAIT|]; [|WAIT|];")]
+    [InlineData("_ = [|WAIT|]; [|WAIT|]; _ = [|wf.TryWaitForAsync(Added, day)|];")]
     [InlineData("while (true) { await Task.WhenAny([|WAIT|], task); }")]
     [InlineData("while (true) { var w = [|WAIT|]; if (await Task.WhenAny(w, task) == w) return; wf.SetStatus(1); }")]
     [InlineData("for (var i = 0; i < 3; i++) { if (await Task.WhenAny([|WAIT|], task) != task) break; wf.SetStatus(i); }")]
