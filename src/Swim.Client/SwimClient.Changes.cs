@@ -64,6 +64,15 @@ public sealed partial class SwimClient
         return _caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
     }
 
+    /// <summary>Returns one page of the steps of a workflow method's run.</summary>
+    /// <exception cref="SwimException">As <c>ListSteps</c> in workflows.proto says, or no server answered.</exception>
+    public Task<ListStepsResponse> ListStepsAsync(ListStepsRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        var page = _caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).ListStepsAsync(request, call), TimeSpan.Zero, cancel);
+        return OlderNodes.AwaitAsync(page, "workflow methods");
+    }
+
     /// <summary>Returns the status that a workflow method has published, what it waits for, and why it is blocked.</summary>
     /// <exception cref="SwimException">As <c>GetWorkflowStatus</c> in workflows.proto says, or no server answered.</exception>
     public Task<GetWorkflowStatusResponse> GetStatusAsync(GetWorkflowStatusRequest request, CancellationToken cancel = default)

@@ -8,9 +8,10 @@ namespace Swim.Cli.Commands;
 /// <summary><c>swim get</c>: shows one workflow.</summary>
 internal sealed class GetCommand
 {
-    private readonly Command _command = new("get", "Shows a workflow: its tasks, state and output.");
+    private readonly Command _command = new("get", "Shows a workflow: its tasks or steps, state and output.");
     private readonly WorkflowIdArgument _id;
     private readonly WideOption _wide = new();
+    private readonly StepChoice _steps = new();
     private readonly Option<bool> _wait = new("--wait") { Description = "First waits for the end; exit code 1 unless SUCCEEDED." };
     private readonly Option<string> _key = new("--key") { Description = "In place of ID: the key of its submission.", HelpName = "KEY" };
     private readonly Option<bool> _input = new("--input") { Description = "Shows only its input, or the arguments of --task." };
@@ -24,7 +25,8 @@ internal sealed class GetCommand
     private GetCommand(CommandRunner runner)
     {
         _id = new WorkflowIdArgument(_command, isOptional: true);
-        foreach (var option in new Option[] { _key, _wait, _task, _input, _attempt, _wide.Option }) _command.Add(option);
+        Option[] options = [_key, _wait, _task, _input, _attempt, _wide.Option, _steps.One, .. _steps.OfList];
+        foreach (var option in options) _command.Add(option);
         _command.SetAction((parsed, cancel) =>
             runner.RunAsync(parsed, parsed.GetValue(_wait), (run, limit) => ShowAsync(run, parsed, limit), cancel));
         _command.Validators.Add(result =>
@@ -44,6 +46,9 @@ internal sealed class GetCommand
         : has(_wait) && has(_task) ? "--wait and --task cannot be combined. Wait first, then get the task."
         : has(_wait) && has(_input) ? "--wait and --input cannot be combined: the input is known from the start."
         : has(_attempt) && !(has(_input) && has(_task)) ? "--attempt needs --input and --task."
+        : has(_steps.One) && (has(_wait) || has(_task) || has(_input)) ? "--step cannot be combined with --wait, --task or --input."
+        : _steps.OfList.FirstOrDefault(has) is { } listing && (has(_steps.One) || has(_task) || has(_input))
+            ? $"{listing.Name} chooses from the list of steps, which --step, --task and --input do not show."
         : null;
 
     private async Task<int> ShowAsync(CommandRun run, ParseResult parsed, CancellationToken limit)
@@ -52,9 +57,12 @@ internal sealed class GetCommand
         var id = parsed.GetValue(_key) is { } key
             ? await run.AskAsync(JobCalls.FindIdAsync(run.Client, key, space, limit)).ConfigureAwait(false)
             : await _id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-        var isWide = _wide.IsOn(run, parsed);
-        if (parsed.GetValue(_wait)) return await WorkflowOutcome.WaitAsync(run, id, space, isWide, limit).ConfigureAwait(false);
-        if (parsed.GetValue(_input))
+        if (parsed.GetValue(_steps.One) is > 0 and var step)
+        {
+            var page = run.Client.ListStepsAsync(new() { Namespace = space, WorkflowId = id, Step = step }, limit);
+            run.Print((await run.AskAsync(page).ConfigureAwait(false)).Steps[0], MethodText.WriteStep);
+        }
+        else if (parsed.GetValue(_input))
         {
             var request = new V1.GetInputRequest { Namespace = space, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
             var input = await run.AskAsync(run.Client.GetInputAsync(request, limit)).ConfigureAwait(false);
@@ -68,8 +76,12 @@ internal sealed class GetCommand
         }
         else
         {
-            var workflow = await run.AskAsync(run.Client.GetAsync(id, space, cancel: limit)).ConfigureAwait(false);
-            await WorkflowOutcome.ShowAsync(run, workflow, isWide, limit).ConfigureAwait(false);
+            var waits = parsed.GetValue(_wait);
+            var reading = waits ? WorkflowOutcome.EndAsync(run, id, space, limit) : run.AskAsync(run.Client.GetAsync(id, space, cancel: limit));
+            var workflow = await reading.ConfigureAwait(false);
+            await _steps.AddStepsAsync(run, parsed, workflow, limit).ConfigureAwait(false);
+            await WorkflowOutcome.ShowAsync(run, workflow, _wide.IsOn(run, parsed), limit).ConfigureAwait(false);
+            if (waits) return WorkflowOutcome.CodeOf(workflow);
         }
 
         return ExitCode.Ok;

@@ -11,13 +11,19 @@ namespace Swim.Cli.Commands;
 internal static class WorkflowOutcome
 {
     /// <summary>Waits for its end and shows that.</summary>
-    public static Task<int> WaitAsync(CommandRun run, string workflowId, string @namespace, bool isWide, CancellationToken cancel) =>
-        StayingAsync(run, workflowId, @namespace, async () =>
+    public static async Task<int> WaitAsync(CommandRun run, string workflowId, string @namespace, bool isWide, CancellationToken cancel)
+    {
+        var workflow = await EndAsync(run, workflowId, @namespace, cancel).ConfigureAwait(false);
+        await ShowAsync(run, workflow, isWide, cancel).ConfigureAwait(false);
+        return CodeOf(workflow);
+    }
+
+    /// <summary>Returns it once it has ended.</summary>
+    public static Task<Workflow> EndAsync(CommandRun run, string workflowId, string @namespace, CancellationToken cancel) =>
+        StayingAsync(run, workflowId, @namespace, () =>
         {
             var doing = $"Waiting for the end of {ShortId.OfWorkflow(workflowId)}; Ctrl-C leaves it running";
-            var workflow = await Activity.ShowAsync(run.Terminal, doing, run.Client.WaitAsync(workflowId, @namespace, cancel)).ConfigureAwait(false);
-            await ShowAsync(run, workflow, isWide, cancel).ConfigureAwait(false);
-            return CodeOf(workflow);
+            return Activity.ShowAsync(run.Terminal, doing, run.Client.WaitAsync(workflowId, @namespace, cancel));
         });
 
     /// <summary>Runs a body that follows a workflow; where it is cut short, says that the workflow is not, and how to look at it again.</summary>

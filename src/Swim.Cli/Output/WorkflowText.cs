@@ -27,16 +27,9 @@ public static class WorkflowText
         if (workflow.ParentId.Length > 0) writer.WriteLine(Printable.Line($"child of {workflow.ParentId}"));
         var labels = string.Join(", ", workflow.Labels.Select(static label => $"{label.Key}={label.Value}"));
         if (labels.Length > 0) writer.WriteLine(Printable.Line($"labels {labels}"));
-        var table = new TextTable("TASK", "STATE", "NODE", "ATTEMPT", "TIME", "");
         var tasks = isWide ? WrittenSteps.Of(workflow.Tasks) : workflow.Tasks;
-        foreach (var task in tasks)
-        {
-            var attempt = task.Attempt == 0 ? "-" : task.Attempt.ToString(CultureInfo.InvariantCulture);
-            var node = task.Executor.Length == 0 ? "-" : nameOf(task.Executor);
-            table.Add(task.Id, StateWord.Of(task.State), node, attempt, Time(task.StartedUnixMs, task.FinishedUnixMs), ErrorOf(task));
-        }
-
-        table.WriteTo(writer);
+        if (workflow.Method?.Status is null) WriteTasks(writer, tasks, nameOf);
+        else MethodText.Write(writer, workflow);
         if (workflow.Merges is { } merges) MergesText.Write(writer, merges, nameOf);
         WriteOutcome(writer, workflow, tasks);
     }
@@ -66,6 +59,19 @@ public static class WorkflowText
     /// <summary>Writes what programs of failed tasks said, how it stands as a whole, and its output.</summary>
     public static void WriteOutcome(TextWriter writer, Workflow workflow) => WriteOutcome(writer, workflow, workflow.Tasks);
 
+    private static void WriteTasks(TextWriter writer, IReadOnlyList<V1.Task> tasks, Func<string, string> nameOf)
+    {
+        var table = new TextTable("TASK", "STATE", "NODE", "ATTEMPT", "TIME", "");
+        foreach (var task in tasks)
+        {
+            var attempt = task.Attempt == 0 ? "-" : task.Attempt.ToString(CultureInfo.InvariantCulture);
+            var node = task.Executor.Length == 0 ? "-" : nameOf(task.Executor);
+            table.Add(task.Id, StateWord.Of(task.State), node, attempt, Time(task.StartedUnixMs, task.FinishedUnixMs), ErrorOf(task));
+        }
+
+        table.WriteTo(writer);
+    }
+
     private static void WriteKeyAndActivity(TextWriter writer, Workflow workflow)
     {
         if (workflow.Key.Length > 0) writer.WriteLine(Printable.Line($"key {workflow.Key}"));
@@ -91,7 +97,8 @@ public static class WorkflowText
         var time = workflow.Paused ? ", paused"
             : workflow.FinishedUnixMs == 0 ? "" : $" in {Time(workflow.CreatedUnixMs, workflow.FinishedUnixMs)}";
         var layers = workflow.Layers == 1 ? "1 layer" : string.Create(CultureInfo.InvariantCulture, $"{workflow.Layers} layers");
-        return $"{StateWord.Of(workflow.State)}{time}: {Counts(counted)}, {layers}, durable {StateWord.Of(workflow.Durable)}";
+        var counts = workflow.Method?.Status is { } status ? MethodText.CountsOf(status) : $"{Counts(counted)}, {layers}";
+        return $"{StateWord.Of(workflow.State)}{time}: {counts}, durable {StateWord.Of(workflow.Durable)}";
     }
 
     private static string Counts(IReadOnlyList<V1.Task> tasks) => string.Join(", ", tasks

@@ -18,9 +18,11 @@ namespace Swim.Core.Api;
 internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgreement agreement)
 {
     private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
+    private const int BlockBytesMax = 512;
 
     private readonly Dictionary<TaskNeed, bool> _served = [];
     private readonly List<OpenWork> _tree = [];
+    private WorkflowCells? _blocked;
 
     /// <summary>Is told of the tasks of each need that wait in a workflow which is not paused, and whether anybody can run them.</summary>
     public Action<TaskNeed, int, bool>? OnWaiting { get; init; }
@@ -36,11 +38,13 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
     {
         var concerns = OfEnd(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
         _tree.Clear();
+        _blocked = null;
         if (run.Outcome.IsTerminal()) return concerns;
         Add(cells);
         if (run.Facts?.Rollback is not null) AddUndos(cells);
         if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
-        if (cells.Method is { } method && (method.Block is not null || agreement.WhyStalled(cells) is not null)) concerns |= Concerns.Stuck;
+        if (_blocked is not null) concerns |= Concerns.Blocked;
+        if (cells.Method is not null && agreement.WhyStalled(cells) is not null) concerns |= Concerns.Stuck;
         var isHeld = cells.IsPaused || cells.Predecessor is not null;
         foreach (var work in _tree)
         {
@@ -49,7 +53,7 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
         }
 
         // The more exact reason is enough.
-        return (concerns & Concerns.Unserved) == 0 ? concerns : concerns & ~Concerns.Stuck;
+        return (concerns & (Concerns.Unserved | Concerns.Blocked)) == 0 ? concerns : concerns & ~Concerns.Stuck;
     }
 
     public RunDetails DetailsOf(WorkflowCells cells, RunSummary run)
@@ -60,14 +64,23 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
         return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos)
         {
             Added = run.Added,
+            Block = BlockOf(cells),
             Retry = TreeActivity.Of(cells, call.Now.WallMs).Retry,
         };
+    }
+
+    private RunFailure? BlockOf(WorkflowCells listed)
+    {
+        if (_blocked?.Method is not { Block: { } block, Task: var task }) return null;
+        var path = _blocked == listed ? "" : _blocked.PathOf(task.Index);
+        return new RunFailure(path, task.Tool, block.Code, CellPayloads.Clip(block.Message, BlockBytesMax));
     }
 
     private void Add(WorkflowCells? cells)
     {
         if (cells is null || DerivedRun.Of(cells).Work is not { } work) return;
         _tree.Add(work);
+        if (_blocked is null && cells.Method?.Block is not null) _blocked = cells;
         TasksSeen += work.Tasks;
         for (var at = 0; at < work.Children.Count; at++) Add(cells.Child(work.Children[at]));
     }

@@ -113,6 +113,7 @@ internal sealed class GetWaits(ReplicaCall call, CellStore store, ReplicationAck
     {
         if (reply is not Shown shown) return reply;
         var brief = RunBriefs.Of(cells, TreeActivity.Of(cells, call.Now.WallMs).Due, withInput: true);
+        if (cells.Definition!.Method is not null) brief = (brief ?? new(RunActivity.None, 0, "", "")) with { IsMethod = true };
         return brief is null ? shown : shown with { View = shown.View with { Brief = brief } };
     }
 

@@ -12,11 +12,13 @@ internal sealed class OverviewTally(long nowMs)
     // Codes and tools come from users. Further ones are in the other counts, but have no line.
     private const int DistinctMax = 10 * ListedMax;
 
+    private static readonly int ConcernBits = Enum.GetValues<Concerns>().Length - 1;
+
     private readonly long _lastSlot = nowMs / SlotMs;
     private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _opened = new int[SlotCount];
     private readonly int[] _scheduled = new int[SlotCount];
     private readonly int[] _activities = new int[RunBrief.ActivityCount];
-    private readonly int[] _concerned = new int[ConcernCount];
+    private readonly int[] _concerned = new int[ConcernBits];
     private readonly Dictionary<(string Tool, string Code), (int Count, RunFailure Latest, long EndedMs)> _failures = [];
     private readonly Dictionary<string, (int Waiting, int Unserved)> _tools = [];
     private readonly HashSet<string> _namespaces = [];
@@ -25,7 +27,7 @@ internal sealed class OverviewTally(long nowMs)
     {
         if (activity != RunActivity.None) _activities[(int)activity]++;
         AddScheduled(createdMs, run, activity);
-        for (var bit = 0; bit < ConcernCount; bit++) _concerned[bit] += ((int)concerns >> bit) & 1;
+        for (var bit = 0; bit < ConcernBits; bit++) _concerned[bit] += ((int)concerns >> bit) & 1;
         if (failure is not null) AddFailure(failure, run.FinishedMs);
         var (begin, end) = (Math.Max(0, SlotOf(createdMs)), SlotOf(Math.Max(createdMs, run.FinishedMs)));
         if (!run.Outcome.IsTerminal()) _opened[begin]++;

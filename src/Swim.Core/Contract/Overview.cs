@@ -38,7 +38,7 @@ public sealed record OverviewPart(
     /// <summary>The slots cover 15 minutes.</summary>
     public const int SlotCount = 60;
 
-    /// <summary>The bits of <see cref="Concerns"/>.</summary>
+    /// <summary>The bits of <see cref="Concerns"/> that owners of every version count. Further ones may follow them.</summary>
     public const int ConcernCount = 5;
 
     /// <summary>Of failures, tools and namespaces, each.</summary>

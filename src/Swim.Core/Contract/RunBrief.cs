@@ -36,7 +36,7 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
     /// <summary>The number of activities, with <see cref="RunActivity.None"/>.</summary>
     public const int ActivityCount = (int)RunActivity.Waiting + 1;
 
-    public static WireForm<RunBrief> Form { get; } = new(
+    public static WireForm<RunBrief> Form { get; } = new WireForm<RunBrief>(
         4,
         static (ref to, brief) =>
         {
@@ -45,7 +45,15 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
             to.Write(brief.Key);
             to.Write(brief.Input);
         },
-        static (ref from) => new((RunActivity)from.ReadByte(), from.ReadInt64(), from.ReadText(), from.ReadText()));
+        static (ref from) => new((RunActivity)from.ReadByte(), from.ReadInt64(), from.ReadText(), from.ReadText()))
+        .Then(
+            Level,
+            static brief => brief.IsMethod,
+            static (ref to, brief) => to.Write(brief.IsMethod),
+            static (ref from, brief) => brief with { IsMethod = from.ReadBoolean() });
+
+    /// <summary>True in the view of a workflow method's run. Lists do not tell it.</summary>
+    public bool IsMethod { get; init; }
 
     /// <summary>Gives null where there is nothing to tell, so that such a workflow takes no further bytes.</summary>
     public static RunBrief? Of(RunActivity activity, long dueUnixMs, string key, string input) =>

@@ -24,6 +24,9 @@ public enum Concerns
 
     /// <summary>A task is ready and nothing has moved for five minutes, or a task is still tried after three attempts.</summary>
     Stuck = 16,
+
+    /// <summary>The code of a workflow method cannot go on.</summary>
+    Blocked = 32,
 }
 
 /// <summary>The failure that came first in a workflow.</summary>
@@ -121,6 +124,9 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
     /// <summary>It is null unless the workflow is <see cref="RunActivity.Retrying"/>.</summary>
     internal FailedAttempt? Retry { get; init; }
 
+    /// <summary>The cause of <see cref="Concerns.Blocked"/>. Its task is empty unless a child is blocked.</summary>
+    internal RunFailure? Block { get; init; }
+
     internal static WireForm<RunDetails> Form { get; } = new WireForm<RunDetails>(
         5,
         static (ref to, details, level) =>
@@ -143,7 +149,12 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
             RunBrief.Level,
             static details => details.Retry is not null,
             static (ref to, details, level) => FailedAttempt.Form.Write(ref to, details.Retry, level),
-            static (ref from, details) => details with { Retry = from.ReadOptional(FailedAttempt.Form.Read) });
+            static (ref from, details) => details with { Retry = from.ReadOptional(FailedAttempt.Form.Read) })
+        .Then(
+            RunBrief.Level,
+            static details => details.Block is not null,
+            static (ref to, details, level) => RunFailure.Form.Write(ref to, details.Block, level),
+            static (ref from, details) => details with { Block = from.ReadOptional(RunFailure.Form.Read) });
 }
 
 /// <summary>Conditions of a list that need language level 3 of all members. One that is empty holds for every workflow.</summary>

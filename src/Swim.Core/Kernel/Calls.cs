@@ -39,6 +39,7 @@ internal enum CommandType : byte
     CancelKey = 24,
     ReadJournal = 25,
     RunStatus = 26,
+    ListSteps = 27,
 }
 
 /// <summary>The same for replies.</summary>
@@ -70,6 +71,7 @@ internal enum ReplyType : byte
     NamespaceUse = 24,
     JournalPage = 25,
     RunStatus = 26,
+    StepPage = 27,
 }
 
 /// <summary>The table of commands and replies: the type and the bytes of each, and which part of an owner serves a command.</summary>
@@ -90,6 +92,7 @@ internal static class Calls
         Add(CommandType.Input, InputCommand.Form, static (api, _, command) => api.Finder.Show(command, InputViews.Of));
         Add(CommandType.ReadJournal, ReadJournalCommand.Form, static (api, _, command) => api.Finder.Show(command, JournalViews.PageOf));
         Add(CommandType.RunStatus, RunStatusCommand.Form, static (api, _, command) => api.Finder.Show(command, JournalViews.StatusOf));
+        Add(CommandType.ListSteps, ListStepsCommand.Form, static (api, _, command) => api.Finder.Show(command, JournalViews.StepsOf));
         Add(CommandType.Find, FindCommand.Form, static (api, _, command) => api.Finder.FindByKey(command));
         Add(CommandType.Explain, ExplainCommand.Form, static (api, _, command) => api.Explainer.Answer(command));
         Add(CommandType.Cancel, CancelCommand.Form, static (api, asker, command) => api.Changes.Cancel(asker, command));
@@ -119,6 +122,7 @@ internal static class Calls
         Replies.Add(ReplyType.Input, InputShown.Form);
         Replies.Add(ReplyType.JournalPage, JournalPage.Form);
         Replies.Add(ReplyType.RunStatus, RunStatus.Form);
+        Replies.Add(ReplyType.StepPage, StepPage.Form);
         Replies.Add(ReplyType.Found, Found.Form);
         Replies.Add(ReplyType.Explained, Explained.Form);
         Replies.Add(ReplyType.CancelAccepted, CancelAccepted.Form);

@@ -97,6 +97,8 @@ internal static class ApiMethods
             Get(OneWorkflow + "/explain", "Explains why tasks do not run, as the workflow's planner knows it.")),
         new(Workflows, nameof(WorkflowsService.GetWorkflowStatus), Role.Read,
             Get(OneWorkflow + "/status", "Returns the status that a workflow method has published, and what it waits for.")),
+        new(Workflows, nameof(WorkflowsService.ListSteps), Role.Read,
+            Get(OneWorkflow + "/steps", "Returns the steps of a workflow method's run, in pages.")),
         new(Workflows, nameof(WorkflowsService.GetLogs), Role.Read,
             Get(OneWorkflow + "/logs", "Returns the log of one attempt of a task.")),
         new(Workflows, nameof(WorkflowsService.GetInput), Role.Read,

@@ -34,6 +34,7 @@ internal static class OverviewMapping
         StepsDone = summary.TasksDone - details.Added.Ended,
         Retry = ToProto(details.Retry?.Failure),
         RetryAttempt = details.Retry?.Attempt ?? 0,
+        Block = ToProto(details.Block),
     };
 
     public static GetOverviewResponse ToProto(Overview overview, long nowMs, Func<string, bool> mayRead)

@@ -43,6 +43,7 @@ internal static class ProtoMapping
             DueUnixMs = view.Brief?.DueUnixMs ?? 0,
             Key = view.Brief?.Key ?? "",
             InputSummary = view.Brief?.Input ?? "",
+            Method = view.Brief?.IsMethod == true ? new() : null,
         };
         if (view.Facts?.Labels is { Count: > 0 } labels) workflow.Labels.Add(RunLabels.ToMap(labels));
         for (var at = 0; at < view.Tasks.Count; at++)

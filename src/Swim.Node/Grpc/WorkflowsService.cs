@@ -154,6 +154,12 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         return JournalMapping.ToProto(await _core.AskAsync<RunStatus>(command, context).ConfigureAwait(false));
     }
 
+    public override async Task<ListStepsResponse> ListSteps(ListStepsRequest request, ServerCallContext context)
+    {
+        var command = StepMapping.FromProto(request, NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
+        return StepMapping.ToProto(await _core.AskAsync<StepPage>(command, context).ConfigureAwait(false), request);
+    }
+
     public override async Task<GetLogsResponse> GetLogs(GetLogsRequest request, ServerCallContext context)
     {
         Check("task_id", request.TaskId);

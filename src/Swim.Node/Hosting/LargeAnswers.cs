@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 
 namespace Swim.Node.Hosting;
 
@@ -35,6 +36,7 @@ internal sealed class LargeAnswers(MemoryShares shares)
         Shown { View: var view } => view.Output.Length + view.Tasks.Sum(BytesOf),
         InputShown shown => (long)shown.Input.Length + shown.Definition.Length + shown.Arguments.Length,
         LogsShown logs => BytesOf(logs.Task) + logs.Entries.Sum(static entry => (long)entry.Text.Length),
+        StepPage page => page.Steps.Sum(static step => (long)step.Size),
         _ => 0,
     };
 

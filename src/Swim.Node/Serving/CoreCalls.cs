@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Discovery;
@@ -27,7 +28,7 @@ internal sealed class CoreCalls(IApiNode node)
         if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         try
         {
-            var asked = command is GetCommand or InputCommand or LogsCommand
+            var asked = command is GetCommand or InputCommand or LogsCommand or ListStepsCommand
                 ? ReadAsync(command, context, deadline.Token)
                 : node.AskAsync(command, deadline.Token);
             var answer = await asked.ConfigureAwait(false);

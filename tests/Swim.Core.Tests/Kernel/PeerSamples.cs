@@ -43,6 +43,10 @@ internal static class PeerSamples
         var call = new DecisionCommand(CommandKind.Call, 2) { Name = "a:b", Document = 1, Json = json, Source = "A.cs:1" };
         var failure = new DecisionCommand(CommandKind.Fail, 2) { DeadlineMs = 5, Code = "A", Message = "b" };
         StepView[] steps = [new(1, "a:b", Workflow, 0, "A.cs:1"), new(2, "", null, 5, "")];
+        var row = new StepRow(steps[0], StepRowKind.Task, StepRowState.Failed)
+        {
+            Arguments = new(json, 2, ""), Result = new(default, 2_000, "a"), Code = "A", Message = "b", Attempt = 2, StartedMs = 3, DueMs = 4,
+        };
         return
         [
             new RepairOpen(1, 5) { IsOfDrainingPartner = true },
@@ -56,6 +60,8 @@ internal static class PeerSamples
             new ForwardAnswer(1, new JournalPage([new Decision(2, 5, [input], [call, failure])], FromStart: true, HasMore: true)),
             new Forward(1, new RunStatusCommand("default", Workflow)),
             new ForwardAnswer(1, new RunStatus(json, 2, steps, 2, [("go", "1")], 1, steps, "A", "b")),
+            new Forward(1, new ListStepsCommand("default", Workflow, 2, 3) { Open = true, WithWholeValues = true }),
+            new ForwardAnswer(1, new StepPage([row, new(steps[1], StepRowKind.Delay, StepRowState.Waiting)], 3, 4, 2, 1)),
         ];
     }
 

@@ -37,7 +37,8 @@ public sealed class MethodViewTests
         var run = new HandRun();
         for (var attempt = 0; attempt < 4; attempt++) run.Fail(run.Take("method"), "REPLAY_MISMATCH");
         Assert.StartsWith("Blocked by REPLAY_MISMATCH: It has failed. Nothing is lost", Explain(run).Tasks[0].Text);
-        Assert.Equal(Concerns.Stuck, Summary(run).Details!.Concerns);
+        Assert.Equal(Concerns.Blocked, Summary(run).Details!.Concerns);
+        Assert.Equal(new RunFailure("", "a:method", "REPLAY_MISMATCH", "It has failed."), Summary(run).Details!.Block);
 
         var next = run.Take("method");
         run.Cluster.RunFor(TwoLooksMs);

@@ -32,6 +32,26 @@ internal static class JournalViews
         return new JournalPage(decisions, FromStart: first == 0 && read.After != 0, HasMore: first + decisions.Count < end);
     }
 
+    public static Reply StepsOf(WorkflowCells run, ListStepsCommand list)
+    {
+        if (run.Method?.Journal is not { } journal) return NoMethod;
+        if (journal.IsBehind) return Behind;
+        var reader = new StepRowReader(run, list.WithWholeValues);
+        var rows = new List<StepRow>();
+        var failedCount = journal.Steps.Count(static step => step.State == StepState.Failed);
+        var page = new StepPage(rows, Next: 0, journal.Steps.Count, journal.OpenCount, failedCount);
+        foreach (var step in journal.Steps.Skip(list.From - 1).Where(IsListed))
+        {
+            if (rows.Count == list.Limit || reader.IsFull) return page with { Next = step.Number };
+            rows.Add(reader.Read(step));
+        }
+
+        return page;
+
+        bool IsListed(Step step) =>
+            !(list.Open || list.Failed) || (list.Open && step.State == StepState.Open) || (list.Failed && step.State == StepState.Failed);
+    }
+
     public static Reply StatusOf(WorkflowCells root, RunStatusCommand _)
     {
         if (root.Method is not { Journal: var journal, Block: var block }) return NoMethod;

@@ -23,10 +23,14 @@ internal static class MethodWords
 
     /// <summary>Returns the step of a run that has this path, or null.</summary>
     public static Step? FindStep(WorkflowCells root, string path) =>
+        NumberOf(path) is > 0 and var number ? root.Method?.Journal.FindStep(number) : null;
+
+    /// <summary>Returns the number in the path of a step, or 0 for another path.</summary>
+    public static int NumberOf(string path) =>
         path.StartsWith(StepPrefix, StringComparison.Ordinal)
         && int.TryParse(path.AsSpan(StepPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? root.Method?.Journal.FindStep(number)
-            : null;
+            ? number
+            : 0;
 
     /// <summary>The fraction stays 0, since nobody knows how many steps are to come.</summary>
     public static TaskProgress ProgressOf(Journal journal)

@@ -14,6 +14,7 @@ internal static class Questions
     private const int NamedMax = 20;
     private const string OfChild =
         "This run is a child. Tasks of its parent, and of the other children, that wait for the event get it too.";
+    private const string OfMethod = "The method gets your answer as the payload of the event, and decides what follows.";
     private const string OfRetry = "What an on_failure or finally task has taken back is not done again: tasks that succeeded stay so.";
 
     /// <summary>Null where the address asks for no action, or the screen has nothing to do it to.</summary>
@@ -51,7 +52,12 @@ internal static class Questions
     private static async Task<Dialog> ForRunAsync(Visit visit, PageAction action, RunScreen screen, string on)
     {
         var (run, target) = (screen.Summary, new Target(screen.Run.WorkflowId, action.IsForTask ? on : ""));
-        if (action.IsForEvent) return await ForEventAsync(visit, action, run, on).ConfigureAwait(false);
+        if (action.IsForEvent)
+        {
+            var dialog = await ForEventAsync(visit, action, run, on).ConfigureAwait(false);
+            return screen.Method is null ? dialog : dialog with { Effect = OfMethod };
+        }
+
         if (action != PageAction.Retry)
         {
             var fits = action.IsForTask || action.AppliesTo(run);
@@ -86,6 +92,7 @@ internal static class Questions
             return $"the effect of {run.Rollback?.Effects.FirstOrDefault(effect => effect.Key == on)?.Task ?? on}";
         var open = run.Tasks.Where(static task => task.State < TaskState.Succeeded).Select(static task => task.Id).ToList();
         var isStopped = action == PageAction.Cancel || action == PageAction.RollBack;
+        if (run.Method is not null) return isStopped ? run.Tasks[^1].Progress?.Message ?? "" : "";
         return isStopped && open.Count > 0 ? $"not ended: {Texts.Some(open, open.Count, NamedMax)}" : "";
     }
 

@@ -19,6 +19,7 @@ public sealed record Look(string Word, string Tone, string Icon)
     /// <summary>A concern says more than "running".</summary>
     internal static Look Of(WorkflowSummary run) => run.Details?.Concerns.Where(static one => one != RunConcern.Failed).ToList() switch
     {
+        { } all when !run.Paused && all.Contains(RunConcern.Blocked) => Of(RunConcern.Blocked),
         [var concern, ..] when !run.Paused => Of(concern),
         _ when run is { State: WorkflowState.Running, Paused: false, Activity: not WorkflowActivity.Unspecified } => Of(run.Activity),
         _ when run is { State: WorkflowState.Running, Paused: false, Details.WaitCount: > 0 } => Waiting,
@@ -51,6 +52,7 @@ public sealed record Look(string Word, string Tone, string Icon)
         RunConcern.Approval => new("Needs approval", "ask", "person"),
         RunConcern.Unserved => new("Nobody serves it", "bad", "plug"),
         RunConcern.Stuck => new("Stuck", "warn", "alert"),
+        RunConcern.Blocked => new("Blocked", "bad", "alert"),
         _ => Failed,
     };
 
@@ -65,6 +67,20 @@ public sealed record Look(string Word, string Tone, string Icon)
         TaskState.Running or TaskState.Claimed => Running,
         TaskState.RetryWait => new("Will retry", "warn", "again"),
         _ => Pending,
+    };
+
+    internal static Look Of(WorkflowStepState state) => state switch
+    {
+        WorkflowStepState.Queued => Of(WorkflowActivity.Queued),
+        WorkflowStepState.Retrying => Of(WorkflowActivity.Retrying),
+        WorkflowStepState.Waiting => Waiting,
+        WorkflowStepState.Blocked => Of(RunConcern.Blocked),
+        WorkflowStepState.Ended => new("Ended", "busy", "ring"),
+        WorkflowStepState.Succeeded => Succeeded,
+        WorkflowStepState.Failed => Failed,
+        WorkflowStepState.TimedOut => new("Timed out", "warn", "clock"),
+        WorkflowStepState.Cancelled => Cancelled,
+        _ => Running,
     };
 
     internal static Look Of(EffectState state) => state switch

@@ -25,6 +25,11 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
 
     public Answer<GetInputResponse>? Input { get; private init; }
 
+    /// <summary>It is null unless this is the run of a workflow method.</summary>
+    public Answer<GetWorkflowStatusResponse>? Method { get; private init; }
+
+    public MethodSteps? MethodSteps { get; private init; }
+
     public bool IsJob => Steps is [{ Id: Jobs.TaskId }];
 
     public static async Task<RunScreen> ReadAsync(Visit visit)
@@ -35,13 +40,20 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         var steps = WrittenSteps.Of(run.Tasks);
         var sentence = await new RunSentence(visit, run, summary, steps).MakeAsync().ConfigureAwait(false);
         var screen = new RunScreen(run, summary, steps, sentence);
+        if (run.Method is not null)
+        {
+            var status = api.GetWorkflowStatusAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
+            screen = screen with { Method = await Answer.OfAsync(status).ConfigureAwait(false) };
+        }
+
         if (address["tab"] == "input")
         {
             var input = api.GetInputAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
             return screen with { Input = await Answer.OfAsync(input).ConfigureAwait(false) };
         }
 
-        if (address["tab"] != "history") return await screen.WithTasksAsync(visit).ConfigureAwait(false);
+        if (address["tab"] != "history")
+            return await (run.Method is null ? screen.WithTasksAsync(visit) : screen.WithStepsAsync(visit)).ConfigureAwait(false);
         var history = api.GetHistoryAsync(
             new() { Namespace = space, WorkflowId = run.WorkflowId, PageSize = HistoryPageSize, PageToken = address["after"] });
         return screen with { History = await Answer.OfAsync(history).ConfigureAwait(false) };
@@ -77,6 +89,18 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
             Graph = await RunGraph.DrawAsync(visit, groups).ConfigureAwait(false),
             Timeline = new Timeline(visit, Run, shown),
             Task = ChosenTask(visit) is { } path ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false) : null,
+        };
+    }
+
+    // A step of one task is shown as that task, with its attempts and its log.
+    private async Task<RunScreen> WithStepsAsync(Visit visit)
+    {
+        var steps = await MethodSteps.ReadAsync(visit, Run.WorkflowId).ConfigureAwait(false);
+        var path = steps.Chosen is null or { Kind: WorkflowStepKind.Task } ? visit.Address["task"] : "";
+        return this with
+        {
+            MethodSteps = steps,
+            Task = path.Length > 0 ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false) : null,
         };
     }
 }

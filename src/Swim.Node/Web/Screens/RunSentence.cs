@@ -19,7 +19,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     private string Took => visit.Clock.Took(run.CreatedUnixMs, run.FinishedUnixMs);
 
     // The week for which a job was delayed is not what it took.
-    private string SuccessTook => steps is [{ Id: Jobs.TaskId, StartedUnixMs: > 0 } job]
+    private string SuccessTook => run.Method is null && steps is [{ Id: Jobs.TaskId, StartedUnixMs: > 0 } job]
         ? visit.Clock.Took(job.StartedUnixMs, job.FinishedUnixMs)
         : Took;
 
@@ -32,12 +32,20 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         { State: WorkflowState.Cancelled, SupersededBy: [_, ..] successor, ParentId: "" } =>
             $"Superseded after {Took} by {Visit.Short(successor)}, which has the same key.",
         { State: WorkflowState.Cancelled } => $"Cancelled{(run.CancelledBy.Length > 0 ? $" by {run.CancelledBy}" : "")} after {Took}.",
+        _ when summary.Details?.Block is { } block => OfBlock(block),
         { State: WorkflowState.Cancelling } => "Being cancelled: its running tasks are stopped, and clean-up tasks run.",
         { Paused: true } => "Paused: no further task starts until it is resumed.",
         _ => await OfWaitAsync().ConfigureAwait(false) ?? OfProgress(),
     };
 
     private static string Because(string code, string message) => $"{code}: {Texts.FirstLine(message, MessageLengthMax)}".TrimEnd(' ', ':');
+
+    // The run's own cause follows in full.
+    private static string OfBlock(FirstFailure block) => block.Task.Length == 0
+        ? "Blocked: its code cannot go on. Nothing is undone, and it continues once the cause is corrected."
+        : $"{block.Task} is blocked by {Because(block.Code, block.Message)}";
+
+    private string SubjectOf(string path) => run.Method is null ? Texts.TaskName(path) : "The method";
 
     private string OfFailedUndo() => run.Rollback.Effects.FirstOrDefault(static one => one.State == EffectState.Failed) is { } effect
         ? $"The undo of {effect.Task} has failed with {Because(effect.Error?.Code ?? "", effect.Error?.Message ?? "")}"
@@ -46,10 +54,10 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     private string OfFailure()
     {
         if (summary.Details?.Failure is { } first)
-            return $"{Texts.TaskName(first.Task)} has failed with {Because(first.Code, first.Message)}";
+            return $"{SubjectOf(first.Task)} has failed with {Because(first.Code, first.Message)}";
         var failed = run.Tasks.Where(static task => task is { State: TaskState.Failed or TaskState.Cancelled, Error: not null });
         return failed.MinBy(static task => task.FinishedUnixMs) is { } task
-            ? $"{Texts.TaskName(task.Id)} has failed with {Because(task.Error.Code, task.Error.Message)}"
+            ? $"{SubjectOf(task.Id)} has failed with {Because(task.Error.Code, task.Error.Message)}"
             : $"Failed after {Took}.";
     }
 
@@ -72,7 +80,8 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     {
         if (summary.Details?.Waits.FirstOrDefault(Approvals.Has) is { } approval)
             return $"{approval.Task} waits for somebody to approve or reject it{await DeadlineOfAsync(approval).ConfigureAwait(false)}.";
-        if (run.Activity == WorkflowActivity.Scheduled) return $"Scheduled for {When(run.DueUnixMs)}.";
+        var hasBegun = run.Method is not null && run.Tasks[^1].State != TaskState.Pending;
+        if (run.Activity == WorkflowActivity.Scheduled && !hasBegun) return $"Scheduled for {When(run.DueUnixMs)}.";
         if (run.Activity == WorkflowActivity.Retrying && summary.Details is { Retry: { } failure, RetryAttempt: var attempt })
             return $"{Texts.Prefix(failure.Task)}Attempt {attempt} failed ({failure.Code}). The next is due at {When(run.DueUnixMs)}.";
         var (api, id, path) = (visit.Visitor.Workflows, run.WorkflowId, "");

@@ -10,6 +10,12 @@ internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<L
     : Screen("Runs", "")
 {
     private const int PageSize = 30;
+    private const int BlockedShown = 5;
+
+    /// <summary>The newest runs that are blocked. A filtered screen has none.</summary>
+    public IReadOnlyList<WorkflowSummary> Blocked { get; private init; } = [];
+
+    public long BlockedCount => Overview.Value?.Concerns.FirstOrDefault(static count => count.Concern == RunConcern.Blocked)?.Workflows ?? 0;
 
     public static async Task<RunsScreen> ReadAsync(Visit visit)
     {
@@ -18,10 +24,14 @@ internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<L
             throw ApiErrors.Of(StatusCode.PermissionDenied, refusal);
         var overview = await Answer.OfAsync(visit.Visitor.Workflows.GetOverviewAsync(new() { Namespace = visit.Namespace }))
             .ConfigureAwait(false);
-        return new RunsScreen(overview, list, RunSearch.Fields.Any(field => visit.Address[field].Length > 0))
+        var screen = new RunsScreen(overview, list, RunSearch.Fields.Any(field => visit.Address[field].Length > 0))
         {
             Status = list.Problem?.Status ?? StatusCodes.Status200OK,
         };
+        if (screen.IsFiltered || screen.BlockedCount == 0) return screen;
+        var blocked = visit.Visitor.Workflows.ListWorkflowsAsync(
+            new() { Namespace = visit.Namespace, Concern = RunConcern.Blocked, Details = true, PageSize = BlockedShown });
+        return screen with { Blocked = (await Answer.OfAsync(blocked).ConfigureAwait(false)).Value?.Workflows ?? [] };
     }
 
     private static async Task<ListWorkflowsResponse> ListAsync(Visit visit)

@@ -36,7 +36,7 @@ internal static partial class Texts
     public static string TaskName(string path) => path == Jobs.TaskId ? "The job" : path;
 
     /// <summary>What stands before a remark on a task. A job has only one, so nothing does.</summary>
-    public static string Prefix(string path) => path == Jobs.TaskId ? "" : $"{path}: ";
+    public static string Prefix(string path) => path is Jobs.TaskId or "" ? "" : $"{path}: ";
 
     /// <summary>The arguments of a wait with "3 days", where the C# client has written milliseconds.</summary>
     public static string WithWaitInWords(string json) => TimeOfWait().Replace(json, InWords);

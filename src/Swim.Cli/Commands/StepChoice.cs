@@ -1,0 +1,59 @@
+using System.CommandLine;
+using Swim.Core.Contract.Journals;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>The options that choose which steps of a workflow method are shown.</summary>
+internal sealed class StepChoice
+{
+    private const int LimitDefault = 100;
+
+    private readonly Option<bool> _open = new("--open") { Description = "Lists only the open steps of a workflow method." };
+    private readonly Option<bool> _failed = new("--failed") { Description = "Lists only its failed steps; with --open, both kinds." };
+    private readonly Option<int> _from = Number("--from", "Lists its steps from this number on.");
+    private readonly Option<int> _limit = Number("--limit", $"Lists at most so many steps. Default: {LimitDefault}.");
+
+    public Option<int> One { get; } = Number("--step", "Shows only this step of a workflow method, with its whole values.");
+
+    public IReadOnlyList<Option> OfList => [_open, _failed, _from, _limit];
+
+    /// <summary>Fills in the status and the steps of a method. The node refuses these options for any other workflow.</summary>
+    public async Task AddStepsAsync(CommandRun run, ParseResult parsed, Workflow workflow, CancellationToken cancel)
+    {
+        if (workflow.Method is null && !OfList.Any(option => parsed.GetResult(option) is { Implicit: false })) return;
+        var limit = parsed.GetValue(_limit) is > 0 and var given ? given : LimitDefault;
+        var status = run.Client.GetStatusAsync(new() { Namespace = workflow.Namespace, WorkflowId = workflow.WorkflowId }, cancel);
+        var method = new WorkflowMethod { Status = await run.AskAsync(status).ConfigureAwait(false), Next = parsed.GetValue(_from) };
+        do
+        {
+            var request = new ListStepsRequest
+            {
+                Namespace = workflow.Namespace,
+                WorkflowId = workflow.WorkflowId,
+                From = method.Next,
+                PageSize = Math.Min(limit - method.Steps.Count, ListStepsCommand.LimitMax),
+                Open = parsed.GetValue(_open),
+                Failed = parsed.GetValue(_failed),
+            };
+            var page = await run.AskAsync(run.Client.ListStepsAsync(request, cancel)).ConfigureAwait(false);
+            method.Steps.Add(page.Steps);
+            method.Next = page.Next;
+        }
+        while (method.Next > 0 && method.Steps.Count < limit);
+        workflow.Method = method;
+    }
+
+    private static Option<int> Number(string name, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "N",
+        CustomParser = given =>
+        {
+            var number = WholeNumber.Read(given);
+            if (number < 1 && !given.Parent!.Errors.Any()) given.AddError($"{name} must be 1 or more.");
+            return number;
+        },
+    };
+}

@@ -1,0 +1,80 @@
+using Swim.Node.Drawing;
+using Swim.V1;
+using static System.FormattableString;
+
+namespace Swim.Cli.Output;
+
+/// <summary>The run of a workflow method for people: a line for each step, and then where it stands.</summary>
+internal static class MethodText
+{
+    private const int MessageShownMax = 200;
+    private const int OpenShownMax = 5;
+
+    public static void Write(TextWriter writer, Workflow workflow)
+    {
+        var method = workflow.Method;
+        if (method.Steps.Count > 0) WriteTable(writer, method.Steps);
+        else if (method.Status.StepCount > 0) writer.WriteLine("No step matches.");
+        if (method.Next > 0) writer.WriteLine(Invariant($"More steps follow: use --from {method.Next}, --limit, --open or --failed."));
+        WriteStatus(writer, method.Status);
+        if (workflow.Tasks is [.., { State: TaskState.Failed, Error: { } error }]) WriteError(writer, "failed with", error.Code, error.Message);
+    }
+
+    /// <summary>Writes one step with its whole values.</summary>
+    public static void WriteStep(TextWriter writer, StepDetails step)
+    {
+        WriteTable(writer, [step]);
+        if (step.Arguments is { } arguments) writer.WriteLine(Printable.Line($"arguments {arguments.Json}"));
+        if (step.Result is { } result) writer.WriteLine(Printable.Line($"result {result.Json}"));
+        if (step.Error is { } error) WriteError(writer, "error", error.Code, error.Message);
+    }
+
+    public static string CountsOf(GetWorkflowStatusResponse status) =>
+        Invariant($"{status.StepCount - status.OpenStepCount} of {status.StepCount} steps ended");
+
+    private static void WriteTable(TextWriter writer, IReadOnlyList<StepDetails> steps)
+    {
+        var table = new TextTable("STEP", "STATE", "ATTEMPT", "BEGAN", "TIME", "SOURCE", "CALL");
+        foreach (var step in steps)
+        {
+            table.Add(
+                Invariant($"{step.Step}"),
+                StateWord.Of(step.State),
+                step.Attempt == 0 ? "-" : Invariant($"{step.Attempt}"),
+                Moment.Text(step.StartedUnixMs),
+                step.FinishedUnixMs == 0 ? "-" : Elapsed.Text(Math.Max(0, step.FinishedUnixMs - step.StartedUnixMs)),
+                step.Source.Length == 0 ? "-" : step.Source,
+                CallOf(step));
+        }
+
+        table.WriteTo(writer);
+        foreach (var step in steps.Where(StepWords.HasParts))
+            writer.WriteLine(Printable.Line(Invariant($"inside step {step.Step}: swim get {step.ChildId}")));
+    }
+
+    private static string CallOf(StepDetails step)
+    {
+        var arguments = step.Arguments is null ? "" : $"({step.Arguments.Summary})";
+        var end = step.Error is { } error ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax) : step.Result?.Summary ?? "";
+        var outlook = StepWords.OutlookOf(step, Moment.Text);
+        return StepWords.NameOf(step) + arguments + (end.Length > 0 ? $" -> {end}" : "") + (outlook.Length > 0 ? $" ({outlook})" : "");
+    }
+
+    private static void WriteStatus(TextWriter writer, GetWorkflowStatusResponse status)
+    {
+        if (status.StatusJson.Length > 0) writer.WriteLine(Printable.Line($"status {status.StatusJson}"));
+        foreach (var step in status.OpenSteps.Take(OpenShownMax))
+        {
+            var source = step.Source.Length == 0 ? "" : $" ({step.Source})";
+            writer.WriteLine(Printable.Line(Invariant($"waits for step {step.Step}: {StepWords.NameOf(step)}{source}")));
+        }
+
+        if (status.OpenStepCount > OpenShownMax) writer.WriteLine(Invariant($"waits for {status.OpenStepCount - OpenShownMax} more"));
+        if (status.UnreceivedEventCount > 0) writer.WriteLine(Printable.Line($"signals not received: {StepWords.UnreceivedOf(status)}"));
+        if (status.BlockedCode.Length > 0) WriteError(writer, "blocked by", status.BlockedCode, status.BlockedMessage);
+    }
+
+    // Further lines are indented, so that a message cannot pass for lines of the command.
+    private static void WriteError(TextWriter writer, string lead, string code, string message) =>
+        writer.WriteLine(Printable.Lines($"{lead} {code}: {message}").TrimEnd().ReplaceLineEndings($"{writer.NewLine}  "));
+}

@@ -1,0 +1,105 @@
+using MessagePack;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Contract.Journals;
+
+/// <summary>It has the numbers of <c>WorkflowStepKind</c> in workflows.proto.</summary>
+internal enum StepRowKind : byte
+{
+    Task = 1,
+    Flow = 2,
+    Method = 3,
+    Delay = 4,
+    Event = 5,
+}
+
+/// <summary>It has the numbers of <c>WorkflowStepState</c> in workflows.proto.</summary>
+internal enum StepRowState : byte
+{
+    Queued = 1,
+    Running = 2,
+    Retrying = 3,
+    Waiting = 4,
+    Blocked = 5,
+    Ended = 6,
+    Succeeded = 7,
+    Failed = 8,
+    TimedOut = 9,
+    Cancelled = 10,
+}
+
+/// <summary>A step with what has become of it. <c>StepDetails</c> in workflows.proto explains the fields.</summary>
+internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState State)
+{
+    private const int Fields = 11;
+    private const int OwnBytes = 128;
+
+    public ShownValue? Arguments { get; init; }
+
+    public ShownValue? Result { get; init; }
+
+    public string Code { get; init; } = "";
+
+    public string Message { get; init; } = "";
+
+    public int Attempt { get; init; }
+
+    public long StartedMs { get; init; }
+
+    public long FinishedMs { get; init; }
+
+    public long DueMs { get; init; }
+
+    /// <summary>About what it takes in an answer.</summary>
+    public int Size =>
+        OwnBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0);
+
+    public static void Write(ref MessagePackWriter writer, StepRow row)
+    {
+        writer.WriteArrayHeader(Fields);
+        StepView.Write(ref writer, row.View);
+        writer.Write((byte)row.Kind);
+        writer.Write((byte)row.State);
+        writer.WriteOptional(row.Arguments, ShownValue.Write);
+        writer.WriteOptional(row.Result, ShownValue.Write);
+        writer.Write(row.Code);
+        writer.Write(row.Message);
+        writer.Write(row.Attempt);
+        writer.Write(row.StartedMs);
+        writer.Write(row.FinishedMs);
+        writer.Write(row.DueMs);
+    }
+
+    public static StepRow Read(ref MessagePackReader reader) => reader.ReadFields(
+        Fields,
+        static (ref from) => new StepRow(StepView.Read(ref from), (StepRowKind)from.ReadByte(), (StepRowState)from.ReadByte())
+        {
+            Arguments = from.ReadOptional(ShownValue.Read),
+            Result = from.ReadOptional(ShownValue.Read),
+            Code = from.ReadText(),
+            Message = from.ReadText(),
+            Attempt = from.ReadInt32(),
+            StartedMs = from.ReadInt64(),
+            FinishedMs = from.ReadInt64(),
+            DueMs = from.ReadInt64(),
+        });
+}
+
+/// <summary>A value of so many bytes. Its <paramref name="Json"/> is empty if it is too large for a page.</summary>
+internal sealed record ShownValue(ReadOnlyMemory<byte> Json, int Bytes, string Summary)
+{
+    private const int Fields = 3;
+
+    public int Size => Json.Length + Summary.Length;
+
+    public static void Write(ref MessagePackWriter writer, ShownValue value)
+    {
+        writer.WriteArrayHeader(Fields);
+        writer.Write(value.Json.Span);
+        writer.Write(value.Bytes);
+        writer.Write(value.Summary);
+    }
+
+    public static ShownValue Read(ref MessagePackReader reader) =>
+        reader.ReadFields(Fields, static (ref from) => new ShownValue(from.ReadBinary(), from.ReadIndex(), from.ReadText()));
+}

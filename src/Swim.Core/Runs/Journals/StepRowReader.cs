@@ -1,0 +1,106 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs.Journals;
+
+/// <summary>Makes the rows of one page of steps. It decodes each decision once, and counts what it has read and shown.</summary>
+internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
+{
+    private const int ReadBytesMax = 8 << 20;
+    private const int ValueBytesMax = 1_024;
+    private const int MessageBytesMax = 512;
+
+    private readonly Dictionary<ulong, Decision> _decisions = [];
+    private long _readBytes;
+    private long _shownBytes;
+
+    /// <summary>True once the page has to end.</summary>
+    public bool IsFull => _readBytes >= ReadBytesMax || _shownBytes >= JournalLimits.PageBytes;
+
+    public StepRow Read(Step step)
+    {
+        var row = step.Child is { } id
+            ? OfCall(step, run.Child(id))
+            : new StepRow(step.View, step.AwaitsEvent ? StepRowKind.Event : StepRowKind.Delay, StepRowState.Waiting) { DueMs = step.DeadlineMs };
+        if (step.State != StepState.Open) row = WithEnd(row, step, run.Method!.Chain.Firm[step.ClosedIn - 1]);
+        row = row with
+        {
+            StartedMs = TimeOf(step.OpenedBy),
+            Message = withWholeValues ? row.Message : CellPayloads.Clip(row.Message, MessageBytesMax),
+        };
+        _shownBytes += row.Size;
+        return row;
+    }
+
+    private StepRow OfCall(Step step, WorkflowCells? child)
+    {
+        var call = DecisionOf(step.OpenedBy).Commands.ElementAtOrDefault(step.CommandIndex);
+        var row = new StepRow(step.View, StepRowKind.Task, StepRowState.Queued) { Arguments = Show(StepArgumentJson.Of(call?.Json ?? default)) };
+        if (child is null) return row;
+        _readBytes += child.Submission!.Definition.Length;
+        var isOpen = step.State == StepState.Open;
+        if (child.Definition is { Method: null, Tasks: [{ IsControl: false }] }) return WithTask(row, child, isOpen);
+        row = row with { Kind = child.Definition!.Method is null ? StepRowKind.Flow : StepRowKind.Method };
+        return isOpen ? WithWorkflow(row, child) : row;
+    }
+
+    private StepRow WithTask(StepRow row, WorkflowCells child, bool isOpen)
+    {
+        if (child.StatusOf(0) is not { } status) return row;
+        row = row with { Attempt = status.Attempt, FinishedMs = status.State.IsTerminal() ? status.Timestamp.PhysicalMs : 0 };
+        if (!isOpen) return row;
+        _readBytes += child.ResultLengthOf(0) ?? 0;
+        var dueMs = status.Detail.RetryAtUnixMs;
+        return status.State switch
+        {
+            TaskState.Pending => row,
+            TaskState.Claimed or TaskState.Running => row with { State = StepRowState.Running },
+            TaskState.RetryWait when status.Attempt == 0 || child.IsSnoozed(0, status) => row with { State = StepRowState.Waiting, DueMs = dueMs },
+            TaskState.RetryWait => WithFailure(row, StepRowState.Retrying, status.Detail.Failure) with { DueMs = dueMs },
+            TaskState.Succeeded => row with { State = StepRowState.Ended, Result = Show(child.ResultOf(0) ?? default) },
+            _ => WithFailure(row, StepRowState.Ended, status.Detail.Failure),
+        };
+    }
+
+    // The tree below the child is not walked, since it may have any size.
+    private static StepRow WithWorkflow(StepRow row, WorkflowCells child)
+    {
+        var summary = DerivedRun.Of(child).Summary!;
+        if (!summary.Outcome.IsTerminal())
+            return child.Method?.Block is { } block ? WithFailure(row, StepRowState.Blocked, block) : row with { State = StepRowState.Running };
+        var failure = summary.Failure?.Shown;
+        return row with { State = StepRowState.Ended, FinishedMs = summary.FinishedMs, Code = failure?.Code ?? "", Message = failure?.Message ?? "" };
+    }
+
+    // The end is taken from the journal, because a merge may have changed that of the child.
+    private StepRow WithEnd(StepRow row, Step step, JournalEntry entry)
+    {
+        if (row.FinishedMs == 0) row = row with { FinishedMs = TimeOf(entry) };
+        if (step.State == StepState.Stopped) return row with { State = StepRowState.Cancelled };
+        return DecisionOf(entry).Inputs.FirstOrDefault(input => input.Step == step.Number) switch
+        {
+            { Kind: InputKind.Failed } failed => row with { State = StepRowState.Failed, Code = failed.Code, Message = failed.Message },
+            { Kind: InputKind.Due } when step.AwaitsEvent => row with { State = StepRowState.TimedOut },
+            var input => row with { State = StepRowState.Succeeded, Result = Show(input?.Json ?? default) },
+        };
+    }
+
+    private static StepRow WithFailure(StepRow row, StepRowState state, TaskFailure failure) =>
+        row with { State = state, Code = failure.Code, Message = failure.Message };
+
+    private ShownValue? Show(ReadOnlyMemory<byte> json) =>
+        json.IsEmpty ? null : new(withWholeValues || json.Length <= ValueBytesMax ? json : default, json.Length, InputSummary.Of(json.Span));
+
+    private long TimeOf(JournalEntry entry) => run.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs;
+
+    private Decision DecisionOf(JournalEntry entry)
+    {
+        if (_decisions.TryGetValue(entry.Id, out var known)) return known;
+        _readBytes += entry.Bytes;
+        return _decisions[entry.Id] = StoredDecision.Of(run, entry).Decision;
+    }
+}

@@ -1,0 +1,39 @@
+using Swim.V1;
+
+namespace Swim.Node.Drawing;
+
+/// <summary>The words for the steps of a workflow method that the web page and the command share.</summary>
+internal static class StepWords
+{
+    public static string NameOf(StepDetails step) => NameOf(step.Name, step.ChildId);
+
+    public static string NameOf(WorkflowStep step) => NameOf(step.Name, step.ChildId);
+
+    /// <summary>True if its child has tasks or steps that are worth a look of their own.</summary>
+    public static bool HasParts(StepDetails step) => step.Kind is WorkflowStepKind.Flow or WorkflowStepKind.Method;
+
+    /// <summary>Returns what an open step waits for, or an empty text. <paramref name="time"/> writes a Unix time.</summary>
+    public static string OutlookOf(StepDetails step, Func<long, string> time) => step.State switch
+    {
+        WorkflowStepState.Retrying => $"next attempt at {time(step.DueUnixMs)}",
+        WorkflowStepState.Waiting when step.DueUnixMs > 0 => $"until {time(step.DueUnixMs)}",
+        WorkflowStepState.Ended => "not received by the method yet",
+        _ => "",
+    };
+
+    /// <summary>Returns the names of the signals that a run has not received, each with its count.</summary>
+    public static string UnreceivedOf(GetWorkflowStatusResponse status)
+    {
+        var names = status.UnreceivedEvents.CountBy(static sent => sent.Name)
+            .Select(static same => same.Value == 1 ? $"'{same.Key}'" : $"{same.Value} × '{same.Key}'");
+        var more = status.UnreceivedEventCount - status.UnreceivedEvents.Count;
+        return string.Join(", ", names) + (more > 0 ? $" and {more} more" : "");
+    }
+
+    private static string NameOf(string name, string child) => (name, child) switch
+    {
+        ("", "") => "delay",
+        (_, "") => $"event '{name}'",
+        _ => name,
+    };
+}

@@ -1,0 +1,39 @@
+using Swim.Core.Runs.Journals;
+using Swim.V1;
+
+namespace Swim.Node.Web.Screens;
+
+/// <summary>The steps of a workflow method that an address asks for.</summary>
+/// <param name="Listed">One page of them.</param>
+/// <param name="Chosen">The step that the address names as its task, with its whole values. It is null if there is none.</param>
+internal sealed record MethodSteps(Answer<ListStepsResponse> Listed, StepDetails? Chosen)
+{
+    public const int PageSize = 100;
+
+    public static async Task<MethodSteps> ReadAsync(Visit visit, string id)
+    {
+        var api = visit.Visitor.Workflows;
+        var ofRun = new ListStepsRequest { Namespace = visit.Namespace, WorkflowId = id };
+        var ofPage = new ListStepsRequest(ofRun)
+        {
+            From = visit.Address.Number("from"),
+            PageSize = PageSize,
+            Open = FilterOf(visit.Address) == "open",
+            Failed = FilterOf(visit.Address) == "failed",
+        };
+        var listed = await Answer.OfAsync(api.ListStepsAsync(ofPage)).ConfigureAwait(false);
+        if (MethodWords.NumberOf(visit.Address["task"]) is not (> 0 and var number)) return new MethodSteps(listed, null);
+        var chosen = await Answer.OfAsync(api.ListStepsAsync(new(ofRun) { Step = number })).ConfigureAwait(false);
+        return new MethodSteps(listed, chosen.Value?.Steps.FirstOrDefault());
+    }
+
+    /// <summary>Returns "open", "failed", or an empty text for all steps.</summary>
+    public static string FilterOf(PageAddress address) => address["steps"].ToLowerInvariant() is ("open" or "failed") and var name ? name : "";
+
+    /// <summary>Returns the address of the page that has a step among its neighbours.</summary>
+    public static string LinkTo(PageAddress here, int step)
+    {
+        const int StepsBefore = 2;
+        return $"{here.Run(here["run"]).With("from", step > PageSize ? $"{step - StepsBefore}" : "")}#{MethodWords.PathOf(step)}";
+    }
+}
