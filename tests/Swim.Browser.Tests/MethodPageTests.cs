@@ -60,8 +60,34 @@ public sealed class MethodPageTests(Chromium chromium)
         await tab.SeesAsync("#title", "Blocked");
         await tab.SeesAsync("#block", Markup);
         await tab.SeesAsync("#step-1", "not received by the method yet");
-        await Expect(tab.Link("Cancel")).ToBeVisibleAsync();
         await AssertUsableAsync(tab);
+        await tab.ActAsync("Cancel by force", "workflows:break");
+        await tab.SeesAsync("#title", "Cancelled");
+    }
+
+    [BrowserFact]
+    public async Task A_step_leads_to_its_flow_or_method_and_an_approval_reaches_the_child()
+    {
+        await using var app = await StartAsync();
+        var run = await app.Client.EnqueueAsync<Orders>(o => o.DelegateAsync());
+        await using var tab = await OpenAsync(app);
+        await tab.SeesAsync("#blocked", "step-3: WORKFLOW_EXCEPTION");
+        await tab.GoAsync($"?run={run.Id}");
+        await tab.SeesAsync("#step-1", "→ \"p9\"");
+        await tab.SeesAsync("#step-3", "Blocked");
+        await tab.Link("Its tasks").ClickAsync();
+        await Expect(tab["#graph .box"]).ToHaveCountAsync(2);
+
+        await tab.GoAsync($"?run={run.Id}");
+        await tab["#step-2 .chip"].ClickAsync();
+        await tab.SeesAsync("#step-4", "event 'approval'");
+        await tab["#step-1 a"].ClickAsync();
+        await tab.SeesAsync("#task", "\"p7\"");
+
+        await tab.GoAsync($"?run={run.Id}");
+        await tab.ActAsync("Approve", "step-2/step-4");
+        await tab.GoAsync($"?run={run.Id}&task=step-2");
+        await tab.SeesAsync("#task", "Nothing is left.");
     }
 
     [BrowserFact]
@@ -73,6 +99,7 @@ public sealed class MethodPageTests(Chromium chromium)
         await tab.GoAsync($"?run={run.Id}");
         await tab.Link("Step 10000").ClickAsync();
         await tab.SeesAsync("#step-10000", "Waiting");
+        await Expect(tab.Link("Run now")).ToHaveCountAsync(0);
         await AssertUsableAsync(tab);
         await tab.Page.GetByLabel("From step").FillAsync("5000");
         await tab.Button("Show").ClickAsync();
@@ -133,6 +160,14 @@ public sealed class MethodPageTests(Chromium chromium)
         {
             await wf.CallAsync((Desk d) => d.Charge(8, note));
             throw new InvalidOperationException(note);
+        }
+
+        [SwimWorkflow("delegate")]
+        public async Task DelegateAsync()
+        {
+            var twice = Flow.Step((Desk d, int order) => d.Charge(order, "")).Then(Flow.Step((Desk d, string note) => d.Charge(9, note)));
+            await wf.CallAsync("twice", twice, 1);
+            await Task.WhenAll(wf.CallAsync((Orders o) => o.CheckoutAsync(7, "gift")), wf.CallAsync((Orders o) => o.BreakAsync("No.")));
         }
 
         [SwimWorkflow("idle")]

@@ -38,8 +38,8 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
     {
         var concerns = OfEnd(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
         _tree.Clear();
-        _blocked = null;
-        if (run.Outcome.IsTerminal()) return concerns;
+        _blocked = run.IsHaltedByFork ? cells : null;
+        if (run.Outcome.IsTerminal()) return _blocked is null ? concerns : concerns | Concerns.Blocked;
         Add(cells);
         if (run.Facts?.Rollback is not null) AddUndos(cells);
         if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;

@@ -25,7 +25,7 @@ public enum Concerns
     /// <summary>A task is ready and nothing has moved for five minutes, or a task is still tried after three attempts.</summary>
     Stuck = 16,
 
-    /// <summary>The code of a workflow method cannot go on.</summary>
+    /// <summary>The code of a workflow method cannot go on, or its history has forked.</summary>
     Blocked = 32,
 }
 

@@ -52,7 +52,13 @@ public sealed class StepListTests(TwoNodes nodes)
         using var limit = new CancellationTokenSource(TwoNodes.Patience);
 
         // This is the other node, which may learn later that the decision is firm.
-        while (page.StepCount == 0) page = ListStepsResponse.Parser.ParseJson(await http.GetStringAsync($"{path}&from=9991&open=true", limit.Token));
+        while (page.StepCount == 0)
+        {
+            using var answer = await http.GetAsync($"{path}&from=9991&open=true", limit.Token);
+            if (answer.StatusCode != HttpStatusCode.ServiceUnavailable)
+                page = ListStepsResponse.Parser.ParseJson(await answer.Content.ReadAsStringAsync(limit.Token));
+        }
+
         Assert.Equal((10, 0, 10_000), (page.Steps.Count, page.Next, page.OpenStepCount));
         Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync($"{path}&step=10001")).StatusCode);
         foreach (var wrong in new[] { "page_size=1001", "from=-1", "step=1&open=true" })

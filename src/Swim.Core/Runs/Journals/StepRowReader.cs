@@ -44,7 +44,11 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         _readBytes += child.Submission!.Definition.Length;
         var isOpen = step.State == StepState.Open;
         if (child.Definition is { Method: null, Tasks: [{ IsControl: false }] }) return WithTask(row, child, isOpen);
-        row = row with { Kind = child.Definition!.Method is null ? StepRowKind.Flow : StepRowKind.Method };
+
+        // The child of a flow has one task, which runs the flow as a further child.
+        row = child.Definition!.Method is null
+            ? row with { Kind = StepRowKind.Flow, View = row.View with { Child = child.ChildIdOf(0) ?? child.Id } }
+            : row with { Kind = StepRowKind.Method };
         return isOpen ? WithWorkflow(row, child) : row;
     }
 
@@ -53,7 +57,6 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         if (child.StatusOf(0) is not { } status) return row;
         row = row with { Attempt = status.Attempt, FinishedMs = status.State.IsTerminal() ? status.Timestamp.PhysicalMs : 0 };
         if (!isOpen) return row;
-        _readBytes += child.ResultLengthOf(0) ?? 0;
         var dueMs = status.Detail.RetryAtUnixMs;
         return status.State switch
         {
@@ -61,19 +64,19 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
             TaskState.Claimed or TaskState.Running => row with { State = StepRowState.Running },
             TaskState.RetryWait when status.Attempt == 0 || child.IsSnoozed(0, status) => row with { State = StepRowState.Waiting, DueMs = dueMs },
             TaskState.RetryWait => WithFailure(row, StepRowState.Retrying, status.Detail.Failure) with { DueMs = dueMs },
-            TaskState.Succeeded => row with { State = StepRowState.Ended, Result = Show(child.ResultOf(0) ?? default) },
+            TaskState.Succeeded => row with { State = StepRowState.Ended, Result = ResultOf(child) },
             _ => WithFailure(row, StepRowState.Ended, status.Detail.Failure),
         };
     }
 
     // The tree below the child is not walked, since it may have any size.
-    private static StepRow WithWorkflow(StepRow row, WorkflowCells child)
+    private StepRow WithWorkflow(StepRow row, WorkflowCells child)
     {
         var summary = DerivedRun.Of(child).Summary!;
         if (!summary.Outcome.IsTerminal())
             return child.Method?.Block is { } block ? WithFailure(row, StepRowState.Blocked, block) : row with { State = StepRowState.Running };
-        var failure = summary.Failure?.Shown;
-        return row with { State = StepRowState.Ended, FinishedMs = summary.FinishedMs, Code = failure?.Code ?? "", Message = failure?.Message ?? "" };
+        row = row with { State = StepRowState.Ended, FinishedMs = summary.FinishedMs, Result = ResultOf(child) };
+        return summary.Failure?.Shown is { } failure ? row with { Code = failure.Code, Message = failure.Message } : row;
     }
 
     // The end is taken from the journal, because a merge may have changed that of the child.
@@ -91,6 +94,13 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
 
     private static StepRow WithFailure(StepRow row, StepRowState state, TaskFailure failure) =>
         row with { State = state, Code = failure.Code, Message = failure.Message };
+
+    private ShownValue? ResultOf(WorkflowCells child)
+    {
+        var result = child.ResultOf(0) ?? default;
+        _readBytes += result.Length;
+        return Show(result);
+    }
 
     private ShownValue? Show(ReadOnlyMemory<byte> json) =>
         json.IsEmpty ? null : new(withWholeValues || json.Length <= ValueBytesMax ? json : default, json.Length, InputSummary.Of(json.Span));

@@ -55,8 +55,15 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     public static readonly PageAction Cancel = new(
         "cancel", "Cancel", nameof(WorkflowsService.CancelWorkflow),
-        "Running tasks are stopped, and no others start. What has an undo is undone, and clean-up tasks run.", CancelAsync)
+        "Running tasks are stopped, and no others start. What has an undo is undone, and clean-up tasks run.",
+        static (visit, target, form) => CancelAsync(visit, target, form, isForced: false))
     { AppliesTo = static run => run is { State: WorkflowState.Running, ParentId: "" }, IsDrastic = true };
+
+    public static readonly PageAction ForceCancel = new(
+        "force-cancel", "Cancel by force", nameof(WorkflowsService.CancelWorkflow),
+        "The method and its children end without their code, so no finally block runs. What has an undo is undone.",
+        static (visit, target, form) => CancelAsync(visit, target, form, isForced: true))
+    { AppliesTo = static run => run.Details?.Block is not null, IsDrastic = true };
 
     public static readonly PageAction RollBack = new(
         "rollback", "Roll back", nameof(WorkflowsService.RollbackWorkflow),
@@ -102,7 +109,7 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     /// <summary>Those for whole runs, in the order of their buttons.</summary>
     public static IReadOnlyList<PageAction> ForRuns { get; } =
-        [Retry, RunNow, Approve, Reject, Signal, Pause, Resume, Cancel, RollBack, Delete];
+        [Retry, RunNow, Approve, Reject, Signal, Pause, Resume, Cancel, ForceCancel, RollBack, Delete];
 
     /// <summary>Those of them that also have a button in each row of a list to which they apply.</summary>
     public static IReadOnlyList<PageAction> ForRows { get; } = [Retry, RunNow, Approve];
@@ -188,9 +195,10 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         throw ApiErrors.Of(StatusCode.FailedPrecondition, "NOT_WAITING", "It no longer waits for a delay or a retry.");
     }
 
-    private static Task CancelAsync(Visit visit, Target target, PostedForm form)
+    private static Task CancelAsync(Visit visit, Target target, PostedForm form, bool isForced)
     {
-        var (api, request) = (visit.Visitor.Workflows, new CancelWorkflowRequest { Namespace = visit.Namespace, WorkflowId = target.Id });
+        var api = visit.Visitor.Workflows;
+        var request = new CancelWorkflowRequest { Namespace = visit.Namespace, WorkflowId = target.Id, Force = isForced };
         return form["keep"].Length > 0
             ? api.CancelKeepingEffectsAsync(request).ResponseAsync
             : api.CancelWorkflowAsync(request).ResponseAsync;

@@ -55,12 +55,12 @@ internal static class Questions
         if (action.IsForEvent)
         {
             var dialog = await ForEventAsync(visit, action, run, on).ConfigureAwait(false);
-            return screen.Method is null ? dialog : dialog with { Effect = OfMethod };
+            return screen.Method is null ? dialog : dialog with { Effect = OfMethod, Notes = [] };
         }
 
         if (action != PageAction.Retry)
         {
-            var fits = action.IsForTask || action.AppliesTo(run);
+            var fits = action.IsForTask || action.AppliesTo(run) || (action == PageAction.ForceCancel && screen.Method is not null);
             return new Dialog(action, fits ? [LineOf(run, target, TouchedIn(screen.Run, action, on))] : [])
             {
                 HasUndos = run.Details?.HasUndos == true,
@@ -122,12 +122,13 @@ internal static class Questions
         return new Dialog(action, [.. lines.Take(TargetsMax)]) { Notes = [.. notes.OfType<string>()], HasUndos = hasUndos };
     }
 
-    // The one that is named, or else all approvals.
+    // The one that is named, or else all approvals. A child workflow method has events of its own.
     private static IEnumerable<DialogLine> EventsOf(WorkflowSummary run, string name) =>
         from wait in run.Details?.Waits ?? []
-        where name.Length > 0 ? wait.Event == name : Approvals.Has(wait)
-        group wait.Task by wait.Event into tasks
-        select LineOf(run, new Target(run.WorkflowId, tasks.Key), $"'{tasks.Key}' for {string.Join(", ", tasks)}{UnnamedIn(run.Details!)}");
+        let target = new Target(wait.WorkflowId.Length > 0 ? wait.WorkflowId : run.WorkflowId, wait.Event)
+        where name.Length > 0 ? target == new Target(run.WorkflowId, name) : Approvals.Has(wait)
+        group wait.Task by target into tasks
+        select LineOf(run, tasks.Key, $"'{tasks.Key.Part}' for {string.Join(", ", tasks)}{UnnamedIn(run.Details!)}");
 
     private static string UnnamedIn(WorkflowDetails details) => details.WaitCount - details.Waits.Count is > 0 and var more
         ? $". Further tasks that wait: {Texts.Number(more)}. Those for this event get it too, and those for others do not."

@@ -1,3 +1,4 @@
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.V1;
 
@@ -25,6 +26,7 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
 
     public async Task<string> MakeAsync() => run switch
     {
+        _ when summary.Details?.Block is { } block => OfBlock(block),
         { Rollback.Failed: > 0 } => OfFailedUndo(),
         { State: WorkflowState.Succeeded } =>
             $"Succeeded in {SuccessTook}.{(run.OutputError.Length > 0 ? $" No output: {run.OutputError}" : "")}",
@@ -32,7 +34,6 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
         { State: WorkflowState.Cancelled, SupersededBy: [_, ..] successor, ParentId: "" } =>
             $"Superseded after {Took} by {Visit.Short(successor)}, which has the same key.",
         { State: WorkflowState.Cancelled } => $"Cancelled{(run.CancelledBy.Length > 0 ? $" by {run.CancelledBy}" : "")} after {Took}.",
-        _ when summary.Details?.Block is { } block => OfBlock(block),
         { State: WorkflowState.Cancelling } => "Being cancelled: its running tasks are stopped, and clean-up tasks run.",
         { Paused: true } => "Paused: no further task starts until it is resumed.",
         _ => await OfWaitAsync().ConfigureAwait(false) ?? OfProgress(),
@@ -41,9 +42,12 @@ internal sealed class RunSentence(Visit visit, Workflow run, WorkflowSummary sum
     private static string Because(string code, string message) => $"{code}: {Texts.FirstLine(message, MessageLengthMax)}".TrimEnd(' ', ':');
 
     // The run's own cause follows in full.
-    private static string OfBlock(FirstFailure block) => block.Task.Length == 0
-        ? "Blocked: its code cannot go on. Nothing is undone, and it continues once the cause is corrected."
-        : $"{block.Task} is blocked by {Because(block.Code, block.Message)}";
+    private static string OfBlock(FirstFailure block) => block switch
+    {
+        { Task: [_, ..] } => $"{block.Task} is blocked by {Because(block.Code, block.Message)}",
+        { Code: Forks.Code } => "Blocked: its history has forked.",
+        _ => "Blocked: its code cannot go on. Nothing is undone, and it continues once the cause is corrected.",
+    };
 
     private string SubjectOf(string path) => run.Method is null ? Texts.TaskName(path) : "The method";
 
