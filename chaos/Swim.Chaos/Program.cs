@@ -11,6 +11,8 @@ using Swim.Client;
 //   pay SERVERS BANK SECONDS                 submits orders that roll back, and then checks the bank
 //   till SERVERS LEDGER                      runs a workflow method and its steps
 //   checkouts SERVERS FOLDER RUNS WAVES SECONDS    starts runs of that method, and then checks the ledger
+//   depot SERVER LEDGER NAME VERSION         runs one of two versions of a workflow method
+//   parcels SERVERS FOLDER SECONDS           starts runs of that method, and then checks which changes they took
 //   switch TAP,... SEED MIN_MS MAX_MS PERCENT    delays frames between these devices, and sends so many twice
 //   watch SERVERS                            prints what the nodes notice of each other
 //   detect SERVERS NAME,... STATE SECONDS    how long until each server sees these members in that state
@@ -63,6 +65,12 @@ switch (args)
     case ["checkouts", var servers, var folder, var runs, var waves, var seconds]:
         using (var customers = new Customers(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
             return await customers.RunAsync(Number(runs), Number(waves)) ? 0 : 1;
+    case ["depot", var server, var ledger, var name, var version]:
+        await new Depot(new Ledger(ledger), name).ServeAsync(server, Number(version));
+        return 0;
+    case ["parcels", var servers, var folder, var seconds]:
+        using (var senders = new Senders(Servers(servers), folder, TimeSpan.FromSeconds(Number(seconds))))
+            return await senders.RunAsync() ? 0 : 1;
     case ["detect", var servers, var names, var state, var seconds]:
         var patience = TimeSpan.FromSeconds(Number(seconds));
         var elapsed = await Detection.OfAsync(Servers(servers), names.Split(','), state, patience);

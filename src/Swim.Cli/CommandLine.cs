@@ -76,6 +76,7 @@ public static class CommandLine
         root.Add(OperateCommands.Delete(runner));
         root.Add(BulkCommand.Create(runner));
         root.Add(HistoryCommand.Create(runner));
+        root.Add(JournalCommand.Create(runner));
         root.Add(new Schedules.ScheduleCommand(runner).Create());
         root.Add(NamespaceCommand.Create(runner));
         root.Add(ValidateCommand.Create(runner));

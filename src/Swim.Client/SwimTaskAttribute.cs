@@ -58,6 +58,9 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <summary>True where it stands for a <see cref="Workflows.SwimWorkflowAttribute"/>.</summary>
     internal bool IsWorkflow { get; init; }
 
+    /// <summary>The version of a workflow method. It is 0 for a handler.</summary>
+    internal int Version { get; init; }
+
     internal bool HasLimit => Concurrency != 0 || ConcurrencyBy is not null;
 
     /// <summary>False while <see cref="Attempts"/> is its default.</summary>
@@ -82,5 +85,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         LimitInput = LimitInput,
         LimitName = LimitName,
         IsWorkflow = IsWorkflow,
+        Version = Version,
     };
 }

@@ -18,6 +18,7 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private readonly bool _isTask = IsOf(method.ReturnType, typeof(Task), typeof(Task<>));
     private readonly Type? _awaited = method.ReturnType.GenericTypeArguments.FirstOrDefault();
     private PropertyInfo? _result;
+    private int _version;
 
     /// <summary>Its names and its own settings. Reading them creates no service.</summary>
     public SwimTaskAttribute Declared => task;
@@ -27,6 +28,9 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
 
     /// <summary>Null for a lambda.</summary>
     public ClassHandler? Source { get; init; }
+
+    /// <summary>The version of a workflow method: the highest that one of its marks has.</summary>
+    public int Version => _version != 0 ? _version : _version = Settings.Version;
 
     public string Origin => origin;
 

@@ -108,6 +108,7 @@ internal sealed class HandlerTable
     {
         Name = name.Split(':')[1],
         Attempts = task.Attempts,
+        Version = task.Version,
         TimeoutMs = HandlerRules.MillisecondsOf(task.Timeout)!.Value,
         HeartbeatTimeoutMs = HandlerRules.MillisecondsOf(task.HeartbeatTimeout)!.Value,
     };

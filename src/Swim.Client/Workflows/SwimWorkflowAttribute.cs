@@ -19,10 +19,17 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
     /// <summary>Gets or sets further names whose runs the method continues, such as the one that it had before.</summary>
     public string[] Aliases { get; set; } = [];
 
+    /// <summary>
+    /// Gets or sets the version of the method's code, which is 1 by default. Raise it with each change that
+    /// <see cref="WorkflowContext.Since"/> guards, and never lower it. Manual: docs/guide/changing-workflows.md.
+    /// </summary>
+    public int Version { get; set; } = 1;
+
     internal SwimTaskAttribute ToTask() => new(Prefix + Name)
     {
         Aliases = [.. (Aliases ?? []).Select(static alias => Prefix + alias)],
         Timeout = DecisionTimeout,
         IsWorkflow = true,
+        Version = Version,
     };
 }

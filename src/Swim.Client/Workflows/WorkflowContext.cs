@@ -40,6 +40,14 @@ public sealed partial class WorkflowContext
     /// <summary>Returns an ID that differs for each call and run, and is the same in a replay. It is no secret.</summary>
     public Guid NewGuid() => _run.NewGuid();
 
+    /// <summary>
+    /// Returns true if the run takes the change that came with this <see cref="SwimWorkflowAttribute.Version"/>, and false if it has
+    /// passed this place with older code. The first answer holds for the whole run. After true, older workers cannot continue the run.
+    /// Manual: docs/guide/changing-workflows.md.
+    /// </summary>
+    public bool Since(int version, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
+        _run.Versions.Since(version, new(file, line));
+
     /// <summary>Publishes a value of at most 32 KiB as JSON, which <see cref="WorkflowHandle.StatusAsync{T}"/> reads.</summary>
     public void SetStatus<T>(T status, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         _run.SetStatus(status, typeof(T), new(file, line));

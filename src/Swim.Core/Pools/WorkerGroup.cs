@@ -29,6 +29,9 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
     /// <summary>The JSON Schema of the arguments of each of <see cref="Tools"/>; empty where there is none.</summary>
     public IReadOnlyList<string> Schemas { get; init; } = [];
 
+    /// <summary>The version of each of <see cref="Tools"/>. It is empty unless a workflow method has one above 1.</summary>
+    internal IReadOnlyList<int> Versions { get; init; } = [];
+
     /// <summary>That of one tool; empty where there is none.</summary>
     public string SchemaOf(string tool) => Schemas.ElementAtOrDefault(Array.BinarySearch(Tools, tool, StringComparer.Ordinal)) ?? "";
 
@@ -37,6 +40,8 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
 
     /// <summary>True when they can run a task with that need.</summary>
     public bool Meets(TaskNeed need) => Meets(need.Tool, need.Capabilities);
+
+    internal int VersionOf(string tool) => Versions.ElementAtOrDefault(Array.BinarySearch(Tools, tool, StringComparer.Ordinal));
 
     internal bool Meets(string tool, string capabilities)
     {
@@ -74,5 +79,10 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
             LanguageLevel.OfFailures,
             static group => group.Tripped > 0,
             static (ref to, group) => to.Write(group.Tripped),
-            static (ref from, group) => group with { Tripped = (int)from.ReadCount(int.MaxValue) });
+            static (ref from, group) => group with { Tripped = (int)from.ReadCount(int.MaxValue) })
+        .Then(
+            LanguageLevel.OfMethods,
+            static group => group.Versions.Count > 0,
+            static (ref to, group) => to.WriteList(group.Versions, static (ref one, version) => one.Write(version)),
+            static (ref from, group) => group with { Versions = from.ReadList(Packed.ReadIndex) });
 }

@@ -159,6 +159,7 @@ internal static class ApiMethods
             Post("/v1/namespaces/{name}", "Replaces the limits of a namespace.")),
 
         new(Workers, nameof(WorkersService.ListDeclarations), Role.Read) { Audience = Audience.UsersAndNodes },
+        new(Workers, nameof(WorkersService.GetJournal), Role.Read),
         new(Workers, nameof(WorkersService.Connect), Role.None) { Audience = Audience.Workers },
         new(Join, nameof(JoinService.FetchKey), Role.None) { Audience = Audience.Joiners },
         new(Peer, nameof(PeerService.Exchange), Role.None) { Audience = Audience.Nodes },

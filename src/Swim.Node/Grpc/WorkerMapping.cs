@@ -106,6 +106,7 @@ internal static class WorkerMapping
             $"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs))
         {
             Schema = task.InputSchemaJson,
+            Version = task.Version,
         })]);
 
     private static ResultInput EndOf(string token, ToolOutcome outcome) => new(

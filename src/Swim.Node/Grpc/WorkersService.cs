@@ -48,6 +48,9 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             : Declarations.GatherAsync(node, space, context.CancellationToken);
     }
 
+    public override Task<V1.GetJournalResponse> GetJournal(V1.GetJournalRequest request, ServerCallContext context) =>
+        JournalExport.ReadAsync(new CoreCalls(node), request, context);
+
     /// <summary>Serves one connection of a worker in this process, and gives why it ended.</summary>
     public async Task<string> ServeInProcessAsync(
         IAsyncEnumerable<V1.WorkerMessage> incoming, Action<V1.NodeMessage> onMessage, CancellationToken cancel)

@@ -26,6 +26,8 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
         V1.DecisionCommand? current = null;
         try
         {
+            if (answer.Version < 0 || answer.Needs < 0 || answer.Needs > Math.Max(1, answer.Version))
+                throw ApiErrors.Invalid($"Its needs ({answer.Needs}) must be from 0 to its version ({answer.Version}).");
             // The texts are read one after the other, so only the longest ones need room.
             string[] longest = [LongestOf(answer.Documents), LongestOf(answer.Commands.Select(static command => command.Json))];
             using var room = await compiler.EnterIfLargeAsync(longest, cancel).ConfigureAwait(false);
@@ -40,7 +42,7 @@ internal sealed class AnswerReader(WorkflowCompiler compiler, StepDocuments docu
                 CheckTotal(leastBytes + documents.Bytes);
             }
 
-            var output = new DecisionAnswer(documents.Canonical, commands).Encode();
+            var output = new DecisionAnswer(documents.Canonical, commands) { Version = answer.Version, Needs = answer.Needs }.Encode();
             CheckTotal(output.Length);
             return (output, null);
         }

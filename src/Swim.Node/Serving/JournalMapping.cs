@@ -6,8 +6,14 @@ namespace Swim.Node.Serving;
 /// <summary>Translates what the core knows of a workflow method's run into the messages of the API.</summary>
 internal static class JournalMapping
 {
-    public static V1.DecisionRequest ToProto(DecisionRequest request) =>
-        new() { Id = request.Id, After = request.After, TimeUnixMs = request.TimeMs, Inputs = { request.Inputs.Select(ToProto) } };
+    public static V1.DecisionRequest ToProto(DecisionRequest request) => new()
+    {
+        Id = request.Id,
+        After = request.After,
+        TimeUnixMs = request.TimeMs,
+        Inputs = { request.Inputs.Select(ToProto) },
+        Needs = request.Needs,
+    };
 
     public static V1.JournalPage ToProto(JournalPage page) =>
         new() { Decisions = { page.Decisions.Select(ToProto) }, FromStart = page.FromStart, More = page.HasMore };
@@ -40,6 +46,8 @@ internal static class JournalMapping
         TimeUnixMs = decision.TimeMs,
         Inputs = { decision.Inputs.Select(ToProto) },
         Commands = { decision.Commands.Select(ToProto) },
+        Version = decision.Version,
+        Needs = decision.Needs,
     };
 
     private static V1.DecisionInput ToProto(DecisionInput input) => new()

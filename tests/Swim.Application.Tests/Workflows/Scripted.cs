@@ -22,7 +22,7 @@ public sealed class Scripted(WorkflowContext wf)
         return name;
     }
 
-    [SwimWorkflow("scripted")]
+    [SwimWorkflow("scripted", Version = 3)]
     public async Task<string?> RunAsync(string name)
     {
         var body = Bodies[name](wf);

@@ -22,7 +22,8 @@ public sealed partial class RoleTests
         ("none", "GetLive GetReady GetSettled GetStarted Health"),
         ("read", "GetWorkflow WatchWorkflow ListWorkflows ListMerges ExplainWorkflow ValidateWorkflow GetLogs GetMembers WatchMembers "
             + "GetStatus GetRing GetReach GetRtt GetMetrics GetDescription ServerReflectionInfo ListKeys ListWorkers GetHistory Unknown "
-            + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations GetOverview GetReports GetWorkflowStatus ListSteps"),
+            + "GetSchedule ListSchedules ListNamespaces FindWorkflow GetInput ListDeclarations GetOverview GetReports GetWorkflowStatus "
+            + "ListSteps GetJournal"),
         ("submit", "SubmitWorkflow SubmitWorkflows CancelWorkflow SignalWorkflow RetryWorkflow PauseWorkflow ResumeWorkflow "
             + "CreateSchedule PauseSchedule ResumeSchedule DeleteSchedule TriggerSchedule BackfillSchedule "
             + "RollbackWorkflow WaiveEffects CancelKeepingEffects CancelByKey RescheduleWorkflow"),

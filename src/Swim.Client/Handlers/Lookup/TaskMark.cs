@@ -40,6 +40,8 @@ internal sealed record TaskMark(SwimTaskAttribute Task, MethodInfo Method)
             ConcurrencyBy = limited?.Task.ConcurrencyBy,
             LimitInput = limited?.FindLimitInput(),
             IsWorkflow = Task.IsWorkflow,
+            // A version belongs to the code, under whichever name that runs.
+            Version = all.Append(this).Max(static mark => mark.Task.Version),
         };
         if (same.Find(static task => task.HasAttempts) is { } counted) merged.Attempts = counted.Attempts;
         return merged;

@@ -5,6 +5,7 @@ namespace Swim.Client.Workflows.Replay;
 /// <summary>Says why a run cannot go on with this code, where that is, and what to do about it.</summary>
 internal sealed record Blockage(string Code, string Message, Exception? Cause = null)
 {
+    private const string Differs = "REPLAY_MISMATCH";
     private const string Escaped = "NOT_DETERMINISTIC";
     private const string Stuck = "WORKFLOW_STUCK";
     private const string Invalid = "INVALID_STEP";
@@ -13,6 +14,8 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
         + "move I/O and Task.Run into a handler, and remove ConfigureAwait(false), CancelAfter and CancelAsync.";
 
     private const int QuoteLengthMax = 600;
+
+    public bool IsMismatch => Code == Differs;
 
     public static Blockage Thrown(Exception fault, SourceLine last) => new(
         "WORKFLOW_EXCEPTION",
@@ -56,10 +59,25 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
 
     public static Blockage TooLarge(string what, string remedy) => new("WORKFLOW_TOO_LARGE", $"{what}. {remedy}. {Deploy}");
 
-    public static Blockage Mismatch(string what) => new(
-        "REPLAY_MISMATCH",
-        $"The code does not repeat what this run has done: {what}. If the code has changed, deploy its former steps again, or set "
-        + "AcceptChanged for other arguments. If not, take times and IDs from the WorkflowContext, and all else that varies from a step.");
+    public static Blockage Mismatch(string what, string method, long next) => new(
+        Differs,
+        $"The code does not repeat what this run has done: {what}. If you have added, removed or moved steps, set Version = {next} in "
+        + $"[SwimWorkflow] of {method}, put the new steps under 'if (wf.Since({next}))' and any former ones under 'else', and deploy. "
+        + "Runs that have already taken the new path go on too. If only arguments have changed, set AcceptChanged in the call's options. "
+        + "If the code has not changed, take times and IDs from the WorkflowContext, and all else that varies from a step.");
+
+    public static Blockage TooOld(string method, int version, int needs) => new(
+        "WORKER_TOO_OLD",
+        $"This run has taken the change behind Since({needs}), but {method} has Version = {version} here. "
+        + $"Deploy version {needs} or later, or end the run with 'swim cancel --force'.");
+
+    public static Blockage InvalidSince(int asked, string method, int version, SourceLine at) => new(
+        Invalid,
+        asked > version
+            ? $"Since({asked}) at {at} is above the version of {method}, which is {version}. "
+                + $"Set Version = {asked} in its [SwimWorkflow]. {Deploy}"
+            : $"Since({asked}) at {at} would be true for every run, since versions begin with 1. "
+                + $"Write Since({version + 1L}), and set Version = {version + 1L} in [SwimWorkflow] of {method}. {Deploy}");
 
     private static string PlaceOf(StackTrace stack, SourceLine last) => SourceLine.Of(stack) is { } line ? $"at {line}" : $"after {last}";
 

@@ -31,6 +31,7 @@ internal sealed class WorkflowInstance
         Method = program.Handlers[task.Tool];
         Headers = new ReadOnlyDictionary<string, string>(new SortedList<string, string>(task.Headers, StringComparer.Ordinal));
         Scheduler = new WorkflowScheduler(new SourceLine($"the start of {Method.Origin}", 0));
+        Versions = new RunVersions(Method, Scheduler);
         Steps = new StepTable(Scheduler, program.Json);
         Calls = new CallReader(program.Handlers, program.Json, call => program.Find(call, Scheduler));
     }
@@ -42,6 +43,8 @@ internal sealed class WorkflowInstance
     public IReadOnlyDictionary<string, string> Headers { get; }
 
     public WorkflowScheduler Scheduler { get; }
+
+    public RunVersions Versions { get; }
 
     public StepTable Steps { get; }
 
@@ -61,21 +64,36 @@ internal sealed class WorkflowInstance
 
     public DateTimeOffset Now { get; private set; }
 
+    /// <summary>True for the last decision of a run that was cancelled by force, or before its start.</summary>
+    public static bool IsEndWithoutCode(Decision stored) =>
+        stored is { Inputs: [], Commands: [{ Kind: DecisionCommand.Types.Kind.Cancelled }] };
+
     /// <summary>Applies a stored decision, and blocks the run unless the code does what is stored.</summary>
     public void Replay(Decision stored)
     {
         if (Scheduler.Blockage is not null) return;
+        if (IsEndWithoutCode(stored))
+        {
+            Scheduler.Halt();
+            Commit(stored.Id, 0);
+            return;
+        }
+
+        Versions.OfDecision = stored.Version;
         var draft = Apply(stored.TimeUnixMs, stored.Inputs, isReplay: true);
         if (Scheduler.Blockage is null && DecisionMatch.Bind(draft, stored.Commands) is { } difference)
-            Scheduler.Block(Blockage.Mismatch(difference));
+            Scheduler.Block(Blockage.Mismatch(difference, Method.Origin, Math.Max(Method.Version, stored.Version) + 1L));
         Commit(stored.Id, stored.CalculateSize());
     }
 
     /// <summary>Makes a new decision. The answer is void if the run is blocked afterwards.</summary>
     public DecisionAnswer Decide(DecisionRequest request)
     {
+        Versions.OfDecision = Method.Version;
         var draft = Apply(request.TimeUnixMs, request.Inputs, isReplay: false);
         var answer = draft.Finish();
+        answer.Version = Method.Version;
+        answer.Needs = Versions.Needs;
         if (draft.End is null && Steps.OpenCount == 0) Scheduler.Block(Blockage.NothingOpen(Scheduler.LastSeen));
         Steps.CheckSize();
         Commit(request.Id, request.CalculateSize() + answer.Commands.Sum(static command => command.CalculateSize()));

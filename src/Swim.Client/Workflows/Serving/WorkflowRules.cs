@@ -18,6 +18,7 @@ internal static class WorkflowRules
     public static IEnumerable<string> FaultsIn(Handler handler)
     {
         if (!handler.Declared.IsWorkflow) yield break;
+        if (handler.Declared.Version < 1) yield return $"{handler.Origin}: Version ({handler.Declared.Version}) must be 1 or more.";
         if (handler.Method.IsStatic) yield return $"{handler.Origin}: a workflow method cannot be static, since its object has the context.";
         if (!handler.IsAwaited || handler.Returned != handler.Output)
             yield return $"{handler.Origin}: a workflow method must return a Task or a ValueTask, of a plain value or of none.";

@@ -31,6 +31,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         if (WhyNot(task) is { } why) return Failure("INVALID_WORKFLOW", why);
         stop.ThrowIfCancellationRequested();
         var cached = Cache.Take(new RunKey(task.Namespace, task.WorkflowId));
+        if (WhyTooOld(task.Tool, task.Decide.Needs) is { } tooOld) return Blocked(task, tooOld);
         var instance = await CatchUpAsync(task.Decide.After == 0 ? null : cached, task, journal, stop).ConfigureAwait(false);
         if (instance is null) return new WorkerMessage { Stopped = true };
 
@@ -39,14 +40,27 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         var blockage = instance.Scheduler.Blockage;
         if (blockage is null && ChecksReplay && (int.IsPow2(instance.Decisions) || instance.Scheduler.IsHalted))
             blockage = await CheckReplayAsync(task, answer!, journal, stop).ConfigureAwait(false) ?? instance.Scheduler.Blockage;
-        if (blockage is not null)
-        {
-            WorkerLog.RunBlocked(_program.Log, task.WorkflowId, task.Tool, blockage.Code, blockage.Message, blockage.Cause);
-            return Failure(blockage.Code, blockage.Message);
-        }
+        if (blockage is not null) return Blocked(task, blockage);
 
         if (!instance.Scheduler.IsHalted) Cache.Put(instance);
         return new WorkerMessage { Decided = answer };
+    }
+
+    /// <summary>Replays a whole journal, and decides nothing. Returns what would block its run, or null.</summary>
+    public async Task<Blockage?> CheckAsync(JournalFile journal)
+    {
+        var run = journal.Run;
+        if (WhyTooOld(run.Tool, journal.Decisions.Select(static one => one.Needs).DefaultIfEmpty().Max()) is { } tooOld) return tooOld;
+        var task = new Assignment { Namespace = run.Namespace, WorkflowId = run.WorkflowId, Tool = run.Tool, Headers = { run.Headers } };
+        var first = await ReplayAssumingAsync([]).ConfigureAwait(false);
+        return (await UnguardedChanges.ResolveAsync(first, ReplayAssumingAsync).ConfigureAwait(false))!.Scheduler.Blockage;
+
+        async Task<WorkflowInstance?> ReplayAssumingAsync(int[] changes)
+        {
+            var instance = NewInstance(task, changes);
+            await ReplayAsync(instance, [.. journal.Decisions]).ConfigureAwait(false);
+            return instance;
+        }
     }
 
     // A permanent failure trips no breaker. The node repeats a decision all the same.
@@ -65,6 +79,17 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         }
     }
 
+    private WorkerMessage Blocked(Assignment task, Blockage why)
+    {
+        WorkerLog.RunBlocked(_program.Log, task.WorkflowId, task.Tool, why.Code, why.Message, why.Cause);
+        return Failure(why.Code, why.Message);
+    }
+
+    private Blockage? WhyTooOld(string tool, int needs) =>
+        handlers[tool] is var method && needs > method.Version ? Blockage.TooOld(method.Origin, method.Version, needs) : null;
+
+    private WorkflowInstance NewInstance(Assignment task, int[] assumed) => new(_program, task) { Versions = { Assumed = assumed } };
+
     private string? WhyNot(Assignment task)
     {
         if (task.Decide is null)
@@ -82,7 +107,14 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     private async Task<WorkflowInstance?> CatchUpAsync(
         WorkflowInstance? cached, Assignment task, JournalReader journal, CancellationToken stop)
     {
-        var instance = cached ?? new WorkflowInstance(_program, task);
+        var instance = await ReplayMissingAsync(cached ?? NewInstance(task, []), task, journal, stop).ConfigureAwait(false);
+        return await UnguardedChanges.ResolveAsync(instance, changes => ReplayMissingAsync(NewInstance(task, changes), task, journal, stop))
+            .ConfigureAwait(false);
+    }
+
+    private async Task<WorkflowInstance?> ReplayMissingAsync(
+        WorkflowInstance instance, Assignment task, JournalReader journal, CancellationToken stop)
+    {
         while (instance.LastId != task.Decide.After && instance.Scheduler.Blockage is null)
         {
             var page = await ReadAsync(journal, instance.LastId, stop).ConfigureAwait(false);
@@ -92,7 +124,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
                 return null;
             }
 
-            if (page.FromStart) instance = new WorkflowInstance(_program, task);
+            if (page.FromStart) instance = NewInstance(task, []);
             await ReplayAsync(instance, [.. page.Decisions]).ConfigureAwait(false);
             _replayed.Add(page.Decisions.Count, KeyValuePair.Create<string, object?>("swim.tool", task.Tool));
         }
@@ -109,7 +141,13 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     private async Task<Blockage?> CheckReplayAsync(Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
     {
         if (await CatchUpAsync(null, task, journal, stop).ConfigureAwait(false) is not { } twin) return null;
-        var latest = new Decision { TimeUnixMs = task.Decide.TimeUnixMs, Inputs = { task.Decide.Inputs }, Commands = { answer.Commands } };
+        var latest = new Decision
+        {
+            TimeUnixMs = task.Decide.TimeUnixMs,
+            Inputs = { task.Decide.Inputs },
+            Commands = { answer.Commands },
+            Version = answer.Version,
+        };
         return await ReplayAsync(twin, [latest]).ConfigureAwait(false);
     }
 }

@@ -6,19 +6,35 @@ namespace Swim.Core.Contract.Journals;
 /// <summary>One exchange with a workflow method: what it was told, and what it did.</summary>
 internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInput> Inputs, IReadOnlyList<DecisionCommand> Commands)
 {
-    private const int Fields = 4;
+    private static readonly WireForm<Decision> Form = new WireForm<Decision>(
+            4,
+            static (ref to, decision) =>
+            {
+                to.Write(decision.Id);
+                to.Write(decision.TimeMs);
+                to.WriteList(decision.Inputs, DecisionInput.Write);
+                to.WriteList(decision.Commands, DecisionCommand.Write);
+            },
+            static (ref from) => new(
+                from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read), from.ReadList(DecisionCommand.Read)))
+        .Then(
+            0,
+            static decision => decision.Version != 0,
+            static (ref to, decision) => to.Write(decision.Version),
+            static (ref from, decision) => decision with { Version = from.ReadIndex() })
+        .Then(
+            0,
+            static decision => decision.Needs != 0,
+            static (ref to, decision) => to.Write(decision.Needs),
+            static (ref from, decision) => decision with { Needs = from.ReadIndex() });
 
-    public static void Write(ref MessagePackWriter writer, Decision decision)
-    {
-        writer.WriteArrayHeader(Fields);
-        writer.Write(decision.Id);
-        writer.Write(decision.TimeMs);
-        writer.WriteList(decision.Inputs, DecisionInput.Write);
-        writer.WriteList(decision.Commands, DecisionCommand.Write);
-    }
+    /// <summary>The version of the method that has decided. Zero stands for 1.</summary>
+    public int Version { get; init; }
 
-    public static Decision Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields,
-        static (ref from) => new Decision(
-            from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read), from.ReadList(DecisionCommand.Read)));
+    /// <summary>The lowest version of the method that can continue the run, or 0 for any.</summary>
+    public int Needs { get; init; }
+
+    public static void Write(ref MessagePackWriter writer, Decision decision) => Form.Write(ref writer, decision, JournalLimits.Level);
+
+    public static Decision Read(ref MessagePackReader reader) => Form.Read(ref reader);
 }

@@ -11,7 +11,31 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
 {
     // No JSON begins with this byte, and no returned workflow.
     private const byte Mark = 1;
-    private const int Fields = 2;
+
+    private static readonly WireForm<DecisionAnswer> Form = new WireForm<DecisionAnswer>(
+            2,
+            static (ref to, answer) =>
+            {
+                to.WriteList(answer.Documents, static (ref one, document) => one.Write(document));
+                to.WriteList(answer.Commands, DecisionCommand.Write);
+            },
+            static (ref from) => new(from.ReadList(static (ref one) => one.ReadBinary()), from.ReadList(DecisionCommand.Read)))
+        .Then(
+            0,
+            static answer => answer.Version != 0,
+            static (ref to, answer) => to.Write(answer.Version),
+            static (ref from, answer) => answer with { Version = from.ReadIndex() })
+        .Then(
+            0,
+            static answer => answer.Needs != 0,
+            static (ref to, answer) => to.Write(answer.Needs),
+            static (ref from, answer) => answer with { Needs = from.ReadIndex() });
+
+    /// <inheritdoc cref="Decision.Version"/>
+    public int Version { get; init; }
+
+    /// <inheritdoc cref="Decision.Needs"/>
+    public int Needs { get; init; }
 
     public static bool IsIn(ReadOnlyMemory<byte> output) => output.Span is [Mark, ..];
 
@@ -22,9 +46,7 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
         try
         {
             var reader = new MessagePackReader(output[1..]);
-            return reader.ReadFields(
-                Fields,
-                static (ref from) => new DecisionAnswer(from.ReadList(static (ref one) => one.ReadBinary()), from.ReadList(DecisionCommand.Read)));
+            return Form.Read(ref reader);
         }
         catch (Exception fault) when (Malformed.Covers(fault))
         {
@@ -38,9 +60,7 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
         writer.Write(Mark);
-        writer.WriteArrayHeader(Fields);
-        writer.WriteList(Documents, static (ref to, document) => to.Write(document));
-        writer.WriteList(Commands, DecisionCommand.Write);
+        Form.Write(ref writer, this, JournalLimits.Level);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }

@@ -10,18 +10,26 @@ namespace Swim.Core.Contract.Journals;
 /// <param name="Inputs">What has happened since, in order.</param>
 internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IReadOnlyList<DecisionInput> Inputs)
 {
-    private const int Fields = 4;
+    private static readonly WireForm<DecisionRequest> Form = new WireForm<DecisionRequest>(
+            4,
+            static (ref to, request) =>
+            {
+                to.Write(request.Id);
+                to.Write(request.After);
+                to.Write(request.TimeMs);
+                to.WriteList(request.Inputs, DecisionInput.Write);
+            },
+            static (ref from) => new(from.ReadUInt64(), from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read)))
+        .Then(
+            0,
+            static request => request.Needs != 0,
+            static (ref to, request) => to.Write(request.Needs),
+            static (ref from, request) => request with { Needs = from.ReadIndex() });
 
-    public static void Write(ref MessagePackWriter writer, DecisionRequest request)
-    {
-        writer.WriteArrayHeader(Fields);
-        writer.Write(request.Id);
-        writer.Write(request.After);
-        writer.Write(request.TimeMs);
-        writer.WriteList(request.Inputs, DecisionInput.Write);
-    }
+    /// <inheritdoc cref="Decision.Needs"/>
+    public int Needs { get; init; }
 
-    public static DecisionRequest Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields,
-        static (ref from) => new DecisionRequest(from.ReadUInt64(), from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read)));
+    public static void Write(ref MessagePackWriter writer, DecisionRequest request) => Form.Write(ref writer, request, JournalLimits.Level);
+
+    public static DecisionRequest Read(ref MessagePackReader reader) => Form.Read(ref reader);
 }

@@ -55,6 +55,7 @@ public static class HelloRules
         if (!WorkerTool.Is(handler.Tool)) yield return $"'{name}' cannot be a task: name it without its pool, with {WorkerTool.NameRule}.";
         if (handler.Attempts is < 0 or > WorkflowLimits.AttemptsMax)
             yield return $"{name} can have {WorkflowLimits.AttemptsMax} attempts.";
+        if (handler.Version < 0) yield return $"The version of {name} must not be negative.";
         if (!IsTimeout(handler.Timeout) || !IsTimeout(handler.HeartbeatTimeout))
             yield return $"The timeouts of {name} must be from 0 to {DurationText.Of(WorkflowLimits.TimeoutMax)}.";
         if (handler.Schema.Length > 0 && JsonDocumentReader.Read(Encoding.UTF8.GetBytes(handler.Schema)).Error is { } error)

@@ -76,14 +76,19 @@ internal sealed class SlotGroups
 
     private static string[] Sorted(IEnumerable<string> names) => [.. names.Distinct().Order(StringComparer.Ordinal)];
 
-    private static WorkerGroup KindOf(ServedPool pool, WorkerHello hello) =>
-        new(0, pool.Pool, Sorted(pool.Handlers.Select(static handler => handler.Tool)), Sorted(hello.Capabilities), hello.IsInProcess)
+    private static WorkerGroup KindOf(ServedPool pool, WorkerHello hello)
+    {
+        var handlers = pool.Handlers.OrderBy(static handler => handler.Tool, StringComparer.Ordinal).ToList();
+        return new(0, pool.Pool, Sorted(handlers.Select(static one => one.Tool)), Sorted(hello.Capabilities), hello.IsInProcess)
         {
-            Schemas = [.. pool.Handlers.OrderBy(static handler => handler.Tool, StringComparer.Ordinal).Select(static one => one.Schema)],
+            Schemas = [.. handlers.Select(static one => one.Schema)],
+            Versions = handlers.Exists(static one => one.Version > 1) ? [.. handlers.Select(static one => one.Version)] : [],
         };
+    }
 
     private static string KeyOf(WorkerGroup kind) =>
-        $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}/{string.Join('\0', kind.Schemas)}";
+        $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}{string.Join(' ', kind.Versions)}/"
+        + $"{string.Join('\0', kind.Schemas)}";
 
     private SlotGroup? Open(WorkerGroup kind)
     {

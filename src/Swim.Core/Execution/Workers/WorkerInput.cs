@@ -15,6 +15,9 @@ public sealed record HandlerOffer(string Tool, int Attempts = 0, TimeSpan Timeou
 {
     /// <summary>The JSON Schema of its arguments; empty for none.</summary>
     public string Schema { get; init; } = "";
+
+    /// <summary>The version of a workflow method. Zero stands for 1.</summary>
+    internal int Version { get; init; }
 }
 
 /// <summary>What a worker serves of one pool, and how many tasks of it at once.</summary>

@@ -25,6 +25,7 @@ internal sealed class WorkerTable
 
     private readonly SortedDictionary<long, Worker> _workers = [];
     private readonly Dictionary<string, Worker> _byId = [];
+    private readonly LastDeciders _deciders = new();
 
     public WorkerTable(EndReports ends, NoteBook notes) =>
         (Attempts, Catalog) = (new WorkerAttempts(ends, notes), new CatalogSender(Groups));
@@ -69,6 +70,7 @@ internal sealed class WorkerTable
         var terms = dispatch.ForWorker!;
         var group = terms.Group == 0 ? FirstWithRoom(dispatch.Tool, terms.Capabilities) : Groups.Find(terms.Group);
         if (group?.Next is not { } slots || !group.Kind.Meets(dispatch.Tool, terms.Capabilities)) return false;
+        if (terms.Decide is not null && group.WorkerIds.Count > 1) slots = ChooseDecider(dispatch.Attempt, slots);
         Attempts.Assign(call, planner, dispatch, slots);
         return true;
     }
@@ -88,6 +90,15 @@ internal sealed class WorkerTable
         }
 
         Catalog.Tend(call);
+    }
+
+    // The worker of a run's last decision needs no replay. But it is not waited for, and not preferred after a failure.
+    private WorkerSlots ChooseDecider(AttemptId attempt, WorkerSlots leastBusy)
+    {
+        var last = attempt.Attempt == 1 && _deciders.Find(attempt.Workflow) is { } id ? Find(id) : null;
+        var chosen = last?.Slots.Find(slots => slots.Group == leastBusy.Group && slots.Idle > 0) ?? leastBusy;
+        _deciders.Note(attempt.Workflow, chosen.Worker.Id);
+        return chosen;
     }
 
     private SlotGroup? FirstWithRoom(string tool, string capabilities) =>

@@ -49,7 +49,7 @@ internal sealed class ClaimGrants(
         if (Admit(next) is not { } terms) return;
         Oldest.OnStart(next.Cells);
         if (terms.Failure is null && turn.Wish is { } wish)
-            Claim(next, waiting.Credits.Choose(HashOf(next), wish, turn.Priority), wish.Home);
+            Claim(next, ChooseSlot(next, wish, turn), wish.Home);
         else FailUnstarted(next, terms.Failure ?? NoSlot(next.Task));
     }
 
@@ -147,6 +147,15 @@ internal sealed class ClaimGrants(
         if (Resolve(next) is { } arguments) Grant(next, new Order(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments));
         else waiting.Credits.Unhold(won.Slot);
         return false;
+    }
+
+    // A decision goes where the last one went, which saves a replay. One that has failed there may do better elsewhere.
+    private SlotSource ChooseSlot(NextAttempt next, SlotWish wish, Turn turn)
+    {
+        var method = next.Task.IsReplayed ? next.Cells.Method : null;
+        var slot = waiting.Credits.Choose(HashOf(next), wish, turn.Priority, next.Number == 1 ? method?.LastSentTo : null);
+        method?.LastSentTo = (slot.Executor, slot.Group);
+        return slot;
     }
 
     // Where votes are needed, the credit is set aside, and the task is planned anew once they are there.

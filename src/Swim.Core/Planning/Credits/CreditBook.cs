@@ -22,17 +22,20 @@ internal sealed class CreditBook(ReplicaCall call, Offers offers, Demands demand
     public ulong? TakeFavoured() => _favoured.TryDequeue(out var key) ? key : null;
 
     /// <summary>Whose slot a task gets, of those in hand. There must be one.</summary>
-    public SlotSource Choose(ulong taskHash, SlotWish wish, Priority priority)
+    public SlotSource Choose(ulong taskHash, SlotWish wish, Priority priority, (NodeId Executor, long Group)? preferred = null)
     {
         var candidates = offers.For(wish);
         var tier = BestTier(candidates, priority);
         var best = new List<Offer>(_inHand.Count);
+        Offer? chosen = null;
         foreach (var offer in _inHand)
         {
-            if (offer.Account.MaySpendOn(priority) && candidates.TierOf(offer) == tier) best.Add(offer);
+            if (!offer.Account.MaySpendOn(priority) || candidates.TierOf(offer) != tier) continue;
+            best.Add(offer);
+            if ((offer.Source.Executor, offer.Source.Group) == preferred) chosen = offer;
         }
 
-        var chosen = OwnForBrief(best, wish) ?? ByStrategy(best, taskHash, wish);
+        chosen ??= OwnForBrief(best, wish) ?? ByStrategy(best, taskHash, wish);
         chosen.LastTurn = ++_turns;
         if (wish.Strategy == Strategy.Learned) offers.Reorder(wish, _turns);
         return chosen.Source;

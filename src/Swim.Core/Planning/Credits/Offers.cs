@@ -71,7 +71,7 @@ internal sealed class Offers
         if (_matches.TryGetValue(wish, out var known)) return known;
         if (_matches.Count >= RememberedMax) _matches.Clear();
         var liked = wish.Prefer.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var meeting = Meeting(wish.Need).ToList();
+        var meeting = NewEnough([.. Meeting(wish.Need)], wish);
         var avoided = wish.Strategy == Strategy.Learned ? LearnedRouting.Avoided(meeting, wish.Need.Tool, _turn) : [];
         return _matches[wish] = new Candidates(
             from offer in meeting
@@ -97,6 +97,10 @@ internal sealed class Offers
         // A node that has just joined is not on the ring yet.
         return _placement.Map.Next(place, best.Contains) is var home && home != NodeId.None ? home : best.Min;
     }
+
+    // If all workers are too old, one of them gets the attempt. Its refusal blocks the run, and names the cause.
+    private static List<Offer> NewEnough(List<Offer> all, SlotWish wish) =>
+        wish.Version > 1 && all.FindAll(offer => offer.Group?.VersionOf(wish.Need.Tool) >= wish.Version) is [_, ..] fit ? fit : all;
 
     private IEnumerable<Offer> Meeting(TaskNeed need) => need.IsForWorker
         ? Nearest(_ofWorkers.Keys.Where(node => _placement.LevelOf(node) >= need.Level))

@@ -24,7 +24,9 @@ internal sealed class AnswerCheck(
     private int _opened;
 
     /// <summary>What is to be stored, once <see cref="FindFault"/> has found none.</summary>
-    public StoredDecision Stored => new(new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands), _children);
+    public StoredDecision Stored => new(
+        new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands) { Version = answer.Version, Needs = answer.Needs },
+        _children);
 
     public TaskFailure? FindFault()
     {

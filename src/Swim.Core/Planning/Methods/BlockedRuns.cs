@@ -12,6 +12,8 @@ namespace Swim.Core.Planning.Methods;
 /// <summary>Tries blocked runs again after a cancel, and when the workers change: a deployment may have corrected their code.</summary>
 internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offers, Agenda agenda)
 {
+    private const string WorkerTooOld = "WORKER_TOO_OLD";
+
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
     private readonly SortedSet<WorkflowId> _runs = [];
@@ -29,6 +31,8 @@ internal sealed class BlockedRuns(ReplicaCall call, CellStore store, Offers offe
         // A method that ends its process changes the workers with each attempt.
         if (block.Code == Losses.Poisoned) return false;
         var hasNewWorkers = method.TriedWith?.Catalogs != offers.Directory.Catalogs;
+        // The node of a newer worker may have come back, with the catalog that it had before.
+        hasNewWorkers |= block.Code == WorkerTooOld && method.TriedWith != offers.Directory;
         method.TriedWith = offers.Directory;
         _runs.Add(root.Id);
         return hasNewWorkers || hasNewCancel;

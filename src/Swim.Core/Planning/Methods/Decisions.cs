@@ -30,7 +30,7 @@ internal sealed class Decisions(ReplicaCall call, CellStore store, RunWriter wri
         var inputs = new DecisionInputs(root, method.Journal, call.Now.WallMs);
         var after = method.Journal.Decisions is [.., var last] ? last.Id : 0;
         var told = inputs.Take(dispatch.Attempt, dispatch.Arguments);
-        var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), after, inputs.TimeMs, told);
+        var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), after, inputs.TimeMs, told) { Needs = method.Journal.Needs };
         method.Asked = new AskedDecision(dispatch.Attempt, proposer.FindOpen(root)?.Term ?? default, request);
         method.TriedWith = offers.Directory;
         var bytes = request.Inputs.Sum(static input => input.Json.Length);

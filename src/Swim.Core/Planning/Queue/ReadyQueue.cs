@@ -60,7 +60,7 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
     private SlotWish WishOf(TaskTerms terms)
     {
         var rule = terms.Task.Scheduling.Placement;
-        var wish = new SlotWish(terms.Task.Need, rule.Prefer, Strategy: rule.Strategy);
+        var wish = new SlotWish(terms.Task.Need, rule.Prefer, Strategy: rule.Strategy) { Version = terms.Version };
         return terms.Affinity is { } place ? wish with { Home = offers.HomeOf(wish, place), Locality = rule.Locality } : wish;
     }
 

@@ -15,4 +15,7 @@ internal sealed record SlotWish(
 {
     /// <summary>Whose slots it competes for: those of a pool, or of the nodes themselves.</summary>
     public string Pool => Need.IsForWorker ? Need.Pool : "";
+
+    /// <summary>The lowest version of a workflow method that can continue the task's run, or 0 for any.</summary>
+    public int Version { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -30,6 +31,9 @@ internal sealed class TaskTerms
     public TaskRef Ref => new(_cells.Id, Task.Index);
 
     public Precedence Precedence { get; }
+
+    /// <inheritdoc cref="SlotWish.Version"/>
+    public int Version => Task.IsReplayed ? _cells.Method!.Journal.Needs : 0;
 
     /// <summary>The place of its home on the ring; null for a task without one.</summary>
     public ulong? Affinity { get; }

@@ -61,6 +61,9 @@ internal sealed class Journal
     /// <summary>The time of the last decision.</summary>
     public long TimeMs { get; private set; }
 
+    /// <inheritdoc cref="Decision.Needs"/>
+    public int Needs { get; private set; }
+
     /// <summary>How far the run's time is ahead of the clocks. It is 0 unless a decision from the future has been restamped.</summary>
     public long AheadMs => Inbox.AheadMs;
 
@@ -139,6 +142,7 @@ internal sealed class Journal
         _decisions.Add(entry);
         _positions[entry.Id] = _decisions.Count;
         Bytes += entry.Bytes;
+        Needs = Math.Max(Needs, decision.Needs);
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
         Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _root.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 

@@ -55,6 +55,9 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     /// <summary>The workers that there were when this node last tried the method.</summary>
     public PoolDirectory? TriedWith { get; set; }
 
+    /// <summary>Where this node has sent the last attempt. A worker there may have the run in memory.</summary>
+    public (NodeId Executor, long Group)? LastSentTo { get; set; }
+
     /// <summary>The workflows of the tree whose tasks wait until this node has a term, or the method knows of a cancel.</summary>
     public SortedSet<WorkflowId> Held => field ??= [];
 

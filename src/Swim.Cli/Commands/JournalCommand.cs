@@ -1,0 +1,23 @@
+using System.CommandLine;
+using Swim.Client.Workflows.Journals;
+
+namespace Swim.Cli.Commands;
+
+/// <summary><c>swim journal</c> prints the journal of a workflow method's run, as a file that tests can replay.</summary>
+internal static class JournalCommand
+{
+    public static Command Create(CommandRunner runner)
+    {
+        var command = new Command("journal", "Prints the journal of a workflow method's run as JSON, for a replay in tests.");
+        var id = new WorkflowIdArgument(command);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        {
+            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
+            var journal = await run.AskAsync(JournalDownload.ReadAsync(run.Client, id.Namespace(parsed), workflowId, limit))
+                .ConfigureAwait(false);
+            await run.Terminal.Out.WriteLineAsync(JournalText.Write(journal, isIndented: !run.IsJson)).ConfigureAwait(false);
+            return ExitCode.Ok;
+        }, cancel));
+        return command;
+    }
+}

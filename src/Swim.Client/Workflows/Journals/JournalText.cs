@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using Swim.Client.Workflows.Replay;
+using Swim.V1;
+
+namespace Swim.Client.Workflows.Journals;
+
+/// <summary>Writes and reads the text of a journal file.</summary>
+internal static class JournalText
+{
+    public const int Format = 1;
+
+    private const string FormatField = "swim_journal";
+    private const string WriteAgain = "Write it with 'swim journal ID'.";
+    private const int QuoteLengthMax = 200;
+
+    /// <summary>Returns only ASCII, since PowerShell decodes what a program prints by the console's code page.</summary>
+    public static string Write(JournalFile journal, bool isIndented)
+    {
+        var settings = JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true);
+        var json = new JsonFormatter(isIndented ? settings.WithIndentation() : settings).Format(journal);
+        var text = new StringBuilder(json.Length);
+        foreach (var unit in json.Replace("\r", "", StringComparison.Ordinal))
+        {
+            if (char.IsAscii(unit)) text.Append(unit);
+            else text.Append(CultureInfo.InvariantCulture, $"\\u{(int)unit:x4}");
+        }
+
+        return text.ToString();
+    }
+
+    /// <exception cref="InvalidDataException">The text is no journal. The message begins with <paramref name="name"/>.</exception>
+    public static JournalFile Read(string text, string name)
+    {
+        if (string.IsNullOrWhiteSpace(text)) throw new InvalidDataException($"{name} is empty. {WriteAgain}");
+        try
+        {
+            CheckFormat(text, name);
+            var journal = JournalFile.Parser.ParseJson(text);
+            return PartMissingIn(journal) is { } part ? throw new InvalidDataException($"{name} lacks {part}. {WriteAgain}") : journal;
+        }
+        catch (JsonException fault)
+        {
+            throw new InvalidDataException($"{name} is cut off or is not JSON at line {fault.LineNumber + 1}. {WriteAgain}", fault);
+        }
+        catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidJsonException)
+        {
+            throw new InvalidDataException($"{name} is damaged ({RunLimits.Cut(fault.Message, QuoteLengthMax)}). {WriteAgain}", fault);
+        }
+    }
+
+    private static void CheckFormat(string text, string name)
+    {
+        using var document = JsonDocument.Parse(text);
+        if (document.RootElement is not { ValueKind: JsonValueKind.Object } root
+            || !root.TryGetProperty(FormatField, out var field)
+            || !decimal.TryParse(field.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var format)
+            || format < 1)
+        {
+            throw new InvalidDataException($"{name} is not a journal, since it has no version in '{FormatField}'. {WriteAgain}");
+        }
+
+        if (format > Format)
+            throw new InvalidDataException($"{name} has the format {format}, and this package reads up to {Format}. Update Swim.Testing.");
+    }
+
+    private static string? PartMissingIn(JournalFile journal) => journal switch
+    {
+        { Run: null or { Namespace: "" } or { WorkflowId: "" } or { Tool: "" } } => "the namespace, the ID or the tool of its run",
+        { Decisions: [] or [{ Inputs: [{ Kind: DecisionInput.Types.Kind.Started }, ..] }, ..] } => null,
+        { Decisions: [var only] } when WorkflowInstance.IsEndWithoutCode(only) => null,
+        _ => "the first decision of its run",
+    };
+}

@@ -1,0 +1,32 @@
+using System.Text.Json;
+using Grpc.Core;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Node.Serving;
+
+namespace Swim.Node.Grpc;
+
+/// <summary>Gives a client what a worker would be told of a run, so that it can replay the run elsewhere.</summary>
+internal static class JournalExport
+{
+    public static async Task<V1.GetJournalResponse> ReadAsync(CoreCalls core, V1.GetJournalRequest request, ServerCallContext context)
+    {
+        var space = RequestText.NamespaceOf(request.Namespace, context);
+        var id = RequestText.IdOf(request.WorkflowId);
+        var page = await core.AskAsync<JournalPage>(new ReadJournalCommand(space, id, request.After, 0), context).ConfigureAwait(false);
+        var answer = new V1.GetJournalResponse { Page = JournalMapping.ToProto(page) };
+        if (request.After != 0) return answer;
+
+        var given = await core.AskAsync<InputShown>(new InputCommand(space, id, "", 0), context).ConfigureAwait(false);
+        answer.Run = new V1.JournalRun { Namespace = space, WorkflowId = id.ToString(), Tool = MethodOf(given.Definition) };
+        if (!given.Headers.IsEmpty) answer.Run.Headers.Add(JobMapping.HeadersOf(given.Headers));
+        return answer;
+    }
+
+    private static string MethodOf(ReadOnlyMemory<byte> definition)
+    {
+        using var document = JsonDocument.Parse(definition, new JsonDocumentOptions { MaxDepth = int.MaxValue });
+        var method = document.RootElement.GetProperty("tasks").EnumerateArray().First(static task => task.TryGetProperty("replay", out _));
+        return method.GetProperty("tool").GetString()!;
+    }
+}
