@@ -47,6 +47,7 @@ define_checks() {
   define_chaos pods-ephemeral-node "${pods[@]}"
   define_chaos shop-pair chaos/scenarios/shop-pair.sh samples/shop/App src/Swim.EntityFrameworkCore "$node/Embedding" "$core/Api/Absence.cs"
   define_chaos methods chaos/scenarios/methods.sh "$core"/{Agreement,Planning/Methods,Runs/Journals} src/Swim.Client/Workflows
+  define_chaos versions chaos/scenarios/{methods,versions}.sh "$core"/{Planning/Credits,Execution/Workers} src/Swim.Client/Workflows
   define_check containers scripts/containers.sh scripts/containers.sh Dockerfile .dockerignore docker-compose.*.yml \
     eng/{ahead.proj,ahead.sh,compose.sh,engine.sh} tests/foreign/python/through_two_nodes.py "${packaging[@]}"
 }

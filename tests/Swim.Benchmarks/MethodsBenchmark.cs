@@ -5,6 +5,7 @@ using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
 using Swim.Node;
+using Swim.Testing;
 
 namespace Swim.Benchmarks;
 
@@ -23,13 +24,41 @@ internal static class MethodsBenchmark
         .. await CompareAsync(directory, "parallel", isParallel: true),
     ];
 
-    private static async Task<Measure[]> CompareAsync(string directory, string name, bool isParallel)
+    /// <summary>Returns the time for reading and replaying a long sequence, as a share of the time that it ran.</summary>
+    public static async Task<double> ReplayShareAsync(string directory)
+    {
+        using var host = await StartAsync(directory);
+        var client = host.Services.GetRequiredService<SwimClient>();
+        var replay = new SwimReplay(static swim => swim.AddWorkflows<Sums>());
+        await TimeAsync(client, Many, isParallel: false);
+        var run = await client.EnqueueAsync<Sums>(sums => sums.AddAndStayAsync(Many));
+        TimeSpan? ran;
+        while ((ran = await run.StatusAsync<TimeSpan?>()) is null) await Task.Delay(TimeSpan.FromSeconds(1));
+        var times = new List<TimeSpan>();
+        while (times.Count < WarmUpRuns)
+        {
+            var begun = Stopwatch.GetTimestamp();
+            if (await replay.CheckOpenRunsAsync(client) is [var problem, ..]) throw new InvalidOperationException($"{problem}");
+            times.Add(Stopwatch.GetElapsedTime(begun));
+        }
+
+        await host.StopAsync();
+        return new Distribution(times).At(0.5) / ran.Value.TotalMilliseconds;
+    }
+
+    private static async Task<IHost> StartAsync(string directory)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort) = (Path.Combine(directory, name), 0))
+        builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort) = (directory, 0))
             .Configure(static worker => worker.Slots = 64).AddTasks<Steps>().AddWorkflows<Sums>();
-        using var host = builder.Build();
+        var host = builder.Build();
         await host.StartAsync();
+        return host;
+    }
+
+    private static async Task<Measure[]> CompareAsync(string directory, string name, bool isParallel)
+    {
+        using var host = await StartAsync(Path.Combine(directory, name));
         var client = host.Services.GetRequiredService<SwimClient>();
         for (var run = 0; run < WarmUpRuns; run++) await TimeAsync(client, Few, isParallel);
 
@@ -67,6 +96,15 @@ internal static class MethodsBenchmark
 
     internal sealed class Sums(WorkflowContext wf)
     {
+        [SwimWorkflow("sum-and-stay")]
+        public async Task AddAndStayAsync(int count)
+        {
+            var begun = wf.Now;
+            await AddAsync(count, isParallel: false);
+            wf.SetStatus(wf.Now - begun);
+            await wf.DelayAsync(Timeout.InfiniteTimeSpan);
+        }
+
         [SwimWorkflow("sum")]
         public async Task<int> AddAsync(int count, bool isParallel)
         {

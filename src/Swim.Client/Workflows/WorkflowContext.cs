@@ -62,7 +62,7 @@ public sealed partial class WorkflowContext
     /// <exception cref="OperationCanceledException">The delay or the run was cancelled.</exception>
     public Task DelayUntilAsync(
         DateTimeOffset time, CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
-        _run.Steps.Wait<NoResult>("", time < Now ? Now : time, new(file, line), cancel);
+        _run.Steps.Wait<NoResult>("", time < Now ? Now : time, null, new(file, line), cancel);
 
     /// <summary>
     /// Returns the payload of the oldest event of this name that the run has not received yet. A name can have one open wait at a time.
@@ -74,7 +74,7 @@ public sealed partial class WorkflowContext
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(@event);
-        return _run.Steps.Wait<T>(@event.Name, After(timeout ?? Timeout.InfiniteTimeSpan), new(file, line), cancel);
+        return _run.Steps.Wait<T>(@event.Name, After(timeout ?? Timeout.InfiniteTimeSpan), @event.IsApproval, new(file, line), cancel);
     }
 
     private DateTimeOffset? After(TimeSpan time)

@@ -77,7 +77,7 @@ internal sealed class OpenWork
     {
         if (step.Child is { } child) (_children ??= []).Add(child);
         if (!step.AwaitsEvent) return;
-        var isApproval = AwaitedEvent.IsApproval(step.Name);
+        var isApproval = step.IsApproval ?? AwaitedEvent.IsApproval(step.Name);
         if (!CountWait(isApproval)) return;
         var path = MethodWords.PathOf(cells, step.Number);
         (_waits ??= []).Add(new AwaitedEvent(path, step.Name) { NeedsApproval = isApproval, Receiver = ReceiverOf(cells) });

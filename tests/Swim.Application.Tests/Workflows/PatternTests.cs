@@ -41,6 +41,16 @@ public sealed class PatternTests
         Assert.Equal("(True, 5) (False, 0)", await run.ResultAsync<string>());
     }
 
+    [Theory, InlineData("sign-off", true), InlineData("approval", false)]
+    public async Task The_mark_of_an_event_says_whether_it_is_an_approval(string name, bool isApproval)
+    {
+        await using var cluster = Start();
+
+        await cluster.RunAsync(wf => wf.WaitForAsync(new SwimEvent<int>(name) { IsApproval = isApproval }));
+
+        Assert.Equal(isApproval, (await cluster.Client.ListAsync(new() { Details = true })).Workflows[0].Details.Waits[0].Approval);
+    }
+
     [Fact]
     public async Task A_cancel_is_no_timeout_of_a_wait()
     {

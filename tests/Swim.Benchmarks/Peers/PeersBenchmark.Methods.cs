@@ -14,6 +14,7 @@ internal sealed partial class PeersBenchmark
         await RunPartAsync(() => ManyStepsAsync("sequential"));
         await RunPartAsync(() => ManyStepsAsync("parallel"));
         await RunPartAsync(JobsAsync);
+        Add("methods/replay_to_run", await MethodsBenchmark.ReplayShareAsync(NewDirectory()), "times", Better.Lower, 0.05);
     }
 
     private async Task FiveStepsAsync(string setting, Engine engine, double times)

@@ -60,6 +60,8 @@ internal static class PeerSamples
             new ForwardAnswer(1, new JournalPage([new Decision(2, 5, [input], [call, failure])], FromStart: true, HasMore: true)),
             new Forward(1, new RunStatusCommand("default", Workflow)),
             new ForwardAnswer(1, new RunStatus(json, 2, steps, 2, [("go", "1")], 1, steps, "A", "b")),
+            new Forward(1, new ForceCancelCommand("default", Workflow)),
+            new Forward(1, new ForceCancelCommand("default", Workflow, KeepsEffects: true)),
             new Forward(1, new ListStepsCommand("default", Workflow, 2, 3) { Open = true, WithWholeValues = true }),
             new ForwardAnswer(1, new StepPage([row, new(steps[1], StepRowKind.Delay, StepRowState.Waiting)], 3, 4, 2, 1)),
         ];

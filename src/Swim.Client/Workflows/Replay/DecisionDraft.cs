@@ -43,6 +43,7 @@ internal sealed class DecisionDraft(bool isReplay)
             DeadlineUnixMs = step.DeadlineMs,
             Source = step.Source.ToString(),
         });
+        if (step.IsApproval is { } isApproval) _answer.Commands[^1].Approval = isApproval;
     }
 
     public void Cancel(Step step)

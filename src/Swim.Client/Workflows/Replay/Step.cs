@@ -29,6 +29,8 @@ internal abstract class Step
     /// <summary>Unix time, or 0 for none.</summary>
     public long DeadlineMs { get; init; }
 
+    public bool? IsApproval { get; init; }
+
     public CancellationTokenRegistration Cancellation { get; set; }
 
     public bool IsCall => Options is not null;

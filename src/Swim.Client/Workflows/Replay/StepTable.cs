@@ -49,11 +49,12 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         }
     }
 
-    public Task<T> Wait<T>(string name, DateTimeOffset? deadline, SourceLine at, CancellationToken cancel)
+    public Task<T> Wait<T>(string name, DateTimeOffset? deadline, bool? isApproval, SourceLine at, CancellationToken cancel)
     {
         if (Refusal<T>(isCleanup: false, at, cancel) is { } refused) return refused;
         if (_byEvent.TryGetValue(name, out var first)) return Block<T>(Blockage.SecondWait(first, at));
-        return Open(new Step<T> { Name = name, Source = at, DeadlineMs = deadline?.ToUnixTimeMilliseconds() ?? 0 }, null, cancel);
+        var step = new Step<T> { Name = name, Source = at, DeadlineMs = deadline?.ToUnixTimeMilliseconds() ?? 0, IsApproval = isApproval };
+        return Open(step, null, cancel);
     }
 
     /// <summary>

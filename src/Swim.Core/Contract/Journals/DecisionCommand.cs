@@ -20,7 +20,12 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     /// <summary>The last millisecond of the year 9999.</summary>
     public const long DeadlineMsMax = 253_402_300_799_999;
 
-    private const int Fields = 9;
+    private static readonly WireForm<DecisionCommand> Form = new WireForm<DecisionCommand>(9, WriteFields, ReadFields)
+        .Then(
+            0,
+            static command => command.IsApproval is not null,
+            static (ref to, command) => to.Write(command.IsApproval == true),
+            static (ref from, command) => command with { IsApproval = from.ReadBoolean() });
 
     public string Name { get; init; } = "";
 
@@ -39,13 +44,19 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
 
     public string Source { get; init; } = "";
 
+    /// <summary>Whether a person is to send the event of a wait. Null leaves that to its name.</summary>
+    public bool? IsApproval { get; init; }
+
     public bool OpensStep => Kind is CommandKind.Call or CommandKind.Wait;
 
     public bool EndsRun => Kind is CommandKind.Return or CommandKind.Fail or CommandKind.Cancelled;
 
-    public static void Write(ref MessagePackWriter writer, DecisionCommand command)
+    public static void Write(ref MessagePackWriter writer, DecisionCommand command) => Form.Write(ref writer, command, JournalLimits.Level);
+
+    public static DecisionCommand Read(ref MessagePackReader reader) => Form.Read(ref reader);
+
+    private static void WriteFields(ref MessagePackWriter writer, DecisionCommand command)
     {
-        writer.WriteArrayHeader(Fields);
         writer.Write((byte)command.Kind);
         writer.Write(command.Step);
         writer.Write(command.Name);
@@ -57,9 +68,8 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
         writer.Write(command.Source);
     }
 
-    public static DecisionCommand Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields,
-        static (ref from) => new DecisionCommand(from.ReadOneOf(CommandKind.Call, CommandKind.Cancelled), from.ReadIndex())
+    private static DecisionCommand ReadFields(ref MessagePackReader from) =>
+        new(from.ReadOneOf(CommandKind.Call, CommandKind.Cancelled), from.ReadIndex())
         {
             Name = from.ReadText(JournalLimits.TextBytesMax),
             Document = from.ReadIndex(),
@@ -68,5 +78,5 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
             Code = from.ReadText(JournalLimits.TextBytesMax),
             Message = from.ReadText(JournalLimits.MessageBytesMax),
             Source = from.ReadText(JournalLimits.TextBytesMax),
-        });
+        };
 }

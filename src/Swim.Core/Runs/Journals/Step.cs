@@ -31,6 +31,9 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>When a wait ends at the latest, or 0.</summary>
     public long DeadlineMs { get; } = command.Kind == CommandKind.Wait ? command.DeadlineMs : 0;
 
+    /// <inheritdoc cref="DecisionCommand.IsApproval"/>
+    public bool? IsApproval { get; } = command.IsApproval;
+
     public JournalEntry OpenedBy => openedBy;
 
     public int CommandIndex => commandIndex;
