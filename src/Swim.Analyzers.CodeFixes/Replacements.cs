@@ -22,6 +22,7 @@ internal static class Replacements
             ("TimeProvider.GetUtcNow" or "TimeProvider.GetLocalNow", IInvocationOperation { Parent: not IExpressionStatementOperation }) => $"{wf}.Now",
             ("Guid.NewGuid", IInvocationOperation) => $"{wf}.NewGuid()",
             ("Guid.NewGuid", _) => $"{wf}.NewGuid",
+            ("Task.Delay", IInvocationOperation) when IsEndless(use.Argument(0)) => null,
             ("Task.Delay", IInvocationOperation) when use.Argument(1)?.Type?.Name != "TimeProvider" => Delay(use, wf),
             ("Thread.Sleep", IInvocationOperation) when CanAwait(use) => $"await {Delay(use, wf)}",
             _ => null,
@@ -37,6 +38,9 @@ internal static class Replacements
             : length.Syntax.ToString();
         return use.Argument(1) is { } token ? $"{wf}.DelayAsync({time}, {token.Syntax})" : $"{wf}.DelayAsync({time})";
     }
+
+    private static bool IsEndless(IOperation? time) =>
+        time?.ConstantValue.Value is Timeout.Infinite || time.Member()?.ShortName() == "Timeout.InfiniteTimeSpan";
 
     private static bool CanAwait(IOperation use) =>
         use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart) is IMethodSymbol { IsAsync: true }

@@ -17,7 +17,7 @@ public sealed class ReplayProblem
     /// <summary>Gets the name that the run is stored under, such as <c>workflows:checkout</c>, or an empty text.</summary>
     public string Method { get; }
 
-    /// <summary>Gets the code that would block the run, such as REPLAY_MISMATCH, or else UNKNOWN_METHOD or NOT_CHECKED.</summary>
+    /// <summary>Gets the code that would block the run, such as REPLAY_MISMATCH, or one of the check itself.</summary>
     public string Code { get; }
 
     /// <summary>Gets the cause and the remedy.</summary>

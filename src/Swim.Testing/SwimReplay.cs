@@ -34,6 +34,9 @@ public sealed class SwimReplay
     /// <summary>Gets the names of methods whose open runs are left out, such as <c>checkout</c> of another application.</summary>
     public IReadOnlyCollection<string> Ignored { get; init; } = [];
 
+    /// <summary>Gets a value indicating whether delays may have other durations than they had in a run.</summary>
+    public bool AcceptChangedDelays { get; init; }
+
     /// <summary>Replays all open runs and child workflows of a namespace. Returns no problem if the code can continue them.</summary>
     /// <exception cref="SwimException">The cluster has refused a read, or no server answered.</exception>
     /// <exception cref="InvalidOperationException">A workflow or handler is wrong; the message names all faults.</exception>
@@ -97,7 +100,8 @@ public sealed class SwimReplay
         {
             runs++;
             if (handlers.Find(journal.Run.Tool) is not { Declared.IsWorkflow: true }) problems.Add(Unknown(journal.Run));
-            else if (await runner.CheckAsync(journal).ConfigureAwait(false) is { } why) problems.Add(new(journal.Run, why.Code, why.Message));
+            else if (await runner.CheckAsync(journal, AcceptChangedDelays).ConfigureAwait(false) is { } why)
+                problems.Add(new(journal.Run, why.Code, why.Message));
         }
 
         return (runs, problems);

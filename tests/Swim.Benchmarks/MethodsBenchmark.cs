@@ -102,7 +102,7 @@ internal static class MethodsBenchmark
             var begun = wf.Now;
             await AddAsync(count, isParallel: false);
             wf.SetStatus(wf.Now - begun);
-            await wf.DelayAsync(Timeout.InfiniteTimeSpan);
+            await wf.DelayAsync(TimeSpan.MaxValue);
         }
 
         [SwimWorkflow("sum")]

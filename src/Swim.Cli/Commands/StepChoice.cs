@@ -1,4 +1,7 @@
 using System.CommandLine;
+using Grpc.Core;
+using Swim.Cli.Output;
+using Swim.Client;
 using Swim.Core.Contract.Journals;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
@@ -22,7 +25,19 @@ internal sealed class StepChoice
     /// <summary>Fills in the status and the steps of a method. The node refuses these options for any other workflow.</summary>
     public async Task AddStepsAsync(CommandRun run, ParseResult parsed, Workflow workflow, CancellationToken cancel)
     {
-        if (workflow.Method is null && !OfList.Any(option => parsed.GetResult(option) is { Implicit: false })) return;
+        var isAsked = OfList.Any(option => parsed.GetResult(option) is { Implicit: false });
+        try
+        {
+            if (workflow.Method is not null || isAsked) await ReadStepsAsync(run, parsed, workflow, cancel).ConfigureAwait(false);
+        }
+        catch (SwimException fault) when (!isAsked && fault.Status == StatusCode.Unavailable)
+        {
+            await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: The steps cannot be read now. {fault.Message}")).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ReadStepsAsync(CommandRun run, ParseResult parsed, Workflow workflow, CancellationToken cancel)
+    {
         var limit = parsed.GetValue(_limit) is > 0 and var given ? given : LimitDefault;
         var status = run.Client.GetStatusAsync(new() { Namespace = workflow.Namespace, WorkflowId = workflow.WorkflowId }, cancel);
         var method = new WorkflowMethod { Status = await run.AskAsync(status).ConfigureAwait(false), Next = parsed.GetValue(_from) };

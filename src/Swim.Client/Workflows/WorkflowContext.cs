@@ -52,11 +52,11 @@ public sealed partial class WorkflowContext
     public void SetStatus<T>(T status, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         _run.SetStatus(status, typeof(T), new(file, line));
 
-    /// <summary>Waits so long from <see cref="Now"/>, or with <see cref="Timeout.InfiniteTimeSpan"/> until it is cancelled.</summary>
+    /// <summary>Waits so long from <see cref="Now"/>, or with <see cref="TimeSpan.MaxValue"/> until it is cancelled.</summary>
     /// <exception cref="OperationCanceledException">The delay or the run was cancelled.</exception>
     public Task DelayAsync(
         TimeSpan delay, CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
-        DelayUntilAsync(After(delay) ?? DateTimeOffset.MaxValue, cancel, file, line);
+        DelayUntilAsync(After(delay, new(file, line)) ?? DateTimeOffset.MaxValue, cancel, file, line);
 
     /// <summary>Waits until that time, which may have passed.</summary>
     /// <exception cref="OperationCanceledException">The delay or the run was cancelled.</exception>
@@ -74,12 +74,14 @@ public sealed partial class WorkflowContext
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(@event);
-        return _run.Steps.Wait<T>(@event.Name, After(timeout ?? Timeout.InfiniteTimeSpan), @event.IsApproval, new(file, line), cancel);
+        return _run.Steps.Wait<T>(@event.Name, After(timeout ?? TimeSpan.MaxValue, new(file, line)), @event.IsApproval, new(file, line), cancel);
     }
 
-    private DateTimeOffset? After(TimeSpan time)
+    private DateTimeOffset? After(TimeSpan time, SourceLine at)
     {
-        if (time == Timeout.InfiniteTimeSpan || time > DateTimeOffset.MaxValue - Now) return null;
+        // A remaining time is another at the next attempt, so only a constant keeps the run blocked.
+        if (time == Timeout.InfiniteTimeSpan && !_run.Steps.Draft.IsReplay) _run.Scheduler.Block(Blockage.AmbiguousTime(at));
+        if (time > DateTimeOffset.MaxValue - Now) return null;
         return time > TimeSpan.Zero ? Now + time : Now;
     }
 }

@@ -36,6 +36,8 @@ internal sealed class LargeAnswers(MemoryShares shares)
         Shown { View: var view } => view.Output.Length + view.Tasks.Sum(BytesOf),
         InputShown shown => (long)shown.Input.Length + shown.Definition.Length + shown.Arguments.Length,
         LogsShown logs => BytesOf(logs.Task) + logs.Entries.Sum(static entry => (long)entry.Text.Length),
+        JournalPage page => page.Decisions.Sum(static one =>
+            one.Inputs.Sum(static input => (long)input.Json.Length) + one.Commands.Sum(static command => (long)command.Json.Length)),
         StepPage page => page.Steps.Sum(static step => (long)step.Size),
         _ => 0,
     };

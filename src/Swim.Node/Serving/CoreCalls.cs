@@ -28,7 +28,7 @@ internal sealed class CoreCalls(IApiNode node)
         if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
         try
         {
-            var asked = command is GetCommand or InputCommand or LogsCommand or ListStepsCommand
+            var asked = command is GetCommand or InputCommand or LogsCommand or ListStepsCommand or ReadJournalCommand
                 ? ReadAsync(command, context, deadline.Token)
                 : node.AskAsync(command, deadline.Token);
             var answer = await asked.ConfigureAwait(false);

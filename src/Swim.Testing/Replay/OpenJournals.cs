@@ -25,13 +25,14 @@ internal sealed class OpenJournals(SwimClient client, string @namespace)
             Namespace = @namespace,
             States = { WorkflowState.Running, WorkflowState.Cancelling, WorkflowState.RollingBack },
             Children = true,
+            Details = true,
             PageSize = PageSize,
         };
         do
         {
             var page = await client.ListAsync(request, cancel).ConfigureAwait(false);
             IsIncomplete |= page.Incomplete;
-            foreach (var some in page.Workflows.Chunk(ReadsAtOnce))
+            foreach (var some in page.Workflows.Where(MayBeMethod).Chunk(ReadsAtOnce))
             {
                 var journals = await Task.WhenAll(some.Select(one => FindAsync(one.WorkflowId, cancel))).ConfigureAwait(false);
                 foreach (var journal in journals.OfType<JournalFile>().Where(NeedsCode)) yield return journal;
@@ -41,6 +42,9 @@ internal sealed class OpenJournals(SwimClient client, string @namespace)
         }
         while (request.PageToken.Length > 0);
     }
+
+    // Any step may have an undo, so every top-level run counts as having some. That leaves out the jobs, which may be very many.
+    private static bool MayBeMethod(WorkflowSummary listed) => listed.ParentId.Length > 0 || listed.Details?.HasUndos != false;
 
     // A run stays open after its method has ended, while its steps stop and its undos run.
     private static bool NeedsCode(JournalFile journal) =>
@@ -55,6 +59,11 @@ internal sealed class OpenJournals(SwimClient client, string @namespace)
         }
         catch (SwimException refusal) when (refusal is { Code: "NOT_A_METHOD" } or { Status: StatusCode.NotFound })
         {
+            return null;
+        }
+        catch (SwimException refusal) when (refusal.Status == StatusCode.Unavailable)
+        {
+            IsIncomplete = true;
             return null;
         }
     }

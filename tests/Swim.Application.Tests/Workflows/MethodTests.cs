@@ -109,7 +109,7 @@ public sealed class MethodTests
                 await wf.CallAsync((Tools t) => t.Echo(12), undo: (t, seat) => t.ReleaseAsync(new Booking(seat, "Ada", notes)));
                 try
                 {
-                    await wf.DelayAsync(Timeout.InfiniteTimeSpan);
+                    await wf.DelayAsync(TimeSpan.MaxValue);
                 }
                 finally
                 {

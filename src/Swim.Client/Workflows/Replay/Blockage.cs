@@ -15,7 +15,8 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
 
     private const int QuoteLengthMax = 600;
 
-    public bool IsMismatch => Code == Differs;
+    /// <summary>True if another path through the code might fit the journal.</summary>
+    public bool MayBeOfWrongPath => Code is not (Stuck or Escaped);
 
     public static Blockage Thrown(Exception fault, SourceLine last) => new(
         "WORKFLOW_EXCEPTION",
@@ -65,6 +66,16 @@ internal sealed record Blockage(string Code, string Message, Exception? Cause = 
         + $"[SwimWorkflow] of {method}, put the new steps under 'if (wf.Since({next}))' and any former ones under 'else', and deploy. "
         + "Runs that have already taken the new path go on too. If only arguments have changed, set AcceptChanged in the call's options. "
         + "If the code has not changed, take times and IDs from the WorkflowContext, and all else that varies from a step.");
+
+    public static Blockage ChangedDelay(Step delay) => new(
+        "DELAY_CHANGED",
+        $"The run has had another deadline for {delay}. If you have added or removed a delay, guard that with Since, or the run would "
+        + "wait for the wrong one. If only the duration has changed, set AcceptChangedDelays.");
+
+    public static Blockage AmbiguousTime(SourceLine at) => new(
+        Invalid,
+        $"The time at {at} is -1 ms, which may be Timeout.InfiniteTimeSpan or a deadline that has just passed. "
+        + $"Pass TimeSpan.MaxValue for no end, or the deadline itself. {Deploy}");
 
     public static Blockage TooOld(string method, int version, int needs) => new(
         "WORKER_TOO_OLD",

@@ -12,6 +12,14 @@ internal static class DecisionMatch
     public static string? Bind(DecisionDraft made, IList<DecisionCommand> stored) =>
         BindSteps(made.Opened, stored) ?? CompareCancels(made.Cancelled, stored) ?? CompareEnds(made.End, stored.LastOrDefault());
 
+    /// <summary>Returns a delay whose stored partner has another deadline, or null. The steps have their stored numbers.</summary>
+    public static Step? FindChangedDelay(DecisionDraft made, IList<DecisionCommand> stored)
+    {
+        if (made.Opened.FindAll(static step => step.Name.Length == 0) is not [_, ..] delays) return null;
+        var deadlines = stored.Select(static command => (command.Step, command.DeadlineUnixMs)).ToHashSet();
+        return delays.Find(delay => !deadlines.Contains((delay.Number, delay.DeadlineMs)));
+    }
+
     private static string? BindSteps(List<Step> opened, IList<DecisionCommand> commands)
     {
         var names = NamesOfAliases(opened);

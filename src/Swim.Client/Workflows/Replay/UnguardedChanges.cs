@@ -15,7 +15,7 @@ internal static class UnguardedChanges
     /// </summary>
     public static async Task<WorkflowInstance?> ResolveAsync(WorkflowInstance? best, Func<int[], Task<WorkflowInstance?>> replayAssuming)
     {
-        if (best?.Scheduler.Blockage is not { IsMismatch: true }) return best;
+        if (best?.Scheduler.Blockage is not { MayBeOfWrongPath: true }) return best;
         foreach (var change in best.Versions.Passed.OrderDescending().Take(TrialsMax))
         {
             var trial = await replayAssuming([.. best.Versions.Assumed, change]).ConfigureAwait(false);

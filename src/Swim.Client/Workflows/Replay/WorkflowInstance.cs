@@ -46,6 +46,9 @@ internal sealed class WorkflowInstance
 
     public RunVersions Versions { get; }
 
+    /// <summary>The first replayed delay that has had another deadline in the run, or null.</summary>
+    public Step? ChangedDelay { get; private set; }
+
     public StepTable Steps { get; }
 
     public CallReader Calls { get; }
@@ -83,6 +86,7 @@ internal sealed class WorkflowInstance
         var draft = Apply(stored.TimeUnixMs, stored.Inputs, isReplay: true);
         if (Scheduler.Blockage is null && DecisionMatch.Bind(draft, stored.Commands) is { } difference)
             Scheduler.Block(Blockage.Mismatch(difference, Method.Origin, Math.Max(Method.Version, stored.Version) + 1L));
+        ChangedDelay ??= DecisionMatch.FindChangedDelay(draft, stored.Commands);
         Commit(stored.Id, stored.CalculateSize());
     }
 

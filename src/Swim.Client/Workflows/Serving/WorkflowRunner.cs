@@ -47,13 +47,14 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     }
 
     /// <summary>Replays a whole journal, and decides nothing. Returns what would block its run, or null.</summary>
-    public async Task<Blockage?> CheckAsync(JournalFile journal)
+    public async Task<Blockage?> CheckAsync(JournalFile journal, bool acceptsChangedDelays)
     {
         var run = journal.Run;
         if (WhyTooOld(run.Tool, journal.Decisions.Select(static one => one.Needs).DefaultIfEmpty().Max()) is { } tooOld) return tooOld;
         var task = new Assignment { Namespace = run.Namespace, WorkflowId = run.WorkflowId, Tool = run.Tool, Headers = { run.Headers } };
         var first = await ReplayAssumingAsync([]).ConfigureAwait(false);
-        return (await UnguardedChanges.ResolveAsync(first, ReplayAssumingAsync).ConfigureAwait(false))!.Scheduler.Blockage;
+        var best = (await UnguardedChanges.ResolveAsync(first, ReplayAssumingAsync).ConfigureAwait(false))!;
+        return best.Scheduler.Blockage ?? (best.ChangedDelay is { } delay && !acceptsChangedDelays ? Blockage.ChangedDelay(delay) : null);
 
         async Task<WorkflowInstance?> ReplayAssumingAsync(int[] changes)
         {

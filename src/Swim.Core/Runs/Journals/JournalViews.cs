@@ -19,6 +19,7 @@ internal static class JournalViews
     public static Reply PageOf(WorkflowCells root, ReadJournalCommand read)
     {
         if (root.Method?.Journal is not { } journal) return NoMethod;
+        if (read.Until == 0 && journal.IsBehind) return Behind;
         if ((read.Until == 0 ? journal.Decisions.Count : journal.PositionOf(read.Until)) is not { } end) return Behind;
         var first = journal.PositionOf(read.After) is { } known && known <= end ? known : 0;
         var decisions = new List<Decision>();

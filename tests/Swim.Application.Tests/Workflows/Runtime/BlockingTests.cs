@@ -18,6 +18,7 @@ public sealed class BlockingTests
         ["recursion"] = ("WORKFLOW_STUCK: .*stack", wf => RecurseAsync(() => wf.DelayAsync(TimeSpan.Zero, new CancellationToken(true)))),
         ["two waits"] = ("INVALID_STEP: .*SwimEvent.For", wf => Task.WhenAny(Repeat(2, () => wf.WaitForAsync(Scripted.Number)))),
         ["child"] = ("INVALID_STEP: .*its own steps", wf => wf.CallAsync((Scripted s) => s.RunAsync(""), new() { Attempts = 2 })),
+        ["minus one"] = ("INVALID_STEP: .*TimeSpan.MaxValue", wf => wf.DelayAsync(TimeSpan.FromMilliseconds(-1))),
         ["option"] = ("INVALID_STEP: .*Attempts", wf => RetryAsync(() => wf.CallAsync((Tools t) => t.Echo(1), new() { Attempts = 0 }))),
         ["undo"] = ("INVALID_STEP: .*Compute", wf => wf.CallAsync((Tools t) => t.Echo(1), undo: (t, n) => t.Echo(n + 1))),
         ["no object"] = ("INVALID_STEP: .*properties of an object", wf => wf.CallAsync("tools:echo", 7)),

@@ -44,6 +44,20 @@ public sealed class OpenRunsTests
     }
 
     [Fact]
+    public async Task A_delay_that_takes_the_place_of_another_is_reported_unless_that_is_accepted()
+    {
+        await using var cluster = MethodCluster.Start();
+        var days = 1;
+        await cluster.RunAsync(wf => wf.DelayAsync(TimeSpan.FromDays(days)));
+        Assert.Empty(await CheckAsync<Scripted>(cluster));
+
+        days = 30;
+
+        Assert.Equal("DELAY_CHANGED", Assert.Single(await CheckAsync<Scripted>(cluster)).Code);
+        Assert.Empty(await new SwimReplay(swim => swim.AddWorkflows<Scripted>()) { AcceptChangedDelays = true }.CheckOpenRunsAsync(cluster.Client));
+    }
+
+    [Fact]
     public async Task A_child_workflow_is_checked_with_its_own_version_and_ID()
     {
         await using var cluster = MethodCluster.Start(more: swim => swim.AddWorkflows<FirstParcel>());
