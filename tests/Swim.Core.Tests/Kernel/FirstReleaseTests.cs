@@ -26,7 +26,8 @@ public sealed class FirstReleaseTests
         nameof(CellKind.Trace), nameof(CellKind.TaskCheckpoint), nameof(CellKind.LogPage), "Stolen",
         "Lineage", "Event", "PhaseEntered", "ConditionFalse", "EventUsed", "Reopened", "Paused", "Intervention", "AttemptPassed",
         "Schedule", "ScheduleProgress", "Backfill", "NamespaceLimits", "RunZone", "TriggeredRun", "Votes", "ClusterPaused",
-        "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "FirmEntry", "Term", "JournalEntry"];
+        "ClusterOrigin", "ClustersJoined", "SkippedCall", "AwaitedParent", "Released", "FailureReported", "FirmEntry", "Term", "JournalEntry",
+        "ForcedCancel", "ChildForked"];
 
     public static TheoryData<string> Kinds => [.. Then.Select(static sample => sample.Key)];
 

@@ -143,7 +143,7 @@ internal static class PeerSamples
         var (json, progress) = ("{}"u8.ToArray(), new TaskProgress(5, "half"));
         var notes = new AttemptNotes(Attempt, 7, 3, [new LogEntry(9, "info", "größe")], 2, json);
         yield return new WorkerCatalog(
-            1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"], Tripped = 1 }]);
+            1, 2, [new WorkerGroup(1, "a", ["a:b"], ["gpu"], true) { Workers = 1, Slots = 4, WorkerIds = ["w"], Tripped = 1, Versions = [2] }]);
         yield return new WorkerCatalogAck(3, 1, 2);
         yield return new CreditDemand(1, 2, 3, 4, 5, 6) { Group = 7 };
         yield return new CreditGrant(1, 2, 3, true) { Group = 7 };

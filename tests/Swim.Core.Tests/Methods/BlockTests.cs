@@ -15,7 +15,7 @@ public sealed class BlockTests
         ["at Shop.cs:7 must be step 1"] = [Call(2) with { Source = "Shop.cs:7" }],
         ["must be the last command"] = [Return(), Call(1)],
         ["has no document"] = [Call(1) with { Document = 9 }],
-        ["cannot be a child"] = [Call(1) with { Document = 2 }],
+        ["must run one tool or workflow"] = [Call(1) with { Document = 2 }],
         ["is a second one for 'go'"] = [Wait(1, "go"), Wait(2, "go")],
         ["only for a run that was cancelled"] = [new(CommandKind.Cancelled)],
         ["32768 are allowed"] = [new(CommandKind.Status) { Json = new byte[JournalLimits.StatusBytesMax + 1] }],

@@ -19,7 +19,7 @@ internal sealed class HandRun
         KernelCluster.Submission("""{"tasks":[{"id":"s","tool":"a:step"}]}""").Definition.ToArray(),
         KernelCluster.Submission("""{"tasks":[{"id":"s","tool":"a:step","compensate":{"tool":"a:undo","arguments":{"of":"$OUTPUT[s]"}}}]}""")
             .Definition.ToArray(),
-        KernelCluster.Submission(Document).Definition.ToArray(),
+        KernelCluster.Submission("""{"tasks":[{"id":"s","wait_for":{"delay":"1s"}}]}""").Definition.ToArray(),
         KernelCluster.Submission("""{"tasks":[{"id":"s","tool":"a:step","at_most_once":true}]}""").Definition.ToArray(),
     ];
 
