@@ -74,9 +74,8 @@ internal static class JournalViews
     public static IEnumerable<(Step Step, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
         if (InjectedBugs.Is(Mutant.StrayEffectIsHidden)) yield break;
-        if (root is not { Definition.Method: not null, Run: { Outcome: WorkflowState.Succeeded, Effects: { } book } }) yield break;
-        var saga = book.Find(Saga.Whole)!;
-        if (saga.Debts.Owed == 0) yield break;
+        if (root is not { Definition.Method: not null, Run.Outcome: WorkflowState.Succeeded, Effects: { } book }) yield break;
+        if (book.Find(root.SagaId) is not { Debts.Owed: > 0 } saga) yield break;
         var givenUp = root.Method!.Journal.Steps.Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
             .ToDictionary(static step => step.Child!.Value);
         if (givenUp.Count == 0) yield break;

@@ -14,7 +14,8 @@ internal static class RollbackViews
     public static RollbackView? CountsOf(WorkflowCells root, RunState run)
     {
         if (run.Effects?.Debts is { } debts && debts != default) return new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown);
-        return run.Method is not null && JournalViews.StrayEffectsOf(root).Count() is > 0 and var strays ? new(0, strays, 0, 0) : null;
+        if (run is not { Method: not null, Effects: not null }) return null;
+        return JournalViews.StrayEffectsOf(root).Count() is > 0 and var strays ? new(0, strays, 0, 0) : null;
     }
 
     /// <summary>Whoever follows a workflow is shown it at each change, so all effects are looked at only at its end.</summary>
