@@ -45,7 +45,11 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
         if (book.Find(Undos.EffectOf(undo)) is not { } effect || !effect.Children.Contains(undo.Id)) return false;
         var saga = book.Find(undo.SagaId)!;
         new Verdicts(call, writes, root).TryRenew(saga);
-        var isOwed = effect.Standing == EffectStanding.Owed && effect.Started.Contains(undo.Id);
+
+        // One planner has noted the success of a flow, and the next has not seen that and undone its steps.
+        var isUndoneWithin = undo.Parent is { IsCalledWorkflow: true } called && book.WhyBegun(called.SagaId) != StopCause.None;
+        if (isUndoneWithin) Facts.Write(root, effect.Id, new UndoFact(EffectFactKind.Waived, effect.Covers, effect.Number));
+        var isOwed = effect.Standing == EffectStanding.Owed && !isUndoneWithin && effect.Started.Contains(undo.Id);
         if (!isOwed || (!book.IsDue(saga) && !InjectedBugs.Is(Mutant.RollbackNeverCalledOff))) writes.WriteStop(undo, StopCause.Cancelled);
         return true;
     }
