@@ -15,6 +15,7 @@ public sealed partial class MembershipCore
         if (!Begin(now, outbox)) return;
         _isListing = false;
         if (list is { IsOnlySelf: true } && _joining.MayServeAlone) BecomeReady(now, outbox);
+        _founding.OnListed(list);
         _dropped.OnListed(list, now, outbox);
         Finish(now, outbox);
     }
@@ -35,10 +36,17 @@ public sealed partial class MembershipCore
         Finish(now, outbox);
     }
 
+    private void OnGathered(Now now, Outbox outbox)
+    {
+        var wasWaiting = _founding.IsWaiting;
+        if (_founding.MayServe(now)) BecomeReady(now, outbox);
+        else if (!wasWaiting) ListSeedsIfWanted(now, outbox);
+    }
+
     // One at a time: a name server that does not answer must not pile up questions, nor an old answer follow a newer one.
     private void ListSeedsIfWanted(Now now, Outbox outbox)
     {
-        if (_isListing || !(IsReady ? _dropped.TakeTurn(now) : _joining.MayServeAlone)) return;
+        if (_isListing || !(IsReady ? _dropped.TakeTurn(now) : _joining.MayServeAlone || _founding.IsWaiting)) return;
         _isListing = true;
         outbox.Add(new ListSeeds());
     }

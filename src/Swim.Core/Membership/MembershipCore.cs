@@ -26,6 +26,7 @@ public sealed partial class MembershipCore
     private readonly Detector _detector;
     private readonly Exchange _exchange;
     private readonly Joining _joining;
+    private readonly Founding _founding;
     private readonly DroppedMembers _dropped;
     private readonly ViewComparison _views;
     private readonly RingAgreement _agreement;
@@ -51,6 +52,7 @@ public sealed partial class MembershipCore
         _detector = new Detector(_roster, _packets, _streams, options, prng, _watch, _loss);
         _exchange = new Exchange(_roster, setup, options, prng);
         _joining = new Joining(_roster, _exchange, setup, options, prng);
+        _founding = new Founding(_roster, _exchange, setup);
         _dropped = new DroppedMembers(_roster, setup);
         _views = new ViewComparison(_roster, _exchange, options);
         _agreement = new RingAgreement(_roster);
@@ -281,7 +283,7 @@ public sealed partial class MembershipCore
 
     private void Finish(Now now, Outbox outbox)
     {
-        if (!IsReady && _joining.HasGathered) BecomeReady(now, outbox);
+        if (!IsReady && _joining.HasGathered) OnGathered(now, outbox);
         _detector.OnChecks(now, outbox);
         _agreement.Settle();
         if (_roster.News.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
@@ -381,6 +383,7 @@ public sealed partial class MembershipCore
     {
         if (IsReady) return;
         IsReady = true;
+        _exchange.IsReady = true;
         SaveArrivals(outbox);
         outbox.Add(new Ready());
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);

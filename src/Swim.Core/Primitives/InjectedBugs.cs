@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Swim.Core.Primitives;
 
 /// <summary>The bugs that can be planted, each at one line of the code, to see whether the checkers of the simulator see it.</summary>
-internal enum Mutant : byte
+internal enum Mutant
 {
     /// <summary>The code as it is.</summary>
     None,
@@ -769,6 +769,24 @@ internal enum Mutant : byte
 
     /// <summary>A run that has succeeded does not list the effect of a step that it had given up.</summary>
     StrayEffectIsHidden,
+
+    /// <summary>New pods that have met each other found a cluster, although the seeds list an old one.</summary>
+    NewPodsServeAtOnce,
+
+    /// <summary>A method is told that a child has failed while that still undoes its steps.</summary>
+    CallerHearsBeforeUndos,
+
+    /// <summary>The success of a called workflow is no effect of its caller.</summary>
+    CallIsNeverUndone,
+
+    /// <summary>The retry of a method leaves its failed steps as they are.</summary>
+    RetryReopensNoStep,
+
+    /// <summary>The retry of a method makes its last calls void too.</summary>
+    RetryGoesBehindCall,
+
+    /// <summary>A history that has forked goes on.</summary>
+    ForkIsOverlooked,
 }
 
 /// <summary>

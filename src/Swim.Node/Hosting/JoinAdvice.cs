@@ -13,6 +13,8 @@ internal static class JoinAdvice
         if (membership.Discovery is { } discovery && options.Seeds.Count == 0) return discovery.WhyNotJoined;
         if (membership.HadLeft)
             return "it has left its cluster, and no member has answered. Start one, or give it an empty directory to begin a new cluster.";
+        if (known > 1 && options.InitialMembers is not null)
+            return "no member that serves has answered. It waits up to a minute for the other instances that its seeds list.";
         const string Unanswered = "none of its seeds has answered. Check the seeds.";
         return options.InitialMembers is not null
             ? Unanswered

@@ -5,24 +5,21 @@ using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Methods;
 
-/// <summary>Tells whether the faults so far may have taken all disks of a quorum, set one back, or made a second cluster.</summary>
+/// <summary>Tells whether the faults so far may have taken all disks of a quorum, or set one back.</summary>
 internal sealed class QuorumLosses(Simulator cluster) : IObserver
 {
     private readonly HashSet<int> _lost = [];
     private bool _hadQuorumOfOne;
     private bool _mayHaveLostQuorum;
-    private bool _hadTwoClusters;
 
     public bool HasLostDisk => _lost.Count > 0;
 
-    public bool Excuses(WorkflowId run) => (_mayHaveLostQuorum && cluster.Excuses.Use(Excuse.QuorumLost, run))
-        || (_hadTwoClusters && cluster.Excuses.Use(Excuse.SecondCluster, run));
+    public bool Excuses(WorkflowId run) => _mayHaveLostQuorum && cluster.Excuses.Use(Excuse.QuorumLost, run);
 
     public void OnAssigned(SimAttempt attempt)
     {
         CountOwners();
 
-        _hadTwoClusters |= cluster.Deployment is not null && HasTwoClusters();
         // A pod that crashes while it terminates never starts again, although its disk is wiped only later.
         foreach (var pod in cluster.Nodes.Where(static node => node is { HasVanished: true, IsUp: false, HasLeft: false }))
             OnDiskSetBack(pod.Index, toBackup: false);
@@ -35,15 +32,6 @@ internal sealed class QuorumLosses(Simulator cluster) : IObserver
         CountOwners();
         _lost.Add(node);
         _mayHaveLostQuorum |= toBackup || _hadQuorumOfOne || _lost.Count > 1;
-    }
-
-    // Two pods serve that know no member in common.
-    private bool HasTwoClusters()
-    {
-        var views = cluster.Nodes.Where(static node => !node.HasLeft).Select(static node => node.LastReplica?.Placement)
-            .Where(static view => view is not null)
-            .Select(view => cluster.Nodes.Where(node => view!.Find(node.Id) is not null).ToHashSet()).ToList();
-        return views.Exists(one => !views.TrueForAll(one.Overlaps));
     }
 
     private void CountOwners()

@@ -81,6 +81,50 @@ public sealed class InitialMembersTests
         Assert.True(_cluster.RunUntil(() => _cluster.Nodes[0].Core.IsReady, TimeSpan.FromSeconds(2)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void New_nodes_wait_a_minute_for_an_instance_that_is_listed_and_silent(bool advertiseNames)
+    {
+        ListInstances(3, advertiseNames);
+        Start(1, 0, 1);
+        _cluster.Run(Minute - TimeSpan.FromSeconds(1));
+        Assert.All(_cluster.Nodes.Values, static node => Assert.Equal((2, false), (node.Core.LiveCount, node.Core.IsReady)));
+        AssertAllServeWithin(5);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void New_nodes_serve_once_the_silent_instance_is_no_longer_listed(bool advertiseNames)
+    {
+        ListInstances(3, advertiseNames);
+        Start(2, 0, 1);
+        _cluster.Run(TimeSpan.FromSeconds(10));
+        ListInstances(2, advertiseNames);
+        AssertAllServeWithin(2);
+    }
+
+    [Fact]
+    public void A_node_that_meets_a_serving_member_waits_for_no_other_instance()
+    {
+        ListInstances(2);
+        Start(2, 0, 1);
+        AssertAllServeWithin(2);
+        ListInstances(5);
+        Start(2, 2);
+        AssertAllServeWithin(2);
+    }
+
+    private void ListInstances(int count, bool advertiseNames = false)
+    {
+        var addresses = Enumerable.Range(0, count).Select(number => advertiseNames ? $"10.0.0.{number}:1" : VirtualCluster.AddressOf(number));
+        _cluster.SeedListOf = _ => new SeedList(addresses.ToHashSet(), IsOnlySelf: false);
+    }
+
+    private void AssertAllServeWithin(int seconds) =>
+        Assert.True(_cluster.RunUntil(() => _cluster.Nodes.Values.All(static node => node.Core.IsReady), TimeSpan.FromSeconds(seconds)));
+
     private void Start(int initialMembers, params int[] numbers)
     {
         _cluster.Adjust = setup => setup with { InitialMembers = initialMembers };

@@ -149,4 +149,21 @@ public sealed class RingChangeTests
         cluster.AssertGoOn(orders);
         cluster.AssertEnds();
     }
+
+    [Fact]
+    public void New_pods_wait_for_the_only_old_one_while_it_is_down()
+    {
+        var cluster = new MethodCluster(1, spares: 2, arePods: true);
+        var orders = cluster.BeginOrders();
+        cluster.Crash(0);
+
+        cluster.Inflict(new AddPodFault());
+        cluster.Inflict(new AddPodFault());
+        cluster.Submit(orders[0].Run.Submit);
+        cluster.Run(MethodCluster.NoticeSeconds);
+
+        cluster.Simulator.Heal();
+        cluster.AssertGoOn(orders);
+        cluster.AssertEnds();
+    }
 }

@@ -11,6 +11,9 @@ namespace Swim.Core.Membership;
 /// <param name="Fingerprint">Of the sender's table, after it took in what it was sent.</param>
 internal readonly record struct PushPullHead(NodeId From, ulong Instance, byte Round, ulong Fingerprint)
 {
+    /// <summary>Stands for the instance in an answer to another member, while the sender does not serve yet.</summary>
+    public const ulong NotReady = 0;
+
     /// <summary>
     /// Called with round 1: the sums of the sender's groups (<see cref="TableGroups"/>), nothing to be told everything. In the answer: which groups
     /// it is about, nothing for all.

@@ -18,6 +18,12 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
     /// <summary>True once another member answered.</summary>
     public bool HasJoined { get; private set; }
 
+    /// <summary>True once this node serves. Its answers say so.</summary>
+    public bool IsReady { get; set; }
+
+    /// <summary>True once a member has answered that serves, or is of a release that does not say.</summary>
+    public bool HasMetReadyMember { get; private set; }
+
     /// <summary>
     /// Calls whoever is at an address, unless a call there is under way; in the own oldest version, which nodes that are not upgraded yet read. One that does
     /// not says which it speaks.
@@ -51,7 +57,9 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
         Learn(now, outbox);
         var differs = head.Round == 1 && head.Fingerprint != roster.Table.Fingerprint;
         var groups = differs && !head.Groups.IsEmpty ? TableGroups.Differing(roster.Table, head.Groups.Span) : [];
-        outbox.Add(new AnswerPushPull(requestId, Encode(head.Round, PacketHeader.VersionOf(body.Span), differs ? Others(groups) : [], groups)));
+        var instance = IsReady || head.From == roster.Own.Record.Id ? _instance : PushPullHead.NotReady;
+        var answer = Encode(instance, head.Round, PacketHeader.VersionOf(body.Span), differs ? Others(groups) : [], groups);
+        outbox.Add(new AnswerPushPull(requestId, answer));
     }
 
     // The versions of a caller that could not read what is stored here, and that nobody has let in yet. Of one that joined beyond a split
@@ -74,6 +82,7 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
         {
             TakeAnswer(head, now, outbox);
             HasJoined = true;
+            HasMetReadyMember |= head.Instance != PushPullHead.NotReady;
             roster.Traffic.OnAnything(now);
             return head.Fingerprint;
         }
@@ -147,8 +156,8 @@ internal sealed class Exchange(Roster roster, MembershipSetup setup, SwimOptions
     }
 
     private void Call(string address, byte round, byte version, List<MemberRecord> others, byte[] groups, Outbox outbox) =>
-        outbox.Add(new SendPushPull(address, Encode(round, version, others, groups)));
+        outbox.Add(new SendPushPull(address, Encode(_instance, round, version, others, groups)));
 
-    private byte[] Encode(byte round, byte version, List<MemberRecord> others, byte[] groups) => _codec.Encode(
-        new PushPullHead(roster.Own.Record.Id, _instance, round, roster.Table.Fingerprint) { Groups = groups }, roster.Own.Record, others, version);
+    private byte[] Encode(ulong instance, byte round, byte version, List<MemberRecord> others, byte[] groups) => _codec.Encode(
+        new PushPullHead(roster.Own.Record.Id, instance, round, roster.Table.Fingerprint) { Groups = groups }, roster.Own.Record, others, version);
 }

@@ -25,7 +25,7 @@ internal sealed class Joining(Roster roster, Exchange exchange, MembershipSetup 
     /// <summary>True when it is enough that the seeds stand for nobody else. A node that another has called is not alone.</summary>
     public bool MayServeAlone => setup.InitialMembers == 1 && roster.Table.Count == 1;
 
-    private bool IsGathering => setup.InitialMembers > 0 && !IsReadyAtOnce && !HasGathered;
+    private bool IsGathering => setup.InitialMembers > 0 && !IsReadyAtOnce && !(exchange.IsReady && HasGathered);
 
     /// <summary>Contacts some now. Returns how long to wait until the next time; null when there is nobody ever to contact.</summary>
     public TimeSpan? Contact(Now now, Outbox outbox)
