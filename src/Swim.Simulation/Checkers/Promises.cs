@@ -146,6 +146,7 @@ internal static class Promises
     [
         new RunsEndChecker(ledger), new OneHistoryChecker(ledger), new OneHeadChecker(ledger), new JournalsReplayChecker(ledger),
         new EventsCountOnceChecker(ledger), new StepHasOneKeyChecker(ledger), new RunsBalancedOrReportedChecker(ledger),
+        new RetriesContinueChecker(ledger),
     ];
 
     /// <summary>Those of the schedules in a ledger.</summary>

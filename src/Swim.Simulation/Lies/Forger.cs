@@ -16,7 +16,7 @@ internal sealed class Forger(Prng prng, bool hasPlausibleStamps)
     {
         if (bucket.Find(victim.Key.Workflow) is not { } cells) return [];
         if (bucket.Find(cells.RootId) is { } root && prng.Chance(root.Definition?.Method is null ? 20 : 400))
-            return Decodable(new JournalLies(prng).About(root), victim, nowMs);
+            return Decodable(new JournalLies(prng).About(cells.Definition?.Method is null ? root : cells), victim, nowMs);
         var all = bucket.Workflows.ToList();
         var lies = new WorkflowLies(prng, cells, all, victim.Dot);
         var other = prng.Pick(prng.Pick(all).All.ToList());

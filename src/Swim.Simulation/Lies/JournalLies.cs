@@ -9,7 +9,7 @@ using Swim.Simulation.Methods;
 
 namespace Swim.Simulation.Lies;
 
-/// <summary>False terms and entries for a workflow, and false questions and votes about them.</summary>
+/// <summary>False terms, entries, forks and forced cancels for a workflow, and false questions and votes about them.</summary>
 internal sealed class JournalLies(Prng prng)
 {
     public IEnumerable<Lie> About(WorkflowCells root)
@@ -18,6 +18,9 @@ internal sealed class JournalLies(Prng prng)
         var known = entries.Count == 0 ? new JournalEntry(0, default, 0, 0) : prng.Chance(700) ? entries[^1] : prng.Pick(entries);
         var term = prng.Chance(500) ? known.Rank.Term : Near(known.Rank.Term);
         if (prng.Chance(150)) return [Of(CellKind.Term, term.Key, CellPayloads.Empty)];
+        if (prng.Chance(100)) return [Of(CellKind.ForcedCancel, new Subkey((ulong)prng.CountNear(root.Generation)), CellPayloads.Empty)];
+        if (prng.Chance(20)) return [Of(CellKind.ForcedCancel, new Subkey((ulong)root.Generation, 1), CellPayloads.Empty)];
+        if (prng.Chance(60)) return [Of(CellKind.ChildForked, AnyChild(root), CellPayloads.Empty)];
         var entry = prng.Next(8) switch
         {
             0 => known with { Previous = prng.Chance(500) ? known.Id : known.Previous },
@@ -25,10 +28,14 @@ internal sealed class JournalLies(Prng prng)
             2 or 3 => known with { Id = prng.NextUInt64(), Rank = known.Rank with { Term = term } },
             _ => new JournalEntry(prng.Chance(200) ? known.Id : prng.NextUInt64(), new EntryRank(term, known.Number + 1), known.Id, 0),
         };
-        var body = BodyOf(entry.Id, [.. entries.Select(one => StoredDecision.Of(root, one))]);
+        if (prng.Chance(250)) entry = entry with { RewindsTo = prng.Chance(500) ? prng.Next(entries.Count + 1) : prng.CountNear(known.Number) };
+        var body = prng.Chance(entry.RewindsTo is null ? 30 : 800)
+            ? RetryOf(root)
+            : BodyOf(entry.Id, [.. entries.Select(one => StoredDecision.Of(root, one))]);
         var blob = Blob.Of(body);
         var chunks = Enumerable.Range(0, blob.ChunkCount).Select(at => Of(CellKind.Chunk, blob.KeyOf(at), Blob.ChunkOf(body, at).ToArray()));
-        Lie[] lies = [Of(CellKind.JournalEntry, entry.Key, entry.Encode(blob)), Of(CellKind.FirmEntry, default, FirmEntry.Encode(entry))];
+        var register = prng.Pick([default, term.Key with { C = prng.Number() }, .. root.OfKind(CellKind.FirmEntry).Select(KeyOf)]);
+        Lie[] lies = [Of(CellKind.JournalEntry, entry.Key, entry.Encode(blob)), Of(CellKind.FirmEntry, register, FirmEntry.Encode(entry))];
         return [.. lies.Concat(chunks).Where(_ => prng.Chance(800))];
 
         Lie Of(CellKind kind, Subkey subkey, byte[] payload) => new(new CellKey(root.Id, kind, subkey), payload);
@@ -51,6 +58,20 @@ internal sealed class JournalLies(Prng prng)
         _ => vote with { Writes = Changed(vote.Writes) },
     };
 
+    private static Subkey KeyOf(Cell cell) => cell.Key.Subkey;
+
+    private Subkey AnyChild(WorkflowCells root)
+    {
+        var id = prng.Pick(root.Home!.Workflows.ToList()).Id;
+        return new Subkey(id.Place, prng.Chance(700) ? id.Content : prng.Number());
+    }
+
+    private byte[] RetryOf(WorkflowCells root)
+    {
+        var steps = Enumerable.Range(1, prng.Next(6)).Select(step => (prng.Chance(700) ? step : prng.CountNear(step), prng.CountNear(0)));
+        return new StoredRetry(prng.CountNear(root.Generation), [.. steps]).Encode();
+    }
+
     private List<Dot> Changed(IReadOnlyList<Dot> writes) => [.. writes.Select(write => write with { Seq = prng.Number() })];
 
     private Term Near(Term term) => new(
@@ -69,7 +90,8 @@ internal sealed class JournalLies(Prng prng)
             .Select(_ => new DecisionInput(prng.Pick(Enum.GetValues<InputKind>()), prng.CountNear(steps)) { Json = AnyJson() });
         var commands = Enumerable.Range(steps + 1, prng.Next(4)).Select(AnyCommand);
         var timeMs = prng.Pick([0, DecisionCommand.DeadlineMsMax, Packed.CountMax]);
-        byte[][] documents = [.. stored.SelectMany(static one => one.Documents).Take(2), AnyJson(), MethodDocuments.OfRun()];
+        var called = MethodDocuments.OfStep(new Callee(prng.Pick([MethodDocuments.Method, MethodDocuments.Flow]), HasUndo: true));
+        byte[][] documents = [.. stored.SelectMany(static one => one.Documents).TakeLast(3), AnyJson(), MethodDocuments.OfRun(), called];
         var decision = new Decision(prng.Chance(800) ? id : prng.Number(), timeMs, [.. inputs], [.. commands]);
         return new StoredDecision(decision, [prng.Pick(documents)]).Encode();
     }

@@ -37,6 +37,7 @@ internal sealed class Onlookers(Simulator cluster, Liar liar, TimeSpan until)
         yield return new LogsCommand(Namespace, id, task, 0, 0);
         if (_prng.Chance(100)) yield return new ListCommand(Namespace, ListPlace.Start, 50, 0, "", "", BucketSet.All());
         if (_prng.Chance(100)) yield return new OverviewCommand(Namespace, BucketSet.All());
+        if (_prng.Chance(30)) yield return new ForceCancelCommand(Namespace, id, KeepsEffects: _prng.Chance(500));
         if (_prng.Chance(100))
             yield return new RetryCommand(Namespace, id, _prng.Chance(500) ? task : "") { RequestId = $"{_prng.NextUInt64()}" };
     }

@@ -28,6 +28,16 @@ internal sealed class MadeDecision(WorkflowId run, DecisionRequest request, Made
     /// <summary>Its history from the first decision up to itself.</summary>
     public IEnumerable<MadeDecision> Chain => before?.Chain.Append(this) ?? [this];
 
+    public DecisionCommand? End => Commands is [.., { EndsRun: true } end] ? end : null;
+
+    /// <summary>The calls that it starts. Those of a last decision never begin.</summary>
+    public IReadOnlyList<MadeCall> Calls =>
+        field ??= [.. Commands.Where(command => command.Kind == CommandKind.Call && End is null).Select(command => new MadeCall(this, command))];
+
+    /// <summary>Returns the decision of its history in which the code has seen the step end, with that end.</summary>
+    public (MadeDecision In, DecisionInput End)? FindEnd(int step) =>
+        Received.FirstOrDefault(input => input.Step == step) is { } end ? (this, end) : before?.FindEnd(step);
+
     public DecisionCommand OpeningOf(int step) =>
         Chain.SelectMany(static made => made.Commands).First(command => command.OpensStep && command.Step == step);
 

@@ -21,10 +21,15 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
 
     private Simulator Cluster => ledger.Cluster;
 
-    public void Submit()
+    public void Follow()
     {
         ledger.Runs.Add(run);
         _caller.Repeat(Period, Read);
+    }
+
+    public void Submit()
+    {
+        Follow();
         Insist(run.Submit, reply =>
         {
             run.IsAcknowledged |= reply is Submitted submitted && submitted.Id == run.Id;
@@ -35,7 +40,7 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
     /// <summary>Sends a new event. Some answers are lost, so that it is sent again after its acknowledgement.</summary>
     public SentEvent Signal()
     {
-        var sent = new SentEvent($"e{run.Events.Count}", Cluster.Elapsed);
+        var sent = new SentEvent($"e{run.Events.Count}-{run.Id.Content:x}", Cluster.Elapsed);
         run.Events.Add(sent);
         Insist(new SignalCommand(Caller.Namespace, run.Id, MethodDocuments.Approval, sent.Id, CanonicalJson.Write(sent.Id)), reply =>
         {
@@ -46,13 +51,35 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         return sent;
     }
 
-    public void Cancel() => Insist(new CancelCommand(Caller.Namespace, run.Id), reply =>
-    {
-        if (reply is CancelAccepted accepted && !accepted.State.IsTerminal()) run.CancelledAt ??= Cluster.Elapsed;
-        return IsFinal(reply);
-    });
+    public SentAct Cancel() => Act(
+        run.Cancels,
+        new CancelCommand(Caller.Namespace, run.Id),
+        static reply => reply is CancelAccepted { State: var state } && !state.IsTerminal());
+
+    public SentAct Force(bool keepsEffects = false) =>
+        Act(run.Forces, new ForceCancelCommand(Caller.Namespace, run.Id, keepsEffects), static reply => reply is Operated);
+
+    public SentAct Retry() => Act(
+        run.Retries,
+        new RetryCommand(Caller.Namespace, run.Id) { RequestId = $"retry-{run.Retries.Count}" },
+        static reply => reply is Operated done && done.Tasks.Contains("run"));
 
     private static bool IsFinal(Reply reply) => reply is not Refused { Reason: RefusalReason.Unavailable or RefusalReason.ResourceExhausted };
+
+    private SentAct Act(List<SentAct> acts, Command command, Predicate<Reply> acknowledges)
+    {
+        var sent = new SentAct(command, Cluster.Elapsed);
+        acts.Add(sent);
+        Insist(command, reply =>
+        {
+            if (acknowledges(reply)) sent.AcknowledgedAt ??= Cluster.Elapsed;
+            if (!IsFinal(reply)) return false;
+            sent.Answer ??= reply;
+            run.View = null;
+            return true;
+        });
+        return sent;
+    }
 
     private void Insist(Command command, Func<Reply, bool> settles)
     {
@@ -75,7 +102,8 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         if (run.View is null) return true;
         _caller.Ask(new RunStatusCommand(Caller.Namespace, run.Id), OnStatus);
         if (run.HasEnded) _caller.Ask(new ReadJournalCommand(Caller.Namespace, run.Id, 0, 0), OnJournal);
-        else if (Cluster.IsHealed && Cluster.Elapsed - Cluster.HealedAt > Patience && Cluster.Skew > Patience) CancelLateRun();
+        else if (run.Parent is null && Cluster.IsHealed && Cluster.Elapsed - Cluster.HealedAt > Patience && Cluster.Skew > Patience)
+            CancelLateRun();
         return true;
     }
 
@@ -91,6 +119,7 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
         run.View = (reply as Shown)?.View;
         run.IsMissing = isLate && run.View is null;
         if (run.View is not { } view) return;
+        run.HasShownFork |= view.Merges?.Fork is not null;
         ledger.OnShown(view.Output);
         foreach (var task in view.Tasks) ledger.OnCarriedOut(MethodJson.Hex(task.Failure?.Message));
     }
@@ -99,15 +128,19 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
     {
         if (reply is not RunStatus status) return;
         run.Status = status;
+        run.HasShownFork |= run.IsHalted;
         ledger.OnShown(status.Json);
+        if (run is { IsHalted: true, Parent: null } && ledger.HasOperator && run.Forces.TrueForAll(static force => force.Answer is not null))
+            Force(keepsEffects: _caller.Prng.Chance(500));
     }
 
     private void OnJournal(Reply reply)
     {
         if (reply is not JournalPage page) return;
 
-        // The planner ends a run by itself that is stopped before its first decision.
-        run.Journal = page.Decisions is [{ Inputs: [], Commands: [{ Kind: CommandKind.Cancelled }] }] ? [] : page.Decisions;
+        // The planner ends a run by itself that is stopped before its first decision, or by force.
+        run.HasEndedWithoutCode = page.Decisions is [.., { Inputs: [], Commands: [{ Kind: CommandKind.Cancelled }] }];
+        run.Journal = [.. page.Decisions.SkipLast(run.HasEndedWithoutCode ? 1 : 0)];
         foreach (var decision in page.Decisions) ledger.OnCarriedOut(decision.Id);
     }
 }

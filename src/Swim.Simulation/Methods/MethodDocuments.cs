@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Everything;
 using Swim.Simulation.Flows;
@@ -13,12 +15,15 @@ internal static class MethodDocuments
 {
     public const string Method = "workflows:order", Work = "steps:work", Charge = "steps:charge", Refund = "steps:refund", Ship = "steps:ship";
 
+    /// <summary>The name of the flow that methods call, and the tool that undoes the call of a flow or a method.</summary>
+    public const string Flow = "flow", Revoke = "steps:revoke";
+
     /// <summary>The name of the event that methods wait for.</summary>
     public const string Approval = "approval";
 
-    private static readonly Dictionary<string, byte[]> ByTool = new[] { Work, Charge, Ship }.ToDictionary(static tool => tool, MakeStep);
+    private static readonly ConcurrentDictionary<Callee, byte[]> Steps = new();
 
-    public static byte[] OfStep(string tool) => ByTool[tool];
+    public static byte[] OfStep(Callee callee) => Steps.GetOrAdd(callee, MakeStep);
 
     /// <summary>Makes the document of a run. A delay or timeout of zero stands for none.</summary>
     public static byte[] OfRun(int delayMs = 0, int timeoutMs = 0)
@@ -44,17 +49,41 @@ internal static class MethodDocuments
         return new SubmitCommand(id, Caller.Namespace, key, document, input, AckLevel.K);
     }
 
-    private static byte[] MakeStep(string tool)
+    private static byte[] MakeStep(Callee callee)
     {
-        var task = Formula.Fields(("id", "step"), ("tool", tool), ("arguments", Formula.Fields(("call", "$INPUT.call"))));
+        var task = callee.Name switch
+        {
+            Method => Formula.Fields(("id", "step"), ("tool", Method), ("replay", true), ("arguments", PassedCall())),
+            Flow => Formula.Fields(("id", "step"), ("run", MakeFlow()), ("input", PassedCall())),
+            var tool => MakeTask("step", tool),
+        };
+        if (callee.HasUndo) task["compensate"] = MakeUndo(Revoke, callee.Name == Method ? "$OUTPUT[step].decision" : "$OUTPUT[step].receipt");
+        var document = Formula.Fields(("name", "step"), ("tasks", new JsonArray(task)), ("output", "$OUTPUT[step]"));
+        if (callee.HasTimeout) document["timeout"] = "2s";
+        return WorkflowGenerator.Canonical(document, new ReaderOptions { IsStep = true });
+    }
+
+    private static JsonObject MakeFlow()
+    {
+        var work = MakeTask("work", Work);
+        work["depends_on"] = new JsonArray("charge");
+        return Formula.Fields(("name", Flow), ("tasks", new JsonArray(MakeTask("charge", Charge), work)), ("output", "$OUTPUT[work]"));
+    }
+
+    private static JsonObject MakeTask(string id, string tool)
+    {
+        var task = Formula.Fields(("id", id), ("tool", tool), ("arguments", PassedCall()));
         if (tool == Ship) task["at_most_once"] = true;
         else task["retry"] = Formula.Fields(("max_attempts", 3), ("backoff_ms", 100));
-        if (tool == Charge)
-        {
-            var arguments = Formula.Fields(("call", "$INPUT.call"), ("charge", "$UNDO.key"), ("receipt", "$OUTPUT[step].receipt"));
-            task["compensate"] = Formula.Fields(("tool", Refund), ("arguments", arguments));
-        }
-
-        return WorkflowGenerator.Canonical(Formula.Fields(("name", "step"), ("tasks", new JsonArray(task)), ("output", "$OUTPUT[step]")));
+        if (tool == Charge) task["compensate"] = MakeUndo(Refund, $"$OUTPUT[{id}].receipt");
+        return task;
     }
+
+    private static JsonObject MakeUndo(string tool, string receipt) =>
+        Formula.Fields(("tool", tool), ("arguments", Formula.Fields(("call", "$INPUT.call"), ("charge", "$UNDO.key"), ("receipt", receipt))));
+
+    private static JsonObject PassedCall() => Formula.Fields(("call", "$INPUT.call"));
 }
+
+/// <summary>A tool, the method or the flow, with the settings of its call.</summary>
+internal sealed record Callee(string Name, bool HasUndo = false, bool HasTimeout = false);

@@ -15,8 +15,8 @@ namespace Swim.Simulation.Methods;
 /// <summary>What one worker does with decisions and steps. It often forgets an instance, so that journals are read and replayed.</summary>
 internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
 {
-    /// <summary>These are manners of a call: its handler always fails, or must never begin.</summary>
-    public const string Fails = "fails", Retracted = "retracted";
+    /// <summary>These are manners of a call: its work always fails, its handlers fail until a retry by hand, or it must never begin.</summary>
+    public const string Fails = "fails", Stumbles = "stumbles", Retracted = "retracted";
 
     private const int Slots = 16;
 
@@ -25,7 +25,7 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
     public static WorkerHello Hello(string id, IEnumerable<string> tokens) => new(
         id,
         [
-            Pool("steps", MethodDocuments.Charge, MethodDocuments.Refund, MethodDocuments.Ship, MethodDocuments.Work),
+            Pool("steps", MethodDocuments.Charge, MethodDocuments.Refund, MethodDocuments.Revoke, MethodDocuments.Ship, MethodDocuments.Work),
             Pool("workflows", MethodDocuments.Method),
         ],
         [],
@@ -43,7 +43,7 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
             return;
         }
 
-        ledger.OnCarriedOut(request.After);
+        ledger.OnAsked(attempt.Id.Workflow, request);
         var isCached = _cache.Remove(attempt.Id.Workflow, out var cached) && request.After != 0 && prng.Chance(800);
         CatchUp(new Asked(attempt.Id.Workflow, request, node, end), isCached ? cached! : new MethodInstance(), []);
     }
@@ -54,11 +54,17 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng)
     private ToolOutcome RunStep(SimAttempt attempt)
     {
         var execution = ledger.OnStep(attempt, prng.NextUInt64());
-        if (execution.Manner == Fails || (execution.Tool == MethodDocuments.Work && prng.Chance(80)))
-            return ToolOutcome.Failed("OUT_OF_STOCK", "It is not there.", retryable: true);
+        if (IsToFail(execution)) return ToolOutcome.Failed("OUT_OF_STOCK", $"{execution.Receipt:x}", retryable: true);
         var ms = int.TryParse($"{execution.Call["ms"]}", out var given) ? given : 0;
         return ToolOutcome.Succeeded(Formula.Fields(("receipt", $"{execution.Receipt:x}")), TimeSpan.FromMilliseconds(ms));
     }
+
+    private bool IsToFail(StepExecution execution) => execution switch
+    {
+        { IsUndo: true } => false,
+        { Manner: Stumbles } => execution.MadeBy is not { } made || ledger.Find(made.Run)?.Root.Retries is not [_, ..],
+        _ => execution.Tool == MethodDocuments.Work && (execution.Manner == Fails || prng.Chance(80)),
+    };
 
     private void CatchUp(Asked asked, MethodInstance instance, IReadOnlyList<Decision> page)
     {

@@ -57,12 +57,12 @@ internal sealed class MethodInstance
         Require(made.Select(TextOf).SequenceEqual(stored.Commands.Select(TextOf)), $"decision {stored.Id:x} replays to other commands");
     }
 
-    public int Call(string tool, JsonObject arguments)
+    public int Call(Callee callee, JsonObject arguments)
     {
-        var document = MethodDocuments.OfStep(tool);
+        var document = MethodDocuments.OfStep(callee);
         if (!_documents.Contains(document)) _documents.Add(document);
         var json = CanonicalJson.Write(Formula.Fields(("call", arguments)));
-        return Open(new DecisionCommand(CommandKind.Call) { Name = tool, Document = _documents.IndexOf(document), Json = json });
+        return Open(new DecisionCommand(CommandKind.Call) { Name = callee.Name, Document = _documents.IndexOf(document), Json = json });
     }
 
     /// <summary>Waits for an event unless the name is empty, and for a time unless that is zero.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Swim.Core.Contract.Journals;
 
 namespace Swim.Simulation.Methods;
 
@@ -22,4 +23,11 @@ internal static class MethodJson
 
     /// <summary>Returns zero for anything that is no hexadecimal number.</summary>
     public static ulong Hex(JsonNode? text) => ulong.TryParse($"{text}", NumberStyles.HexNumber, null, out var number) ? number : 0;
+
+    /// <summary>Returns the receipt or the decision that the end of a call names, or zero.</summary>
+    public static ulong MarkOf(DecisionInput end)
+    {
+        var result = Read(end.Json);
+        return Hex(result["receipt"] ?? result["decision"] ?? end.Message);
+    }
 }

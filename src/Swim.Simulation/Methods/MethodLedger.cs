@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Swim.Core.Cells;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
@@ -31,11 +32,17 @@ internal sealed class MethodLedger : IObserver
 
     public QuorumLosses Losses { get; }
 
+    /// <summary>True if somebody forces each run that is halted by a fork.</summary>
+    public bool HasOperator { get; init; } = true;
+
+    /// <summary>The submitted runs, and the child methods for which a worker was asked.</summary>
     public List<SubmittedRun> Runs { get; } = [];
 
     /// <summary>The runs that have ended, were read after the heal, and were never deleted.</summary>
     public IEnumerable<SubmittedRun> Ended =>
-        Runs.Where(run => run is { HasEnded: true, Status: not null, Journal: not null } && !WasDeleted(run.Id));
+        Runs.Where(run => run is { HasEnded: true, Status: not null, Journal: not null, Root.HasEnded: true } && !WasDeleted(run.Id));
+
+    public IEnumerable<MadeDecision> Decisions => _decisions.Values;
 
     /// <summary>The decisions that were carried out, each after its predecessor.</summary>
     public List<MadeDecision> CarriedOut { get; } = [];
@@ -51,16 +58,29 @@ internal sealed class MethodLedger : IObserver
         Cluster.MethodWorkers.Add(new SimWorker(Cluster, index, new MethodHandlers(this, Cluster.Draw($"handlers {index}"))) { Home = home });
     }
 
-    public MadeDecision? HeadOf(SubmittedRun run) => CarriedOut.FindLast(made => made.Run == run.Id);
+    public SubmittedRun? Find(WorkflowId run) => Runs.Find(one => one.Id == run);
 
-    /// <summary>Finds the execution that has returned this result.</summary>
-    public StepExecution? SourceOf(DecisionInput result)
+    public SubmittedRun? ChildOf(MadeCall call) => Runs.Find(run => run.Parent?.Call == call);
+
+    /// <summary>Returns the latest decision of a run that was carried out. A retry may have made it void.</summary>
+    public MadeDecision? HeadOf(SubmittedRun run) => CarriedOut.Where(made => made.Run == run.Id).MaxBy(static made => made.At);
+
+    /// <summary>Returns the last decision in the journal of a run that has ended.</summary>
+    public MadeDecision? LastOf(SubmittedRun run) => run.Journal is [.., var last] ? _decisions.GetValueOrDefault(last.Id) : null;
+
+    /// <summary>Finds the execution that has returned this result or failure.</summary>
+    public StepExecution? SourceOf(DecisionInput end)
     {
-        var receipt = MethodJson.Hex(MethodJson.Read(result.Json)["receipt"]);
+        var receipt = MethodJson.MarkOf(end);
         return Executions.Find(execution => execution.Receipt == receipt);
     }
 
-    public bool WasDeleted(WorkflowId run, TimeSpan since = default) => _deleted.TryGetValue(run, out var at) && at >= since;
+    /// <summary>Finds the decision with which a child method has returned this result or failure.</summary>
+    public MadeDecision? DecisionOf(DecisionInput end) => _decisions.GetValueOrDefault(MethodJson.MarkOf(end));
+
+    /// <summary>A child counts as deleted with its top-level run.</summary>
+    public bool WasDeleted(WorkflowId run, TimeSpan since = default) =>
+        _deleted.TryGetValue(Find(run)?.Root.Id ?? run, out var at) && at >= since;
 
     /// <summary>A bug is fixed soon after a run has first met it.</summary>
     public bool IsBugFixed(WorkflowId run) => !_bugsMet.TryAdd(run, Cluster.Elapsed) && Cluster.Elapsed - _bugsMet[run] > BugLife;
@@ -68,6 +88,13 @@ internal sealed class MethodLedger : IObserver
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind == CellKind.Tombstone) _deleted[cell.Key.Workflow] = Cluster.Elapsed;
+    }
+
+    public void OnAsked(WorkflowId run, DecisionRequest request)
+    {
+        OnCarriedOut(request.After);
+        foreach (var input in request.Inputs) OnCarriedOut(MethodJson.MarkOf(input));
+        if (request.Inputs is [{ Kind: InputKind.Started } start] && MethodJson.Read(start.Json)["call"] is JsonObject call) OnChild(run, call);
     }
 
     public void OnDecided(
@@ -83,7 +110,7 @@ internal sealed class MethodLedger : IObserver
         var decision = MethodJson.Hex(execution.Call["decision"]);
         OnCarriedOut(decision);
         Executions.Add(execution with { MadeBy = _decisions.GetValueOrDefault(decision) });
-        return execution;
+        return Executions[^1];
     }
 
     /// <summary>A client was shown this status or result.</summary>
@@ -95,5 +122,15 @@ internal sealed class MethodLedger : IObserver
         made.IsCarriedOut = true;
         OnCarriedOut(made.Request.After);
         CarriedOut.Add(made);
+    }
+
+    private void OnChild(WorkflowId child, JsonObject arguments)
+    {
+        if (Find(child) is not null || _decisions.GetValueOrDefault(MethodJson.Hex(arguments["decision"])) is not { } made) return;
+        OnCarriedOut(made.Request.Id);
+        if (Find(made.Run) is not { } parent || made.Calls.FirstOrDefault(one => one.HasPassed(arguments)) is not { } call) return;
+        var client = new MethodClient(this, new SubmittedRun(parent.Submit) { Id = child, Parent = (parent, call), IsAnswered = true });
+        client.Follow();
+        parent.Root.OnChild?.Invoke(client);
     }
 }

@@ -1,8 +1,8 @@
+using System.Text.Json.Nodes;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows.Documents;
 using Swim.Simulation.Flows;
-using Swim.Simulation.Lies;
 using Swim.Simulation.Workers;
 
 namespace Swim.Simulation.Methods;
@@ -13,35 +13,29 @@ namespace Swim.Simulation.Methods;
 /// </summary>
 internal sealed class MethodProgram(MethodInstance instance, string order, IReadOnlyList<Statement> statements)
 {
+    private const int CallMsMax = 400;
+
     private readonly Prng _prng = new(StableHash.Of(order));
     private int _calls;
     private ulong _memory;
 
     private string Mark => $"{instance.DecisionId:x}";
 
-    /// <summary>Draws a program that ends whether or not events arrive.</summary>
-    public static List<Statement> Draw(Prng prng)
-    {
-        Statement[] common = [Statement.Charge, Statement.Charge, Statement.Listen, Statement.Listen, Statement.Sleep];
-        Statement[] all = [.. Enum.GetValues<Statement>().Except([Statement.AwaitApproval, Statement.Reject]), .. common];
-        var program = Enumerable.Range(0, 2 + prng.Next(6)).Select(_ => prng.Pick(all)).ToList();
-        if (prng.Chance(250)) program.Add(Statement.Reject);
-        return program;
-    }
-
     public static MethodProgram Read(MethodInstance instance, ReadOnlyMemory<byte> arguments)
     {
         var fields = MethodJson.Read(arguments);
+        if (fields["call"] is JsonObject call) fields = call;
         var statements = $"{fields["program"]}".Split(' ').Select(static word =>
             Enum.TryParse<Statement>(word, out var statement) ? statement : throw new InvalidDataException("the arguments are no program"));
-        return new MethodProgram(instance, $"{fields["order"]}", [.. statements]);
+        var name = fields["number"] is { } number ? $"{fields["order"]}/{number}" : $"{fields["order"]}";
+        return new MethodProgram(instance, name, [.. statements]);
     }
 
     public IEnumerable<Func<bool>> Run()
     {
-        foreach (var statement in statements)
+        foreach (var (statement, body) in Programs.Split(statements))
         {
-            foreach (var condition in Run(statement)) yield return condition;
+            foreach (var condition in Run(statement, body)) yield return condition;
             instance.Give(Marked(CommandKind.Status));
         }
 
@@ -55,14 +49,15 @@ internal sealed class MethodProgram(MethodInstance instance, string order, IRead
         yield return End(_prng.Chance(150) ? Marked(CommandKind.Return) : new DecisionCommand(CommandKind.Cancelled));
     }
 
-    private IEnumerable<Func<bool>> Run(Statement statement) => statement switch
+    private IEnumerable<Func<bool>> Run(Statement statement, List<Statement> body) => statement switch
     {
         Statement.Charge => Charge(),
         Statement.Race => Race(Call(MethodDocuments.Charge, msMax: 2_000), instance.Wait("", 1 + _prng.Next(1_500))),
         Statement.Abandon => AtOnce(() => Call(MethodDocuments.Charge, msMax: 3_000)),
         Statement.Ship => [All(Call(MethodDocuments.Ship, msMax: 1_500))],
         Statement.FanOut => [All([.. Enumerable.Range(0, 2 + _prng.Next(4)).Select(_ => Call(AnyTool()))])],
-        Statement.Repeat => Enumerable.Range(0, 2).Select(_ => All(instance.Call(MethodDocuments.Work, Formula.Fields(("order", order))))),
+        Statement.Repeat => Enumerable.Range(0, 2)
+            .Select(_ => All(instance.Call(new Callee(MethodDocuments.Work), Formula.Fields(("order", order))))),
         Statement.Listen => [All(instance.Wait(MethodDocuments.Approval, 1 + _prng.Next(8_000)))],
         Statement.ListenBriefly => Race(instance.Wait(MethodDocuments.Approval, 0), Call(MethodDocuments.Work, msMax: 2_000)),
         Statement.AwaitApproval => [All(instance.Wait(MethodDocuments.Approval, 0))],
@@ -70,6 +65,14 @@ internal sealed class MethodProgram(MethodInstance instance, string order, IRead
         Statement.Catch => [All(Call(MethodDocuments.Work, MethodHandlers.Fails))],
         Statement.Retract => AtOnce(() => instance.Cancel(Call(MethodDocuments.Charge, MethodHandlers.Retracted))),
         Statement.Throw => AtOnce(() => instance.HasMetBug = true),
+        Statement.Stumble => Require(Call(MethodDocuments.Work, MethodHandlers.Stumbles)),
+        Statement.Flow => [All(CallFlow(_prng.Chance(500), _prng.Chance(400) ? MethodHandlers.Fails : ""))],
+        Statement.UndoableFlow => Require(CallFlow(hasUndo: true, SimWorker.IgnoresToken)),
+        Statement.StumblingFlow => Require(CallFlow(_prng.Chance(300), MethodHandlers.Stumbles)),
+        Statement.RacedFlow => Race(CallFlow(_prng.Chance(600)), instance.Wait("", 1 + _prng.Next(800))),
+        Statement.Child or Statement.UndoableChild => Require(CallChild(body, statement == Statement.UndoableChild)),
+        Statement.CaughtChild => [All(CallChild(body, _prng.Chance(400), _prng.Chance(300)))],
+        Statement.RacedChild => Race(CallChild(body, _prng.Chance(600)), instance.Wait("", 1 + _prng.Next(2_500))),
         _ => [Fail(0)],
     };
 
@@ -84,9 +87,13 @@ internal sealed class MethodProgram(MethodInstance instance, string order, IRead
     private IEnumerable<Func<bool>> Charge()
     {
         yield return All(Call(MethodDocuments.Work));
-        var charge = Call(MethodDocuments.Charge);
-        yield return All(charge);
-        if (instance.EndOf(charge)!.Kind == InputKind.Failed) yield return Fail(charge);
+        foreach (var condition in Require(Call(MethodDocuments.Charge))) yield return condition;
+    }
+
+    private IEnumerable<Func<bool>> Require(int step)
+    {
+        yield return All(step);
+        if (instance.EndOf(step)!.Kind == InputKind.Failed) yield return Fail(step);
     }
 
     private IEnumerable<Func<bool>> Race(int one, int other)
@@ -106,10 +113,19 @@ internal sealed class MethodProgram(MethodInstance instance, string order, IRead
         return true;
     }
 
-    private int Call(string tool, string manner = "", int msMax = 400) => instance.Call(
-        tool,
+    private int CallFlow(bool hasUndo, string manner = "") => Call(new Callee(MethodDocuments.Flow, hasUndo), [], manner, CallMsMax);
+
+    private int CallChild(List<Statement> body, bool hasUndo, bool hasTimeout = false) =>
+        Call(new Callee(MethodDocuments.Method, hasUndo, hasTimeout), body, "", CallMsMax);
+
+    private int Call(string tool, string manner = "", int msMax = CallMsMax) => Call(new Callee(tool), [], manner, msMax);
+
+    private int Call(Callee callee, List<Statement> body, string manner, int msMax) => instance.Call(
+        callee,
         Formula.Fields(
             ("order", order),
+            ("program", string.Join(' ', body)),
+            ("undo", callee.HasUndo),
             ("number", ++_calls),
             ("decision", Mark),
             ("now", instance.NowMs),

@@ -10,6 +10,7 @@ namespace Swim.Simulation.Methods;
 /// <summary>Draws runs of workflow methods, and what clients do to them.</summary>
 internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan from, TimeSpan until)
 {
+    private const int RetriesMax = 2;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     private readonly Caller _caller = new(ledger.Cluster, name);
@@ -21,7 +22,7 @@ internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan 
     /// <summary>The outside model that follows these runs too, or null. Only its operators resume a paused run.</summary>
     public Transcript? Transcript { get; init; }
 
-    /// <summary>What clients do beside submitting, signalling and cancelling.</summary>
+    /// <summary>What clients do beside submitting, signalling, cancelling and retrying.</summary>
     public IReadOnlyCollection<Feature> Features { get; init; } = [];
 
     private Prng Chance => _caller.Prng;
@@ -66,7 +67,7 @@ internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan 
     private SubmitCommand Draw(string key)
     {
         var document = MethodDocuments.OfRun(Chance.Chance(200) ? Chance.Next(4_000) : 0, Chance.Chance(150) ? 1_000 + Chance.Next(9_000) : 0);
-        return MethodDocuments.Submission(key, $"{Chance.NextUInt64():x}", MethodProgram.Draw(Chance), document);
+        return MethodDocuments.Submission(key, $"{Chance.NextUInt64():x}", Programs.Draw(Chance), document);
     }
 
     private MethodClient PlanSubmission(TimeSpan at, SubmitCommand submit)
@@ -81,12 +82,32 @@ internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan 
     {
         var client = PlanSubmission(at, submit);
         for (var left = Chance.Next(5); left > 0; left--) BeforeHeal(at + Within(8), () => client.Signal());
-        if (Chance.Chance(250)) BeforeHeal(at + Within(8), client.Cancel);
+        if (Chance.Chance(250)) BeforeHeal(at + Within(8), () => client.Cancel());
+        if (Chance.Chance(200)) BeforeHeal(at + Within(8), () => client.Force(keepsEffects: Chance.Chance(500)));
+        if (Chance.Chance(100)) BeforeHeal(at + Within(12), () => client.Retry());
+        if (Chance.Chance(750)) RetryAfterFailures(client);
+        client.Run.OnChild = PlanForChild;
         if (Chance.Chance(400)) Send(at + Within(10), submit);
         if (Features.Contains(Feature.Delete) && Chance.Chance(300)) Send(at + Within(20), new DeleteCommand(Caller.Namespace, submit.Id));
         if (Features.Contains(Feature.Pause) && Chance.Chance(250))
             Send(at + Within(5), new PauseCommand(Caller.Namespace, submit.Id, IsPaused: true) { RequestId = "pause" });
     }
+
+    private void PlanForChild(MethodClient child)
+    {
+        for (var left = Chance.Next(3); left > 0; left--) BeforeHeal(Within(3), () => child.Signal());
+        if (Chance.Chance(100)) BeforeHeal(Within(3), () => child.Cancel());
+        if (Chance.Chance(100)) BeforeHeal(Within(3), () => child.Force());
+    }
+
+    private void RetryAfterFailures(MethodClient client) => _caller.Repeat(Second, () =>
+    {
+        var retries = client.Run.Retries;
+        if (ledger.Cluster.IsHealed || retries.Count >= RetriesMax) return false;
+        var hasFailed = client.Run is { HasEnded: true, View.State: not WorkflowState.Succeeded };
+        if (hasFailed && retries.TrueForAll(static retry => retry.Answer is not null)) client.Retry();
+        return true;
+    });
 
     private void PlanKeyRules(string key)
     {

@@ -23,6 +23,7 @@ internal static class MethodsScenario
     private static readonly CellKind[] Aims =
     [
         CellKind.JournalEntry, CellKind.JournalEntry, CellKind.FirmEntry, CellKind.Term, CellKind.Event, CellKind.Effect, CellKind.Definition,
+        CellKind.PhaseEntered, CellKind.ForcedCancel, CellKind.SagaVerdict,
     ];
 
     private static readonly FaultKind[] Kinds =

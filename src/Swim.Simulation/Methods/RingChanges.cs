@@ -5,7 +5,7 @@ using Swim.Simulation.Faults;
 
 namespace Swim.Simulation.Methods;
 
-/// <summary>Plans changes of the ring that give a run other owners. At most one disk is lost by them.</summary>
+/// <summary>Plans changes of the ring that give a run other owners. At most one disk is lost or set back by them.</summary>
 internal static class RingChanges
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -15,7 +15,7 @@ internal static class RingChanges
         if (draw.Nodes == 1) return;
         var (at, length) = draw.Window(0.5, 8);
         var node = draw.AnyNode();
-        switch (draw.Prng.Next(12))
+        switch (draw.Prng.Next(14))
         {
             case 0 or 1: Grow(draw); break;
             case 2 or 3: Shrink(draw, draw.Shuffled()); break;
@@ -28,6 +28,7 @@ internal static class RingChanges
             case 7: draw.Plan.Add(at, new WeightFault(node, 4)).Add(at + length, new WeightFault(draw.AnyNode(), 8)); break;
             case 8 or 9 when draw.Nodes > 2: GrowOneSide(draw); break;
             case 8 or 10: ShrinkOneSide(draw); break;
+            case 11 or 12 when draw.Nodes > 2: Fork(draw); break;
         }
     }
 
@@ -55,6 +56,21 @@ internal static class RingChanges
 
             return true;
         });
+    }
+
+    // Two owners decide without the third. Then one is down, and the other decides again with the third, from an old copy of its disk.
+    private static void Fork(FaultDraw draw)
+    {
+        var nodes = draw.Shuffled();
+        var at = draw.From + draw.Prng.Between(Second, 8 * Second);
+        var turn = at + draw.Prng.Between(8 * Second, 15 * Second);
+        draw.Plan.Add(
+            (at, new CrashFault(nodes[0], LosesPower: false)),
+            (at, new BackupFault(nodes[1])),
+            (turn, new CrashFault(nodes[2], LosesPower: false)),
+            (turn, new RestoreFault(nodes[1])),
+            (turn + Second, new RestartFault(nodes[0])),
+            (turn + (3 * Second), new RestartFault(nodes[1])));
     }
 
     // The first machine founds the cluster.

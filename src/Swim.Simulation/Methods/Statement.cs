@@ -42,4 +42,34 @@ internal enum Statement
 
     /// <summary>Fails the run.</summary>
     Reject,
+
+    /// <summary>Calls a step that fails until somebody retries the run, and fails with it.</summary>
+    Stumble,
+
+    /// <summary>Calls a flow that charges and works, and catches its failure. The call may have an undo.</summary>
+    Flow,
+
+    /// <summary>Calls a flow whose handlers ignore their tokens, with an undo.</summary>
+    UndoableFlow,
+
+    /// <summary>Calls a flow that fails until somebody retries the run, and fails with it.</summary>
+    StumblingFlow,
+
+    /// <summary>Races a flow against a timer, and gives up the loser.</summary>
+    RacedFlow,
+
+    /// <summary>Runs the statements up to the matching <see cref="Back"/> as a child method, and fails with it.</summary>
+    Child,
+
+    /// <summary>As <see cref="Child"/>, with an undo of the call.</summary>
+    UndoableChild,
+
+    /// <summary>As <see cref="Child"/>, but catches the failure. The call may have an undo and a timeout.</summary>
+    CaughtChild,
+
+    /// <summary>Races a child method against a timer, and gives up the loser.</summary>
+    RacedChild,
+
+    /// <summary>Ends the statements of a child.</summary>
+    Back,
 }

@@ -8,6 +8,8 @@ internal sealed record StepExecution(SimAttempt Attempt, JsonObject Arguments, u
 {
     public string Tool => Attempt.Assignment.Dispatch.Tool;
 
+    public bool IsUndo => Tool is MethodDocuments.Refund or MethodDocuments.Revoke;
+
     public ulong Key => Attempt.Assignment.Dispatch.Call?.IdempotencyKey ?? Attempt.Id.IdempotencyKey;
 
     /// <summary>What the method has passed.</summary>

@@ -1,23 +1,48 @@
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 
 namespace Swim.Simulation.Methods;
 
-/// <summary>What a client has asked of one run, and was told.</summary>
+/// <summary>What a client has asked of one run, and was told. A child method shares the submission of its top-level run.</summary>
 internal sealed class SubmittedRun(SubmitCommand submit)
 {
     public SubmitCommand Submit => submit;
 
-    public WorkflowId Id => submit.Id;
+    public WorkflowId Id { get; init; } = submit.Id;
+
+    /// <summary>The run that has called it, and that call. It is null for a top-level run.</summary>
+    public (SubmittedRun Run, MadeCall Call)? Parent { get; init; }
+
+    public SubmittedRun Root => Parent?.Run.Root ?? this;
+
+    /// <summary>Is given the client of each child method in its tree, when a worker is first asked for that.</summary>
+    public Action<MethodClient>? OnChild { get; set; }
 
     /// <summary>False while the submission is repeated.</summary>
     public bool IsAnswered { get; set; }
 
     public bool IsAcknowledged { get; set; }
 
-    /// <summary>When a cancel of the open run was first acknowledged.</summary>
-    public TimeSpan? CancelledAt { get; set; }
+    /// <summary>Only a cancel of the open run counts as acknowledged.</summary>
+    public List<SentAct> Cancels { get; } = [];
+
+    public List<SentAct> Forces { get; } = [];
+
+    /// <summary>Only a retry that has opened the method again counts as acknowledged.</summary>
+    public List<SentAct> Retries { get; } = [];
+
+    /// <summary>True once a forced cancel was sent to it or to a run above it.</summary>
+    public bool MayBeForced => Forces.Count > 0 || Parent?.Run.MayBeForced == true;
+
+    /// <summary>True once somebody has asked to undo nothing.</summary>
+    public bool MayKeepEffects => Root.Forces.Exists(static force => force.Command is ForceCancelCommand { KeepsEffects: true });
+
+    /// <summary>True once a status or a merge report has shown a fork.</summary>
+    public bool HasShownFork { get; set; }
+
+    public bool IsHalted => Status?.BlockedCode == Forks.Code;
 
     public List<SentEvent> Events { get; } = [];
 
@@ -31,10 +56,13 @@ internal sealed class SubmittedRun(SubmitCommand submit)
     /// <summary>The last status that was shown.</summary>
     public RunStatus? Status { get; set; }
 
-    /// <summary>The whole journal, as it was read after the end and the heal.</summary>
+    /// <summary>The decisions of its code, as they were read after the end and the heal.</summary>
     public IReadOnlyList<Decision>? Journal { get; set; }
 
-    public override string ToString() => $"{Id} ({submit.Key})";
+    /// <summary>True if a decision of the planner follows them, which has ended the run.</summary>
+    public bool HasEndedWithoutCode { get; set; }
+
+    public override string ToString() => $"{Id} ({(Parent is var (run, call) ? $"{call} of {run}" : submit.Key)})";
 }
 
 /// <summary>An event that a client repeats until it is answered.</summary>
@@ -42,4 +70,12 @@ internal sealed record SentEvent(string Id, TimeSpan SentAt)
 {
     /// <summary>When it was first acknowledged, since the start and in true time.</summary>
     public (TimeSpan At, long TrueMs)? Acknowledged { get; set; }
+}
+
+/// <summary>A cancel or a retry that a client repeats until it is answered.</summary>
+internal sealed record SentAct(Command Command, TimeSpan SentAt)
+{
+    public Reply? Answer { get; set; }
+
+    public TimeSpan? AcknowledgedAt { get; set; }
 }

@@ -30,10 +30,10 @@ internal sealed class WorkflowGenerator(Prng prng, int delayMsMax = 700, int atM
     }
 
     /// <summary>The bytes of a document that is valid.</summary>
-    public static byte[] Canonical(JsonObject document)
+    public static byte[] Canonical(JsonObject document, ReaderOptions? options = null)
     {
         JsonDocumentReader.Read(Encoding.UTF8.GetBytes(document.ToJsonString())).TryGet(out var root, out _);
-        var reading = WorkflowReader.Read(root!);
+        var reading = WorkflowReader.Read(root!, options);
         Invariant.Holds(reading.TryGet(out var definition), $"a generated workflow is valid: {string.Join(' ', reading.Errors)}");
         return CanonicalWorkflow.Write(definition!);
     }

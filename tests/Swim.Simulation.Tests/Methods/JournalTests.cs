@@ -21,7 +21,8 @@ public sealed class JournalTests
     {
         var cluster = new MethodCluster(3);
 
-        var order = cluster.Submit([.. Enum.GetValues<Statement>().Where(statement => fails || statement != Statement.Reject)]);
+        var last = fails ? Statement.Reject : Statement.Throw;
+        var order = cluster.Submit([.. Enum.GetValues<Statement>().Where(statement => statement <= last)]);
         cluster.Await(() => order.Run.IsAcknowledged);
         for (var left = 4; left > 0; left--) order.Signal();
 

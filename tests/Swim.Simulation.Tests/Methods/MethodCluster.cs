@@ -41,7 +41,7 @@ internal sealed class MethodCluster
         }
 
         foreach (var node in Simulator.Service) node.Start();
-        Ledger = new MethodLedger(Simulator, members);
+        Ledger = new MethodLedger(Simulator, members) { HasOperator = false };
         _checkers = [.. Promises.OfMethods(Ledger), new AllChildrenEndChecker()];
         Simulator.Watchers.AddRange(_checkers.OfType<IWatcher>());
         Run(5);
@@ -50,6 +50,18 @@ internal sealed class MethodCluster
     public Simulator Simulator { get; }
 
     public MethodLedger Ledger { get; }
+
+    /// <summary>The clients of the child methods that have begun.</summary>
+    public List<MethodClient> Children { get; } = [];
+
+    /// <summary>Counts the different idempotency keys with which a tool has begun.</summary>
+    public int CountOf(string tool) => Ledger.Executions.Where(one => one.Tool == tool).DistinctBy(static one => one.Key).Count();
+
+    public Reply AnswerTo(SentAct act)
+    {
+        Await(() => act.Answer is not null);
+        return act.Answer!;
+    }
 
     public MethodClient Submit(params Statement[] program)
     {
@@ -60,6 +72,7 @@ internal sealed class MethodCluster
     public MethodClient Submit(SubmitCommand submit)
     {
         var client = new MethodClient(Ledger, new SubmittedRun(submit));
+        client.Run.OnChild = Children.Add;
         client.Submit();
         return client;
     }
@@ -96,16 +109,16 @@ internal sealed class MethodCluster
     public void AssertEnds(WorkflowState state = WorkflowState.Succeeded)
     {
         AssertPromises();
-        Assert.All(Ledger.Runs, run => Assert.Equal(state, run.View?.State));
+        Assert.All(Ledger.Runs.Where(static run => run.Parent is null), run => Assert.Equal(state, run.View?.State));
     }
 
     /// <summary>Ends all faults, and expects every run to end with all promises kept.</summary>
-    public void AssertPromises()
+    public void AssertPromises(bool hasLostQuorum = false)
     {
         Simulator.Heal();
         Simulator.RunUntil(() => !Broken().Any() || _checkers.Any(static one => one is MethodChecker { IsEventual: false }), Patience);
         Assert.True(!Broken().Any(), string.Join('\n', Broken()));
-        Assert.Empty(Simulator.Excuses.ByName);
+        Assert.Equal(hasLostQuorum ? [Excuse.QuorumLost.Name] : [], Simulator.Excuses.ByName.Keys);
     }
 
     public void Inflict(Fault fault) => Simulator.Inflict(fault);

@@ -10,6 +10,9 @@ public sealed class PlantedBugTests
     private static readonly JournalTests Journals = new();
     private static readonly QuorumTests Quorum = new();
     private static readonly RingChangeTests Rings = new();
+    private static readonly ChildWorkflowTests Children = new();
+    private static readonly InterventionTests Interventions = new();
+    private static readonly ForkTests Forks = new();
 
     private static readonly Dictionary<Mutant, (string Broken, Action Test)> Cases = new()
     {
@@ -33,6 +36,14 @@ public sealed class PlantedBugTests
         [Mutant.AloneAfterCrash] = (MethodCluster.Waits, Quorum.Both_of_two_wait_in_a_partition),
         [Mutant.AloneUnrepaired] = (MethodCluster.Waits, Quorum.Two_that_are_cut_apart_while_both_drain_do_not_go_on_alone),
         [Mutant.VotesBeforeCatchingUp] = (MethodCluster.Waits, Rings.A_minority_gets_no_quorum_by_new_members),
+        [Mutant.NewPodsServeAtOnce] = ("OneHistory", Rings.New_pods_wait_for_the_only_old_one_while_it_is_down),
+        [Mutant.CallerHearsBeforeUndos] = ("RunsBalancedOrReported", Children.A_child_undoes_its_charges_before_its_caller_hears_of_the_failure),
+        [Mutant.CallIsNeverUndone] = ("RunsBalancedOrReported", Children.A_child_that_has_succeeded_is_undone_only_by_the_undo_of_its_call),
+        [Mutant.RetryReopensNoStep] =
+            ("RetriesContinue", static () => Interventions.A_retry_reaches_the_failed_step_of_a_child_although_the_planner_crashes(false)),
+        [Mutant.RetryGoesBehindCall] =
+            ("OneHistory", static () => Interventions.A_retry_reaches_the_failed_step_of_a_child_although_the_planner_crashes(false)),
+        [Mutant.ForkIsOverlooked] = (ForkTests.Halts, static () => Forks.Nothing_starts_after_a_fork_until_the_run_is_forced(false)),
     };
 
     public static TheoryData<string> Bugs { get; } = [.. Cases.Keys.Select(static bug => $"{bug}")];

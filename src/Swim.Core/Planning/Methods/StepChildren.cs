@@ -68,7 +68,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
             _facts.NoteCall(child);
         }
 
-        if (hasEnded && child is { IsCalledWorkflow: true, Effects: { } book }
+        if (hasEnded && child is { IsCalledWorkflow: true, Effects: { } book } && !InjectedBugs.Is(Mutant.CallerHearsBeforeUndos)
             && child.OwnSagas().LastOrDefault(book.IsSettling) is > 0 and var saga)
         {
             work.Settling[step.Number] = saga;

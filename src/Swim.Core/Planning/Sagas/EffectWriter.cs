@@ -67,6 +67,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     /// </summary>
     public void NoteCall(WorkflowCells called)
     {
+        if (InjectedBugs.Is(Mutant.CallIsNeverUndone)) return;
         if (called is not { Definition.Tasks: [{ Compensation: not null }], OwnStep: { } step, Parent: { Effects: { } book } caller }) return;
         var isEffect = step.State switch
         {

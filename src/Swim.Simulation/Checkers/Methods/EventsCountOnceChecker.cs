@@ -17,8 +17,10 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
         if (received.Distinct().Count() < received.Count) return "receives an event again";
         if (Ledger.WasDeleted(made.Run)) return null;
         var run = Ledger.Runs.First(one => one.Id == made.Run);
-        if (made.Before?.At > run.CancelledAt && !InputsOf(made).Any(static input => input.Kind == InputKind.Cancelled))
-            return $"knows nothing of the cancel that was acknowledged at {run.CancelledAt}";
+        if (received.Except(run.Events.Select(static sent => sent.Id)).Any()) return "receives the event of another run";
+        var stops = InputsOf(made).Any(static input => input.Kind == InputKind.Cancelled) ? run.Forces : run.Forces.Concat(run.Cancels);
+        if (stops.FirstOrDefault(stop => made.Before?.At > stop.AcknowledgedAt && !MayBeLifted(run, stop, made)) is { } missed)
+            return $"knows nothing of the {missed.Command.GetType().Name} that was acknowledged at {missed.AcknowledgedAt}";
         return First(
             from sent in run.Events
             where sent.Acknowledged?.At < made.At && !received.Contains(sent.Id)
@@ -29,13 +31,17 @@ internal sealed class EventsCountOnceChecker(MethodLedger ledger) : MethodChecke
 
     protected override string? OfRun(SubmittedRun run)
     {
-        var told = ReceivedBy(Ledger.HeadOf(run)).Concat(run.Status!.UnreceivedEvents.Select(static listed => listed.Id)).ToList();
+        var told = ReceivedBy(Ledger.LastOf(run)).Concat(run.Status!.UnreceivedEvents.Select(static listed => listed.Id)).ToList();
         return First(
             from sent in run.Events
             let times = told.Count(id => id == sent.Id)
             where times > 1 || (times == 0 && sent.Acknowledged is not null)
             select $"has received or listed {sent.Id} {times} times, which was acknowledged at {sent.Acknowledged?.At}");
     }
+
+    // A retry reaches a child only after its acknowledgement, and force on a child that has ended does nothing.
+    private static bool MayBeLifted(SubmittedRun run, SentAct stop, MadeDecision made) => run.Root.Retries.Exists(retry =>
+        retry.SentAt < made.At && (!(retry.AcknowledgedAt < stop.SentAt) || (run.Parent is not null && stop.Command is ForceCancelCommand)));
 
     private static IEnumerable<DecisionInput> InputsOf(MadeDecision? head) => head?.Chain.SelectMany(static made => made.Request.Inputs) ?? [];
 

@@ -34,11 +34,19 @@ internal sealed class JournalsReplayChecker(MethodLedger ledger) : MethodChecker
         }
     }
 
+    private CommandKind? EndOfChild(MadeDecision made, DecisionInput input) =>
+        Ledger.DecisionOf(input) is { } last && Ledger.Find(last.Run)?.Parent?.Call is { } call
+        && call.Step == input.Step && made.Chain.Contains(call.By)
+            ? last.End?.Kind
+            : null;
+
     private bool IsTrue(MadeDecision made, DecisionInput input)
     {
         var opening = made.OpeningOf(input.Step);
         return input.Kind switch
         {
+            InputKind.Succeeded when opening.Name == MethodDocuments.Method => EndOfChild(made, input) == CommandKind.Return,
+            InputKind.Failed when Ledger.DecisionOf(input) is not null => EndOfChild(made, input) == CommandKind.Fail,
             InputKind.Succeeded => Ledger.SourceOf(input) is { } source && JsonNode.DeepEquals(source.Arguments, MethodJson.Read(opening.Json)),
             InputKind.Failed => opening.Kind == CommandKind.Call,
             InputKind.Due => opening.DeadlineMs > 0 && opening.DeadlineMs <= made.Request.TimeMs,

@@ -1,3 +1,4 @@
+using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Simulation.Methods;
@@ -12,19 +13,32 @@ internal sealed class RunsEndChecker(MethodLedger ledger, string prefix = "") : 
     protected override IEnumerable<SubmittedRun> Judged => Ledger.Runs.Where(run => run.Submit.Key.StartsWith(prefix, StringComparison.Ordinal));
 
     // Even a run whose history has forked must end.
-    protected override bool IsExcused(SubmittedRun run) => (run.HasEnded || run.IsMissing) && base.IsExcused(run);
+    protected override bool IsExcused(SubmittedRun run) => (run is { HasEnded: true, IsHalted: false } || run.IsMissing) && base.IsExcused(run);
 
     protected override string? OfRun(SubmittedRun run)
     {
         if (!run.IsAnswered) return "is not accepted";
+        if (run.Parent is not null && Ledger.WasDeleted(run.Id)) return null;
+        if (run.Retries.Concat(run.Forces).FirstOrDefault(static act => act.Answer is null) is { } open) return $"gets no answer to {open}";
         if (run.IsMissing) return MayBeMissing(run) ? null : "is gone";
         if (run.View is not { } view) return "cannot be read";
         if (!run.HasEnded)
             return $"is {view.State}, its method {view.Tasks[^1].State} {view.Tasks[^1].Failure?.Message}, after {Ledger.HeadOf(run)}";
         if (run.Status is null || run.Journal is null) return "has no status or journal that can be read";
-        if (Ledger.WasDeleted(run.Id)) return null;
-        if (Ledger.HeadOf(run) is not { } head) return view.State == WorkflowState.Succeeded ? "has succeeded without a decision" : null;
-        var isRight = head.Commands is [.., { EndsRun: true } end] && end.Kind == CommandKind.Return == (view.State == WorkflowState.Succeeded);
+        if (run.IsHalted) return "is halted by a fork";
+        return Ledger.WasDeleted(run.Id) ? null : OfEnd(run, view);
+    }
+
+    private string? OfEnd(SubmittedRun run, WorkflowView view)
+    {
+        var hasSucceeded = view.State == WorkflowState.Succeeded;
+        if (run.Parent is var (parent, call) && Ledger.LastOf(parent)?.FindEnd(call.Step)?.End.Kind is { } told
+            && told == InputKind.Succeeded != hasSucceeded)
+            return $"is {view.State}, and its caller was told {told}";
+        if (Ledger.LastOf(run) is not { } head) return hasSucceeded ? "has succeeded without a decision" : null;
+        var isRight = run.HasEndedWithoutCode
+            ? run.MayBeForced && head.End is null && !hasSucceeded
+            : head.End is { } end && end.Kind == CommandKind.Return == hasSucceeded;
         return isRight ? null : $"is {view.State} {view.Tasks[^1].Failure?.Code}, which {head} does not say";
     }
 

@@ -1,0 +1,94 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Simulation.Methods;
+using Xunit;
+using static Swim.Simulation.Methods.Statement;
+
+namespace Swim.Simulation.Tests.Methods;
+
+/// <summary>A method or a flow that a method calls is a saga of its own.</summary>
+[Trait("Speed", "Slow")]
+public sealed class ChildWorkflowTests
+{
+    [Fact]
+    public void A_child_undoes_its_charges_before_its_caller_hears_of_the_failure()
+    {
+        var cluster = new MethodCluster(3);
+
+        cluster.Submit(Charge, Child, Charge, Charge, Reject, Back);
+
+        cluster.AssertEnds(WorkflowState.Failed);
+        Assert.Equal(3, cluster.CountOf(MethodDocuments.Refund));
+    }
+
+    [Fact]
+    public void A_child_that_has_succeeded_is_undone_only_by_the_undo_of_its_call()
+    {
+        var cluster = new MethodCluster(3);
+
+        cluster.Submit(Child, Charge, Back, UndoableChild, Charge, UndoableFlow, Back, UndoableFlow, Reject);
+
+        cluster.AssertEnds(WorkflowState.Failed);
+        Assert.Equal((2, 0), (cluster.CountOf(MethodDocuments.Revoke), cluster.CountOf(MethodDocuments.Refund)));
+    }
+
+    [Fact]
+    public void A_child_lists_its_own_stray_effects()
+    {
+        var cluster = new MethodCluster(1);
+
+        cluster.Submit([Child, .. Enumerable.Repeat(Abandon, 30), Repeat, Back]);
+
+        cluster.AssertEnds();
+        Assert.NotEmpty(cluster.Children[0].Run.Status!.StrayEffects);
+    }
+
+    [Fact]
+    public void A_flow_that_was_cancelled_and_has_succeeded_beyond_a_cut_is_undone_once()
+    {
+        var (cluster, order, owners) = BeginFlow();
+        cluster.OnNextWrite(_ => cluster.Ledger.Executions.Count > 0, () => cluster.Split(owners[..1], owners[1..]));
+        order.Signal();
+        cluster.Await(() => cluster.CountOf(MethodDocuments.Work) == 1);
+
+        order.Force();
+
+        AssertUndoneOnce(cluster, order, owners);
+    }
+
+    [Fact]
+    public void A_flow_whose_late_success_only_the_old_planner_has_noted_is_undone_once()
+    {
+        var (cluster, order, owners) = BeginFlow();
+        cluster.Simulator.LookEvery = TimeSpan.FromMilliseconds(10);
+        order.Signal();
+        cluster.Await(() => cluster.CountOf(MethodDocuments.Work) == 1);
+        cluster.Simulator.LookEvery = TimeSpan.FromMilliseconds(250);
+
+        cluster.OnNextWrite(static cell => cell.Key.Kind == CellKind.Result, () => cluster.Split(owners[..1], owners[1..]));
+        order.Force();
+
+        AssertUndoneOnce(cluster, order, owners);
+    }
+
+    private static (MethodCluster Cluster, MethodClient Order, int[] Owners) BeginFlow()
+    {
+        var cluster = new MethodCluster(3);
+        var order = cluster.Submit(Retract, AwaitApproval, UndoableFlow);
+        cluster.AwaitApprovals([order]);
+        var owners = cluster.OwnersOf(order);
+        cluster.KeepWorkerOf(owners[0], seconds: 40);
+        return (cluster, order, owners);
+    }
+
+    private static void AssertUndoneOnce(MethodCluster cluster, MethodClient order, int[] owners)
+    {
+        cluster.ServeFrom(owners[1..]);
+        cluster.Await(() => order.Run.HasEnded);
+        cluster.Simulator.Heal();
+        cluster.Run(MethodCluster.NoticeSeconds);
+
+        cluster.AssertEnds(WorkflowState.Cancelled);
+        Assert.Equal(1, cluster.CountOf(MethodDocuments.Revoke) + cluster.CountOf(MethodDocuments.Refund));
+    }
+}

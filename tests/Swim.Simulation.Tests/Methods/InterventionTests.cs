@@ -1,0 +1,109 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Kernel;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+using Swim.Simulation.Faults;
+using Swim.Simulation.Methods;
+using Swim.Simulation.Network;
+using Xunit;
+using static Swim.Simulation.Methods.Statement;
+
+namespace Swim.Simulation.Tests.Methods;
+
+/// <summary>People retry runs, and cancel them by force.</summary>
+[Trait("Speed", "Slow")]
+public sealed class InterventionTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_retry_reaches_the_failed_step_of_a_child_although_the_planner_crashes(bool isFlow)
+    {
+        var cluster = new MethodCluster(3);
+        var order = cluster.Submit(Ship, Child, Ship, isFlow ? StumblingFlow : Stumble, Back);
+        cluster.Await(() => order.Run.HasEnded);
+        Assert.Equal(WorkflowState.Failed, order.Run.View!.State);
+        var owners = cluster.OwnersOf(order);
+        cluster.OnNextWrite(cell => cell.Key.Workflow == cluster.Children[0].Run.Id, () => cluster.Split(owners[..1], owners[1..]));
+
+        order.Retry();
+        cluster.Run(1);
+        cluster.Crash(owners[0]);
+        cluster.Run(MethodCluster.NoticeSeconds);
+
+        cluster.AssertEnds();
+        Assert.Equal(2, cluster.Ledger.Executions.Count(static one => one.Tool == MethodDocuments.Ship));
+    }
+
+    [Fact]
+    public void Force_ends_a_tree_without_its_code_and_undoes_its_charges()
+    {
+        var (cluster, order) = BeginTree();
+        var decisions = cluster.Ledger.Decisions.Count();
+
+        order.Force();
+
+        cluster.AssertEnds(WorkflowState.Cancelled);
+        Assert.Equal((decisions, 2), (cluster.Ledger.Decisions.Count(), cluster.CountOf(MethodDocuments.Refund)));
+    }
+
+    [Fact]
+    public void A_tree_that_was_forced_with_its_effects_kept_continues_after_a_retry()
+    {
+        var (cluster, order) = BeginTree();
+        order.Force(keepsEffects: true);
+        cluster.Await(() => order.Run.HasEnded);
+
+        Assert.IsType<Operated>(cluster.AnswerTo(order.Retry()));
+        cluster.Run(5);
+        cluster.Children[0].Signal();
+
+        cluster.AssertEnds();
+        Assert.Equal((2, 0), (cluster.CountOf(MethodDocuments.Charge), cluster.CountOf(MethodDocuments.Refund)));
+    }
+
+    [Fact]
+    public void Force_ends_a_run_whose_firm_decision_is_on_no_owner()
+    {
+        var cluster = new MethodCluster(3);
+        var order = cluster.Submit(Charge, AwaitApproval, Child, Charge, AwaitApproval, Back);
+        cluster.AwaitApprovals([order]);
+        var owners = cluster.OwnersOf(order);
+        var pushed = new List<DeltaFrame>();
+        cluster.Split(owners[..2], owners[2..]);
+        cluster.Intercept(message =>
+        {
+            if (message is PushCells push) pushed.AddRange(push.Frames);
+            return message;
+        });
+        order.Signal();
+        cluster.Await(() => cluster.Children.Count > 0);
+        cluster.AwaitApprovals(cluster.Children);
+        foreach (var owner in owners[..2]) cluster.Inflict(new WipeFault(owner));
+
+        // The pushes reach the third owner late, but for those with the decision.
+        pushed.RemoveAll(frame => frame.Cells.Any(cell => cell.Key.Kind == CellKind.JournalEntry && cell.Key.Workflow == order.Run.Id));
+        ((IReceiver)cluster.Simulator.Nodes[owners[2]]).OnFrame(owners[0], PeerCodec.Encode(new PushCells(pushed)));
+        cluster.Simulator.Heal();
+        cluster.Run(MethodCluster.NoticeSeconds);
+        var refusal = Assert.IsType<Refused>(cluster.Ask(new CancelCommand(order.Run.Submit.Namespace, order.Run.Id), owners[2]));
+        Assert.Contains("--force", refusal.Message, StringComparison.Ordinal);
+
+        order.Force();
+
+        cluster.AssertPromises(hasLostQuorum: true);
+        Assert.Equal(WorkflowState.Cancelled, order.Run.View!.State);
+        Assert.Equal(2, cluster.CountOf(MethodDocuments.Refund));
+    }
+
+    private static (MethodCluster Cluster, MethodClient Order) BeginTree()
+    {
+        var cluster = new MethodCluster(3);
+        var order = cluster.Submit(Charge, Child, Charge, AwaitApproval, Back);
+        cluster.Await(() => cluster.Children.Count > 0);
+        cluster.AwaitApprovals(cluster.Children);
+        return (cluster, order);
+    }
+}
