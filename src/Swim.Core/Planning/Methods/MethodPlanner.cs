@@ -35,6 +35,7 @@ internal sealed class MethodPlanner(
         agenda.Drop(root.Id, Agenda.Timer);
         if (root.Lineage is not null && Forks.IsUnreported(root)) writes.Write(Forks.MarkOf(root), CellPayloads.Empty);
         if (root.IsForced && method.HasTaskEnded) WakeChildren(root);
+        if (root is { Lineage: null, IsForced: true, HasFork: true, IsHaltedByFork: false }) WakeBranches(root, method);
         if (!run[task.Index].IsTerminal() && NeedsAttempt(root, method, root.StatusOf(task.Index))) return true;
         method.Asked = null;
         return false;
@@ -69,6 +70,14 @@ internal sealed class MethodPlanner(
     {
         foreach (var child in root.OpenStepChildren().Where(static child => child is { IsOpen: true, Phase: WorkflowPhase.Active }))
             agenda.Soon(child.Id);
+    }
+
+    // A called workflow may have succeeded on a lost branch before its caller heard of it. No journal names it, so the bucket is searched.
+    private void WakeBranches(WorkflowCells root, MethodRun method)
+    {
+        if (method.HasWokenBranches) return;
+        method.HasWokenBranches = true;
+        foreach (var child in root.Home!.Workflows.Where(one => one.Lineage?.BeginsSaga == true && one.RootId == root.Id)) agenda.Soon(child.Id);
     }
 
     private void ReleaseHeld(WorkflowCells root, MethodRun method)

@@ -63,16 +63,16 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 
     /// <summary>
     /// A workflow that a method has called with an undo is one effect of its caller, once it has succeeded and its step is closed. That holds
-    /// for a late success too, unless its own saga undoes it.
+    /// for a late success and for a forked history too, unless its own saga undoes it.
     /// </summary>
     public void NoteCall(WorkflowCells called)
     {
         if (InjectedBugs.Is(Mutant.CallIsNeverUndone)) return;
-        if (called is not { Definition.Tasks: [{ Compensation: not null }], OwnStep: { } step, Parent: { Effects: { } book } caller }) return;
-        var isEffect = step.State switch
+        if (called is not { Definition.Tasks: [{ Compensation: not null }], OwnStep: var step, Parent: { Effects: { } book } caller }) return;
+        var isEffect = step?.State switch
         {
             StepState.Succeeded => true,
-            StepState.Open => false,
+            null or StepState.Open => called is { Root.HasFork: true, Run.Outcome: WorkflowState.Succeeded },
             _ => called.Run!.Outcome == WorkflowState.Succeeded && (step.State == StepState.Stopped || book.Find(called.SagaId) is null),
         };
         var id = new EffectId(caller.SagaId, TaskKeys.Of(called, 0, generation: 0));

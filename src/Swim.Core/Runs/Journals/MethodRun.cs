@@ -53,6 +53,9 @@ internal sealed class MethodRun(WorkflowCells root, TaskDefinition task)
     /// <summary>The generation in which this node has found the run blocked while a cancel was pending.</summary>
     public int? CancelBlockedIn { get; set; }
 
+    /// <summary>True once this node has had the called workflows of all branches looked at, after a fork was settled.</summary>
+    public bool HasWokenBranches { get; set; }
+
     /// <summary>The workers that there were when this node last tried the method.</summary>
     public PoolDirectory? TriedWith { get; set; }
 
