@@ -50,6 +50,8 @@ internal sealed class WorkflowChanges(
         if (command is RescheduleCommand && !duties.Leads(cells.Bucket)) return OwnerRefusals.NotPlanner;
         var run = command switch
         {
+            // A run that has lost its key gets no term, so nothing of it could ever be confirmed.
+            _ when cells.MethodRoot is { HasLostKey: true } => null,
             RollbackCommand or KeepEffectsCommand or RetryCommand { IsDryRun: false } => cells.MethodRoot,
             ForceCancelCommand when cells.Method is not null => cells,
             _ => null,

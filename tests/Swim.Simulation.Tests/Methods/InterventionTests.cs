@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Simulation.Faults;
 using Swim.Simulation.Methods;

@@ -1,5 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Push;
@@ -154,6 +155,7 @@ public sealed class JournalTests
 
         cluster.AssertPromises();
         Assert.Equal((WorkflowState.Cancelled, higher.Id), (lower.View!.State, lower.View.SupersededBy));
+        Assert.IsType<Operated>(cluster.Ask(new ForceCancelCommand(lower.Submit.Namespace, lower.Id), 1));
     }
 
     [Fact]
