@@ -33,6 +33,7 @@ internal sealed class Onlookers(Simulator cluster, Liar liar, TimeSpan until)
         yield return new ExplainCommand(Namespace, id, _prng.Chance(500) ? task : "");
         yield return new InputCommand(Namespace, id, task, 0);
         yield return new RunStatusCommand(Namespace, id);
+        yield return new ListStepsCommand(Namespace, id, 0, 100);
         yield return new ReadJournalCommand(Namespace, id, 0, 0);
         yield return new LogsCommand(Namespace, id, task, 0, 0);
         if (_prng.Chance(100)) yield return new ListCommand(Namespace, ListPlace.Start, 50, 0, "", "", BucketSet.All());

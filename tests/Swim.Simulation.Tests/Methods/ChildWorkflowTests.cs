@@ -44,6 +44,17 @@ public sealed class ChildWorkflowTests
     }
 
     [Fact]
+    public void Stray_effects_are_owed_beside_the_undos_of_a_child()
+    {
+        var cluster = new MethodCluster(1);
+
+        var order = cluster.Submit([CaughtChild, Charge, Reject, Back, .. Enumerable.Repeat(Abandon, 30), Repeat]);
+
+        cluster.AssertEnds();
+        Assert.True(order.Run.View!.Facts!.Rollback is { Undone: 1, Owed: > 0 });
+    }
+
+    [Fact]
     public void A_flow_that_was_cancelled_and_has_succeeded_beyond_a_cut_is_undone_once()
     {
         var (cluster, order, owners) = BeginFlow();

@@ -198,6 +198,8 @@ public sealed class ForkTests
         cluster.Run(5);
         Assert.True(before == (cluster.Ledger.Executions.Count, cluster.Ledger.Decisions.Count()), $"{Halts}: the run has gone on");
         Assert.True(client.Run.IsHalted, $"{Halts}: the status shows no fork");
+        var list = new ListCommand(client.Run.Submit.Namespace, ListPlace.Start, 10, 0, "", "", BucketSet.All()) { Focus = new(Concerns.Blocked) };
+        Assert.Contains(Assert.IsType<Listed>(cluster.Ask(list, 0)).Workflows, listed => listed.Place.Id == client.Run.Root.Id);
         return Assert.IsType<ForkReport>(client.Run.View!.Merges?.Fork);
     }
 

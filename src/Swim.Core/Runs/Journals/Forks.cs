@@ -30,7 +30,7 @@ internal static class Forks
     public static TaskFailure BlockOf(WorkflowCells run) => new(
         Code,
         $"The run has had two histories, so no further step or undo starts. Compare them with 'swim merges {run.RootId}', "
-        + $"and end it with 'swim cancel --force {run.RootId}'. Add --keep-effects to undo nothing.",
+        + $"and end it with 'swim cancel --force {run.RootId}'. To keep effects, add --keep-effects, or use 'swim waive' first.",
         Retryable: false);
 
     /// <summary>A forced cancel settles a fork only if that was known by then.</summary>

@@ -13,21 +13,20 @@ internal static class RollbackViews
     /// <summary>Null where no saga with an effect is due. The stray effects of a workflow method count as owed.</summary>
     public static RollbackView? CountsOf(WorkflowCells root, RunState run)
     {
-        if (run.Effects?.Debts is { } debts && debts != default) return new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown);
-        if (run is not { Method: not null, Effects: not null }) return null;
-        return JournalViews.StrayEffectsOf(root).Count() is > 0 and var strays ? new(0, strays, 0, 0) : null;
+        if (run.Effects?.Debts is not { } debts) return null;
+        if (run.Method is not null) debts = debts with { Owed = debts.Owed + JournalViews.StrayEffectsOf(root).Count() };
+        return debts == default ? null : new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown);
     }
 
     /// <summary>Whoever follows a workflow is shown it at each change, so all effects are looked at only at its end.</summary>
     public static RollbackView WithEffects(RollbackView counts, WorkflowCells root, RunState run)
     {
         var book = run.Effects!;
-        if (book.Debts == default)
-            return counts with { Effects = [.. JournalViews.StrayEffectsOf(root).Take(RollbackView.EffectsMax).Select(OfStray)] };
+        var strays = JournalViews.StrayEffectsOf(root).Select(OfStray);
         var effects = run.Outcome.IsTerminal()
             ? book.DueEffects.OrderBy(static effect => effect.Standing).ThenByDescending(static effect => effect.FirstClaim)
             : book.Failed.Where(id => book.IsDue(book.Find(id.Saga)!)).Select(id => book.Find(id)!);
-        return counts with { Effects = [.. effects.Take(RollbackView.EffectsMax).Select(effect => Of(root, effect))] };
+        return counts with { Effects = [.. strays.Concat(effects.Select(effect => Of(root, effect))).Take(RollbackView.EffectsMax)] };
     }
 
     private static EffectView OfStray((Step Step, Effect Effect) stray)
