@@ -107,7 +107,7 @@ internal sealed class Proposer(
 
     private bool HasTerm(Leadership lead) =>
         lead.Basis == (catchUp.RingCount, store.Writer)
-        && (new RunCopy(lead.Root).Term == lead.Term || InjectedBugs.Is(Mutant.HigherTermIgnored));
+        && (RunCopy.TermOf(lead.Root) == lead.Term || InjectedBugs.Is(Mutant.HigherTermIgnored));
 
     private Leadership Engage(WorkflowCells root)
     {

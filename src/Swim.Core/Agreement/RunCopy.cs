@@ -15,7 +15,7 @@ internal readonly struct RunCopy(WorkflowCells root)
         ? [root]
         : [root, .. root.Rivals.Where(static rival => rival.Method is not null)];
 
-    public Term Term => HasRivals ? _contenders.Max(static one => one.Method!.Chain.Term) : root.Method!.Chain.Term;
+    public Term Term => _contenders.Max(static one => one.Method!.Chain.Term);
 
     public EntryRank Head => _contenders.Max(HeadOf);
 
@@ -23,6 +23,8 @@ internal readonly struct RunCopy(WorkflowCells root)
 
     /// <summary>True if a rival has the head. That may be firm, so only the rival may go on.</summary>
     public bool IsOutranked => !HeadOf(root).IsAtLeast(_contenders.Max(static one => one.IsOpen || one.HasFirmEntry ? HeadOf(one) : default));
+
+    public static Term TermOf(WorkflowCells run) => run.HasFirmEntry ? run.Method!.Chain.Term : new RunCopy(run).Term;
 
     public static void Write(ref MessagePackWriter writer, IReadOnlyList<Dot> writes) => writer.WritePairs(writes, static (ref to, write) =>
     {

@@ -169,6 +169,7 @@ public sealed class RunState
     /// </summary>
     public IEnumerable<int> TakeTouched()
     {
+        if (!IsTouched) return [];
         var (touched, isAll) = (_touched, _isAllTouched);
         (_touched, _isAllTouched) = ([], false);
         return isAll ? Definition.TopologicalOrder : touched;

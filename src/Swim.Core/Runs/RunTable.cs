@@ -2,6 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Runs;
@@ -103,7 +104,8 @@ internal sealed class RunTable
     /// <summary>Nobody waits for the run. A small one that has ended rests at once, while its states are young to the collector.</summary>
     public void RestIfSmall(DerivedRun run)
     {
-        if (run is not { IsAwake: true, Cells.Lineage: null, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
+        if (run is not { IsAwake: true, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
+        if (run.Cells is { Lineage: not null, IsStep: false } || state.Method?.JournalIfRead?.Steps.Count > FewTasksMax) return;
         if (state.HasMemory || MayPlan(state) || run.IsToReview) return;
         _open.Remove(run.Cells.Id);
         _openMethods.Remove(run.Cells.Id);

@@ -129,8 +129,8 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         _pages = pages;
     }
 
-    // Kinds below 128 have the lower half of the bits, and the others the upper.
-    private static ulong BitOf(CellKind kind) => 1UL << (((int)kind & 31) + ((int)kind >> 7 << 5));
+    // Kinds below 128 share 40 of the bits, and the others 24.
+    private static ulong BitOf(CellKind kind) => 1UL << (int)((uint)kind < 128 ? (uint)kind % 40 : 40 + ((uint)kind % 24));
 
     private Cell CellAt(int run, int index) => _decoded is null ? Decode(run, index) : _decoded[index] ??= Decode(run, index);
 

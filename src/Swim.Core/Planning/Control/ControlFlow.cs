@@ -77,7 +77,7 @@ internal sealed class ControlFlow
         if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
         if (cells.IsUndo || cells.IsElement) Rollbacks.OnEnded(cells);
         if (cells.IsUndo) return null;
-        parent.Run!.Memory.Children.Remove((lineage.Task, cells.Id));
+        if (parent.Run!.HasMemory) parent.Run!.Memory.Children.Remove((lineage.Task, cells.Id));
         parent.Method?.OnChildEnded(lineage.Round);
         parent.Run!.Touch(lineage.Task);
         return parent;

@@ -30,7 +30,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
 
     public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending || journal.NextDeadlineMs <= TimeMs || journal.Inbox.HasDeliverable;
 
-    private IEnumerable<Step> DueTimers => journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs);
+    private IEnumerable<Step> DueTimers =>
+        journal.NextDeadlineMs <= TimeMs ? journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs) : [];
 
     /// <summary>Returns the inputs of the next decision. The arguments are for the first one.</summary>
     public List<DecisionInput> Take(AttemptId attempt, ReadOnlyMemory<byte> arguments)
@@ -81,7 +82,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
     {
         foreach (var (atMs, step) in journal.Work?.Ended.Take(CountMax) ?? []) yield return (atMs, () => EndOf(journal.FindStep(step)!));
-        foreach (var (wait, cell) in journal.Inbox.Deliverable.Take(2)) yield return (EventValue.TimeOf(cell), () => EventOf(wait, cell));
+        foreach (var (wait, cell) in journal.Inbox.HasDeliverable ? journal.Inbox.Deliverable.Take(2) : [])
+            yield return (EventValue.TimeOf(cell), () => EventOf(wait, cell));
         foreach (var timer in DueTimers.Take(CountMax)) yield return (timer.DeadlineMs - journal.AheadMs, () => DueOf(timer));
         if (root.Method!.IsCancelPending) yield return (root.Entered?.Timestamp.PhysicalMs ?? 0, CancelOf);
     }

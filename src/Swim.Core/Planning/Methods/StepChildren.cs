@@ -39,6 +39,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
             var step = journal.FindStep(work.Touched.Min)!;
             work.Touched.Remove(step.Number);
             store.Budget.Spend(CallBudget.OfItem);
+            if (!MayNeedWork(root, step)) continue;
             if (root.Child(step.Child!.Value) is { } child) Compare(root, work, step, child);
             else if (step.State == StepState.Open)
             {

@@ -70,6 +70,7 @@ internal sealed class Rollbacks(ReplicaCall call, CellStore store, RunWriter wri
     {
         var changes = book.Changes;
         NoteChanges(root, book);
+        if (changes is { Sagas.Count: 0, Effects.Count: 0, Deferred.Count: 0, WaitsSinceMs: 0 }) return;
         var (verdicts, sagasLeft, effectsLeft) = (new Verdicts(call, writes, root), new List<ulong>(), new List<EffectId>());
         while (!store.Budget.IsSpent && (changes.Sagas.Count > 0 || changes.Effects.Count > 0 || TryResume(root, changes)))
         {
