@@ -38,7 +38,7 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh", hasProfiles: false));
         if (parts.Contains("fresh")) await RunPartAsync(() => FreshAsync("fresh_with_pgo", hasProfiles: true));
         if (parts.Contains("methods")) await MethodsAsync();
-        if (Peers.Any(peer => parts.Contains(peer.Name))) await RunPartAsync(() => OthersAsync(parts));
+        await OthersAsync(parts);
         return _measures;
     }
 
@@ -85,17 +85,17 @@ internal sealed partial class PeersBenchmark(string directory, string today, str
 
     private async Task OthersAsync(IReadOnlyCollection<string> parts)
     {
-        var own = new Engine([await StartNodeAsync(today)]);
         foreach (var (name, work, aim) in Peers.Where(peer => parts.Contains(peer.Name)))
         {
             using var process = await LoadProcess.StartAsync(new ProcessStartInfo(peerScript, [name, NewDirectory()]));
             if (process.Lack is { } lack) NotRun.Add($"{name}: {lack}");
-            else await CompareWithPeerAsync($"{name}/{work}", work, new Engine([process]), own, aim);
+            else await RunPartAsync(() => CompareWithPeerAsync($"{name}/{work}", work, new Engine([process]), aim));
         }
     }
 
-    private async Task CompareWithPeerAsync(string id, string work, Engine peer, Engine own, double? aim)
+    private async Task CompareWithPeerAsync(string id, string work, Engine peer, double? aim)
     {
+        var own = new Engine([await StartNodeAsync(today)]);
         await own.WarmAsync(work);
         await peer.WarmAsync(work, work, work);
         var figures = await Engine.AlternateAsync(work, (peer, InFlight), (own, InFlight));

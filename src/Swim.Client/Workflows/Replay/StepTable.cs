@@ -9,7 +9,7 @@ namespace Swim.Client.Workflows.Replay;
 
 /// <summary>Opens, ends and cancels the steps of one instance. Misuse blocks the run, since a broad catch would hide a throw.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
-internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
+internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json, RecentDocuments documents)
 {
     private const int RoundsOfCleanup = 100;
     private const int CleanupStepsPerBranch = 4;
@@ -36,10 +36,7 @@ internal sealed class StepTable(WorkflowScheduler scheduler, ValueJson json)
         try
         {
             var call = read();
-            // A replay writes an undo too, because a query among its arguments may change the method's state.
-            var (document, input) = Draft.IsReplay && call.Undo is null
-                ? ("", call.Arguments.InputJson)
-                : new StepDocument(call, options, json.Options).Write(Draft.IsReplay);
+            var (document, input) = documents.Write(call, options, Draft.IsReplay);
             var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = at, Options = options, InputJson = input };
             return Open(step, document, cancel);
         }

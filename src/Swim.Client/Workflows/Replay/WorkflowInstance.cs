@@ -32,7 +32,7 @@ internal sealed class WorkflowInstance
         Headers = new ReadOnlyDictionary<string, string>(new SortedList<string, string>(task.Headers, StringComparer.Ordinal));
         Scheduler = new WorkflowScheduler(new SourceLine($"the start of {Method.Origin}", 0));
         Versions = new RunVersions(Method, Scheduler);
-        Steps = new StepTable(Scheduler, program.Json);
+        Steps = new StepTable(Scheduler, program.Json, program.Documents);
         Calls = new CallReader(program.Handlers, program.Json, call => program.Find(call, Scheduler));
     }
 

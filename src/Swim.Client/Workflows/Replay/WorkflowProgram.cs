@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Values;
+using Swim.Client.Workflows.Calls;
 
 namespace Swim.Client.Workflows.Replay;
 
@@ -16,6 +17,8 @@ internal sealed class WorkflowProgram(HandlerTable handlers, ILoggerFactory logg
     public HandlerTable Handlers => handlers;
 
     public ValueJson Json { get; } = new(handlers.Json, HandlerLookup.LogOf(loggers));
+
+    public RecentDocuments Documents { get; } = new(handlers.Json);
 
     public ILogger Log { get; } = loggers.CreateLogger("Swim.Workflows");
 

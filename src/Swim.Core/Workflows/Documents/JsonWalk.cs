@@ -6,8 +6,11 @@ namespace Swim.Core.Workflows.Documents;
 /// <summary>One pass of the framework's reader over a JSON text, counting lines as it goes.</summary>
 internal ref struct JsonWalk
 {
+    // So few names are searched faster than they are hashed.
+    private const int FewMembers = 8;
+
     private readonly ReadOnlySpan<byte> _utf8;
-    private readonly List<string> _path = [];
+    private readonly List<(string? Name, int Index)> _path = [];
     private Utf8JsonReader _reader;
     private int _counted;
     private int _line = 1;
@@ -36,7 +39,8 @@ internal ref struct JsonWalk
     public DocumentError ErrorAt(int offset, string message, string code = DocumentErrorCode.InvalidArgument)
     {
         var (line, column) = PlaceOf(offset);
-        return new DocumentError(code, message, line, column, "$" + string.Concat(_path));
+        var parts = _path.Select(static part => part.Name is null ? $"[{part.Index}]" : DocumentPath.Member(part.Name));
+        return new DocumentError(code, message, line, column, "$" + string.Concat(parts));
     }
 
     public DocumentError SyntaxError(JsonException fault)
@@ -69,7 +73,7 @@ internal ref struct JsonWalk
         var items = new List<DocumentNode>();
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndArray)
         {
-            _path.Add($"[{items.Count}]");
+            _path.Add((null, items.Count));
             if (ReadValue(depth + 1) is not { } item) return null;
             items.Add(item);
             _path.RemoveAt(_path.Count - 1);
@@ -80,15 +84,17 @@ internal ref struct JsonWalk
     private DocumentNode? ReadObject(int depth, int line, int column)
     {
         var members = new List<DocumentMember>();
-        var names = new HashSet<string>(StringComparer.Ordinal);
+        HashSet<string>? names = null;
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
         {
             var offset = (int)_reader.TokenStartIndex;
             var (nameLine, nameColumn) = PlaceOf(offset);
             if (ReadText(offset) is not { } name) return null;
-            if (!names.Add(name)) return Fail(offset, $"The name '{DocumentPath.Shorten(name)}' appears twice in this object: remove one.");
+            if (members.Count == FewMembers) names = [.. members.Select(static member => member.Name)];
+            if (names is null ? Has(members, name) : !names.Add(name))
+                return Fail(offset, $"The name '{DocumentPath.Shorten(name)}' appears twice in this object: remove one.");
             _reader.Read();
-            _path.Add(DocumentPath.Member(name));
+            _path.Add((name, 0));
             if (ReadValue(depth + 1) is not { } value) return null;
             members.Add(new DocumentMember(name, nameLine, nameColumn, value));
             _path.RemoveAt(_path.Count - 1);
@@ -142,5 +148,15 @@ internal ref struct JsonWalk
         TextDecoding.Count(_utf8, _counted, offset, ref _line, ref _column);
         _counted = offset;
         return (_line, _column);
+    }
+
+    private static bool Has(List<DocumentMember> members, string name)
+    {
+        foreach (var member in members)
+        {
+            if (member.Name == name) return true;
+        }
+
+        return false;
     }
 }
