@@ -45,7 +45,13 @@ internal static class PeerSamples
         StepView[] steps = [new(1, "a:b", Workflow, 0, "A.cs:1"), new(2, "", null, 5, "")];
         var row = new StepRow(steps[0], StepRowKind.Task, StepRowState.Failed)
         {
-            Arguments = new(json, 2, ""), Result = new(default, 2_000, "a"), Code = "A", Message = "b", Attempt = 2, StartedMs = 3, DueMs = 4,
+            Arguments = new(json, 2, ""),
+            Result = new(default, 2_000, "a"),
+            Code = "A",
+            Message = "b",
+            Attempt = 2,
+            StartedMs = 3,
+            DueMs = 4,
         };
         return
         [

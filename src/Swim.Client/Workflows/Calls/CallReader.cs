@@ -48,7 +48,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         var names = RecordMembers.Of(input, StepDocument.Extra)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
         var references = new JsonObject(names.Select(static name => KeyValuePair.Create(name, (JsonNode?)JobArguments.ReferenceTo(name))));
-        var task = handlers.Find(tool)?.Settings.Renamed(tool, []) 
+        var task = handlers.Find(tool)?.Settings.Renamed(tool, [])
             ?? new SwimTaskAttribute(tool) { IsWorkflow = tool.StartsWith(SwimWorkflowAttribute.Prefix, StringComparison.Ordinal) };
         return new StepCall(task, null, new JobArguments(input, references), null);
     }

@@ -63,7 +63,7 @@ internal sealed class StepChildren(ReplicaCall call, CellStore store, RunWriter 
         if (step.ReopenedAfter is not null && child is { AwaitsReopening: true, IsOpen: false }) Reopen(child);
         var summary = DerivedRun.Of(child).Summary!;
         var hasEnded = summary.Outcome.IsTerminal();
-        if (child.IsCalledWorkflow && step.State != StepState.Open) 
+        if (child.IsCalledWorkflow && step.State != StepState.Open)
         {
             ReviewSaga(child, child.SagaId);
             _facts.NoteCall(child);

@@ -23,7 +23,7 @@ internal static class Forks
             && (method.HasForked || (cells.MayHave(CellKind.ChildForked) && cells.OfKind(CellKind.ChildForked).Any()));
 
         /// <summary>True from a fork in its tree until a forced cancel.</summary>
-        public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork)) 
+        public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork))
             && root.Find(CellKind.ForcedCancel, KeyOfForce(root)) is null;
     }
 
