@@ -47,11 +47,14 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
     {
         if (workflows.Count == 0 || store.Find(number) is not { } bucket) return;
         var floor = store.System.Origins.FloorOf(bucket);
-        var forgotten = workflows.Where(workflow => workflow.Created < floor).Select(static workflow => workflow.Id)
+        var forgotten = workflows.Where(workflow => IsBelow(workflow.Created, floor)).Select(static workflow => workflow.Id)
             .Where(id => bucket.Find(id)?.Submission is null && bucket.Forgotten.Find(id) is null && !bucket.MustLoad(id.Place));
         var replaced = workflows.Where(workflow => _earlierUses.IsReplaced(to, bucket, workflow)).Select(static workflow => workflow.Id);
         Refuse(to, number, [.. forgotten, .. replaced]);
     }
+
+    // No clock gives the time zero, so it says nothing of age. Owners without a floor take such a cell, and the others must agree.
+    private static bool IsBelow(HlcTimestamp written, HlcTimestamp floor) => written.PhysicalMs > 0 && written < floor;
 
     private static bool IsAboutDeletion(Bucket bucket, DeltaFrame frame)
     {
@@ -140,7 +143,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             // One that everybody had once and dropped: it comes from somebody who has not, is not taken again, and counts as seen.
             if (cells[0].Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cells[0]).Created < floor) return;
             var definition = cells.FirstOrDefault(static cell => cell.Key.Kind is CellKind.Definition or CellKind.Tombstone);
-            if (definition is not null && Created(definition) >= floor)
+            if (definition is not null && !IsBelow(Created(definition), floor))
             {
                 Passed.AddRange(cells);
                 return;
@@ -148,7 +151,7 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
 
             // Without its definition nobody can tell how old it is. It is not marked seen, so repair brings it, definition first.
             IsWhole = false;
-            if (definition is not null || cells.Any(cell => cell.Timestamp < floor)) Refused.Add(id);
+            if (definition is not null || cells.Any(cell => IsBelow(cell.Timestamp, floor))) Refused.Add(id);
         }
 
         private static HlcTimestamp Created(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
