@@ -80,10 +80,10 @@ public sealed class MisbehavingWorkerTests : IAsyncLifetime
         using var call = await ConnectAsync("w");
         await call.ResponseStream.MoveNext();
 
-        var writing = call.RequestStream.WriteAsync(new WorkerMessage { OutputJson = new string('1', 100 << 20) });
+        // The write may never complete once the node has reset the stream.
+        _ = call.RequestStream.WriteAsync(new WorkerMessage { OutputJson = new string('1', 100 << 20) });
 
         Assert.Equal(StatusCode.ResourceExhausted, (await EndOfAsync(call)).StatusCode);
-        await Task.WhenAny(writing);
     }
 
     [Fact]
