@@ -9,6 +9,10 @@ namespace Swim.Simulation.Tests.Scenarios;
 public sealed class LiarScenarioTests
 {
     [Fact]
+    public void An_owner_with_a_mark_fetches_a_definition_that_it_has_seen_and_lacks() =>
+        Assert.Empty(ScenarioRunner.Run(Scenario.Find("liar")!, 4, 6).Broken);
+
+    [Fact]
     public void Nodes_hold_impossible_lineages_and_statuses_and_go_on()
     {
         var held = new List<WorkflowCells>();

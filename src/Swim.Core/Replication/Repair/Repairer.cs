@@ -192,7 +192,8 @@ internal sealed class Repairer(
         if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
         else if (repair.Detours is { After: not null }) OnDetour(from, repair, cells, theirs);
         else if (!cells.Last) OnPage(from, repair, cells, theirs);
-        else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !IsUnexplained(cells, theirs)) Finish(from, exchange, repair, cells, theirs);
+        else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !MayHaveLost(repair, cells, theirs))
+            Finish(from, exchange, repair, cells, theirs);
         else if (store.Find(repair.Bucket)!.HasSealed && !InjectedBugs.Is(Mutant.SealedLossIsNotSought)) AskWhole(from, repair);
         else AskSymbols(from, repair, 0, FirstSymbols);
     }
@@ -240,6 +241,15 @@ internal sealed class Repairer(
     private bool IsBehindAnother(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.Copying is { From: var other } && other != peer
         && _open.GetValueOrDefault(other)?.Pending.GetValueOrDefault(repair.Bucket) is { } first
         && (!first.IsFromPartialCopy || repair.IsFromPartialCopy);
+
+    private bool MayHaveLost(BucketRepair repair, RepairCells cells, DotContext theirs) =>
+        IsUnexplained(cells, theirs) || (repair is { HasLeftOut: true, After: null } && LacksDefinition(cells.Frame));
+
+    // The answer leaves out a definition whose write this node has seen. Its other cells wait for it, so the contexts never become equal.
+    private bool LacksDefinition(DeltaFrame frame) => store.Find(frame.Bucket) is { } bucket
+        && frame.Cells.GroupBy(static cell => cell.Key.Workflow).Any(cells =>
+            bucket.Find(cells.Key)?.Submission is null && bucket.Forgotten.Find(cells.Key) is null
+            && cells.All(cell => cell.Key.Kind is not (CellKind.Definition or CellKind.Tombstone) && cell.Timestamp >= bucket.Forgotten.Floor));
 
     // Contexts that are equal must mean cells that are.
     private bool IsUnexplained(RepairCells cells, DotContext theirs)
