@@ -28,7 +28,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
     /// <summary>The time that the method sees in its next decision.</summary>
     public long TimeMs => Math.Max(wallMs + journal.AheadMs, journal.TimeMs);
 
-    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending || journal.NextDeadlineMs <= TimeMs || journal.Inbox.HasDeliverable;
+    public bool HasAny => journal.Decisions.Count == 0 || journal.Work?.Ended.Count > 0 || root.Method!.IsCancelPending
+        || journal.NextDeadlineMs <= TimeMs || journal.Inbox.HasDeliverable;
 
     private IEnumerable<Step> DueTimers =>
         journal.NextDeadlineMs <= TimeMs ? journal.Timers.TakeWhile(timer => timer.DeadlineMs <= TimeMs) : [];
@@ -105,7 +106,8 @@ internal sealed class DecisionInputs(WorkflowCells root, Journal journal, long w
             return null;
         }
 
-        if (child.Phase != WorkflowPhase.RollingBack && child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result) return new(InputKind.Succeeded, call.Number) { Json = result };
+        if (child.Phase != WorkflowPhase.RollingBack && child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result)
+            return new(InputKind.Succeeded, call.Number) { Json = result };
         var failure = FailureOf(child);
         if (child is { IsCalledWorkflow: true, Effects: { } book } && child.OwnSagas().Any(saga => book.Find(saga)?.Debts.Failed > 0))
             failure = new(RollbackView.FailedCode, $"It has ended with {failure.Code}, and one of its undos has failed.", Retryable: false);

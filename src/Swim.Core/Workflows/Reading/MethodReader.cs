@@ -32,7 +32,8 @@ internal static class MethodReader
 
     private static string? FaultOf(WorkflowDefinition body, bool isStep)
     {
-        if ((body.Group is not null && !isStep) || !StandsAlone(body.Tasks)) return "must be the only task of a submitted document, apart from one delay before it";
+        if ((body.Group is not null && !isStep) || !StandsAlone(body.Tasks))
+            return "must be the only task of a submitted document, apart from one delay before it";
         if (!body.Tasks[^1].Need.IsForHandler) return "needs the name of a workflow method as its tool, such as workflows:checkout";
         if (body.Consistency != WorkflowConsistency.Any || body.OnWinnerChange != WinnerChangePolicy.Accept)
             return "has one history by itself: remove 'consistency' and 'on_winner_change'";
